@@ -6,13 +6,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An ordered map as a copy-on-write B+ tree. Compared with a {@code TreeMap}, a view costs O(1)
- * while writes continue, and an entry takes 4 to 8 bytes instead of 40.
+ * while writes continue, and an entry takes 8 to 16 bytes instead of 40.
  *
  * <p>The entries of the map are called slots. They contain their own keys, which are compared as
  * unsigned bytes. A map is represented by its root page, which is null for an empty map. Methods
  * that change a map return the new root, and do not change pages that an open view can see ({@link
  * Generations}). Empty pages are removed. Pages with few slots have small arrays and are not
  * merged.
+ *
+ * <p>In a large map, reading a slot usually misses the processor's cache. So a page keeps the
+ * <em>head</em> of each key: the four bytes after the prefix that all keys of the page share. A
+ * search compares heads, and compares whole keys only if their heads are equal (Graefe and Larson,
+ * "B-tree indexes and CPU caches", 2001).
  *
  * <p>Only one thread may change maps. Other threads may read a pinned root.
  *
@@ -32,8 +37,18 @@ public abstract class OrderedPages<S> {
     this.generations = generations;
   }
 
-  /** Compares a slot's key with {@code key[from, to)}, as unsigned bytes. */
-  protected abstract int compare(S slot, byte[] key, int from, int to);
+  /** Returns the array that contains the key of a slot. */
+  protected abstract byte[] keyArray(S slot);
+
+  /** Returns the index of the key's first byte in its array. */
+  protected int keyFrom(byte[] array) {
+    return 0;
+  }
+
+  /** Returns the index after the key's last byte in its array. */
+  protected int keyTo(byte[] array) {
+    return array.length;
+  }
 
   /** A page. For other classes it is only a reference to a map. */
   public static final class Page<S> {
@@ -46,11 +61,27 @@ public abstract class OrderedPages<S> {
     /** The pages below an inner page, in order; {@link #NONE} in a leaf page. */
     private @Nullable Object[] pages;
 
-    private Page(long stamp, int count, @Nullable Object[] slots, @Nullable Object[] pages) {
+    /** All keys in {@link #slots} share a prefix of this length. */
+    private int prefixLength;
+
+    /** The head of each key in {@link #slots}. */
+    private int[] heads;
+
+    private Page(long stamp, boolean leaf) {
       this.stamp = stamp;
-      this.count = count;
-      this.slots = slots;
-      this.pages = pages;
+      slots = new Object[FIRST_CAPACITY];
+      pages = leaf ? NONE : new Object[FIRST_CAPACITY];
+      heads = new int[FIRST_CAPACITY];
+    }
+
+    /** Copies a page for a new generation. */
+    private Page(long stamp, Page<S> original) {
+      this.stamp = stamp;
+      count = original.count;
+      slots = original.slots.clone();
+      pages = original.isLeaf() ? NONE : original.pages.clone();
+      prefixLength = original.prefixLength;
+      heads = original.heads.clone();
     }
 
     private boolean isLeaf() {
@@ -67,29 +98,21 @@ public abstract class OrderedPages<S> {
       return (S) slots[at];
     }
 
-    /** Replaces a page below this one. */
-    private void set(int at, Page<S> below) {
-      pages[at] = below;
-      slots[at] = below.slots[0];
-    }
-
-    /**
-     * @param below the page that begins with the slot; null in a leaf page
-     */
-    private void add(int at, S slot, @Nullable Page<S> below) {
-      slots = insertAt(slots, count, at, slot);
-      if (!isLeaf()) {
-        pages = insertAt(pages, count, at, below);
+    /** Makes room for a slot at an index. */
+    private void openGap(int at) {
+      if (count == slots.length) {
+        resize(Math.min(PAGE_SLOTS, count * 2));
       }
+      moveRest(at, at + 1);
       count++;
     }
 
     private void remove(int at) {
-      slots = removeAt(slots, count, at);
-      if (!isLeaf()) {
-        pages = removeAt(pages, count, at);
+      moveRest(at + 1, at);
+      removeFrom(count - 1);
+      if (slots.length > FIRST_CAPACITY && count <= slots.length / 4) {
+        resize(slots.length / 2);
       }
-      count--;
     }
 
     private void removeFrom(int at) {
@@ -100,22 +123,21 @@ public abstract class OrderedPages<S> {
       count = at;
     }
 
-    private static @Nullable Object[] insertAt(
-        @Nullable Object[] items, int count, int at, @Nullable Object item) {
-      @Nullable Object[] into =
-          count < items.length ? items : Arrays.copyOf(items, Math.min(PAGE_SLOTS, count * 2));
-      System.arraycopy(into, at, into, at + 1, count - at);
-      into[at] = item;
-      return into;
+    /** Moves the slot at {@code from} to {@code to}, together with all slots after it. */
+    private void moveRest(int from, int to) {
+      System.arraycopy(slots, from, slots, to, count - from);
+      System.arraycopy(heads, from, heads, to, count - from);
+      if (!isLeaf()) {
+        System.arraycopy(pages, from, pages, to, count - from);
+      }
     }
 
-    private static @Nullable Object[] removeAt(@Nullable Object[] items, int count, int at) {
-      int left = count - 1;
-      System.arraycopy(items, at + 1, items, at, left - at);
-      items[left] = null;
-      return items.length > FIRST_CAPACITY && left <= items.length / 4
-          ? Arrays.copyOf(items, items.length / 2)
-          : items;
+    private void resize(int capacity) {
+      slots = Arrays.copyOf(slots, capacity);
+      heads = Arrays.copyOf(heads, capacity);
+      if (!isLeaf()) {
+        pages = Arrays.copyOf(pages, capacity);
+      }
     }
   }
 
@@ -137,7 +159,7 @@ public abstract class OrderedPages<S> {
     Page<S> top = root == null ? newPage(true) : owned(root);
     if (top.count == PAGE_SLOTS) {
       Page<S> above = newPage(false);
-      above.add(0, top.slot(0), top);
+      add(above, 0, top.slot(0), top);
       split(above, 0, key, from, to);
       top = above;
     }
@@ -150,17 +172,17 @@ public abstract class OrderedPages<S> {
     if (page.isLeaf()) {
       int at = position(page, key, from, to);
       Invariant.check(at < 0, "the key to insert is in the map already");
-      page.add(-at - 1, slot, null);
+      add(page, -at - 1, slot, null);
       return;
     }
     int at = pageFor(page, key, from, to);
-    page.set(at, owned(page.below(at)));
+    link(page, at, owned(page.below(at)));
     if (page.below(at).count == PAGE_SLOTS) {
       split(page, at, key, from, to);
       at = pageFor(page, key, from, to);
     }
     insertInto(page.below(at), key, from, to, slot);
-    page.set(at, page.below(at)); // the new slot may be its first
+    link(page, at, page.below(at)); // the new slot may be its first
   }
 
   /** Adds a slot after all others, without a search. No view may see the map. */
@@ -171,8 +193,8 @@ public abstract class OrderedPages<S> {
       return top;
     }
     Page<S> above = newPage(false);
-    above.add(0, top.slot(0), top);
-    above.add(1, slot, next);
+    add(above, 0, top.slot(0), top);
+    add(above, 1, slot, next);
     return above;
   }
 
@@ -184,7 +206,7 @@ public abstract class OrderedPages<S> {
     }
     Page<S> next = page.count == PAGE_SLOTS ? newPage(page.isLeaf()) : null;
     Page<S> into = next == null ? page : next;
-    into.add(into.count, slot, below);
+    add(into, into.count, slot, below);
     return next;
   }
 
@@ -196,10 +218,12 @@ public abstract class OrderedPages<S> {
     int kept = rising ? PAGE_SLOTS - 1 : PAGE_SLOTS / 2;
     Page<S> right = newPage(full.isLeaf());
     for (int i = kept; i < PAGE_SLOTS; i++) {
-      right.add(i - kept, full.slot(i), full.isLeaf() ? null : full.below(i));
+      add(right, i - kept, full.slot(i), full.isLeaf() ? null : full.below(i));
     }
     full.removeFrom(kept);
-    above.add(at + 1, right.slot(0), right);
+    full.resize(kept);
+    updateHeads(full, kept - 1);
+    add(above, at + 1, right.slot(0), right);
   }
 
   /** Replaces the slot with the same key, which must exist. */
@@ -211,7 +235,7 @@ public abstract class OrderedPages<S> {
       page.slots[at] = slot;
     } else {
       int at = pageFor(page, key, from, to);
-      page.set(at, replace(page.below(at), key, from, to, slot));
+      link(page, at, replace(page.below(at), key, from, to, slot));
     }
     return page;
   }
@@ -239,7 +263,7 @@ public abstract class OrderedPages<S> {
     if (below.count == 0) {
       page.remove(at);
     } else {
-      page.set(at, below);
+      link(page, at, below);
     }
     return page;
   }
@@ -310,21 +334,73 @@ public abstract class OrderedPages<S> {
   }
 
   private Page<S> owned(Page<S> page) {
-    return generations.isShared(page.stamp)
-        ? new Page<>(
-            generations.current(),
-            page.count,
-            page.slots.clone(),
-            page.isLeaf() ? NONE : page.pages.clone())
-        : page;
+    return generations.isShared(page.stamp) ? new Page<>(generations.current(), page) : page;
   }
 
   private Page<S> newPage(boolean leaf) {
-    return new Page<>(
-        generations.current(),
-        0,
-        new Object[FIRST_CAPACITY],
-        leaf ? NONE : new Object[FIRST_CAPACITY]);
+    return new Page<>(generations.current(), leaf);
+  }
+
+  /**
+   * Adds a slot to a page that is not full.
+   *
+   * @param below the page that begins with the slot; null in a leaf page
+   */
+  private void add(Page<S> page, int at, S slot, @Nullable Page<S> below) {
+    page.openGap(at);
+    page.slots[at] = slot;
+    if (!page.isLeaf()) {
+      page.pages[at] = below;
+    }
+    updateHeads(page, at);
+  }
+
+  /** Updates an inner page after a page below it was copied or changed. */
+  private void link(Page<S> page, int at, Page<S> below) {
+    // Usually both are unchanged, and each store would cause work for the garbage collector.
+    if (page.pages[at] != below || page.slots[at] != below.slots[0]) {
+      page.pages[at] = below;
+      page.slots[at] = below.slots[0];
+      updateHeads(page, at);
+    }
+  }
+
+  // --- search within a page ----------------------------------------------------------------------
+
+  /** Computes the head of a changed slot, or all heads if the page has another prefix now. */
+  private void updateHeads(Page<S> page, int changed) {
+    int last = page.count - 1;
+    int before = page.prefixLength;
+    if (changed == 0 || changed == last) {
+      page.prefixLength = sharedLength(keyArray(page.slot(0)), keyArray(page.slot(last)));
+    }
+    if (page.prefixLength == before) {
+      updateHead(page, changed);
+      return;
+    }
+    for (int at = 0; at <= last; at++) {
+      updateHead(page, at);
+    }
+  }
+
+  private void updateHead(Page<S> page, int at) {
+    byte[] array = keyArray(page.slot(at));
+    page.heads[at] = head(array, keyFrom(array) + page.prefixLength, keyTo(array));
+  }
+
+  /** Length of the prefix that the keys in two arrays share. */
+  private int sharedLength(byte[] a, byte[] b) {
+    int mismatch = Arrays.mismatch(a, keyFrom(a), keyTo(a), b, keyFrom(b), keyTo(b));
+    return mismatch < 0 ? keyTo(a) - keyFrom(a) : mismatch;
+  }
+
+  /** The first four bytes of {@code key[from, to)}, padded with zeros. */
+  private static int head(byte[] key, int from, int to) {
+    int head = 0;
+    for (int i = 0; i < Integer.BYTES; i++) {
+      head = head << 8 | (from + i < to ? key[from + i] & 0xFF : 0);
+    }
+    return head;
   }
 
   /** Index of the page below an inner page where a key belongs. */
@@ -335,11 +411,15 @@ public abstract class OrderedPages<S> {
 
   /** Index of the slot with a key; otherwise -(insertion point) - 1. */
   private int position(Page<S> page, byte[] key, int from, int to) {
+    int head = head(key, from + page.prefixLength, to);
     int low = 0;
     int high = page.count - 1;
     while (low <= high) {
       int middle = (low + high) >>> 1;
-      int order = compare(page.slot(middle), key, from, to);
+      int order =
+          page.heads[middle] == head
+              ? compare(page.slot(middle), key, from, to)
+              : Integer.compareUnsigned(page.heads[middle], head);
       if (order < 0) {
         low = middle + 1;
       } else if (order > 0) {
@@ -348,6 +428,29 @@ public abstract class OrderedPages<S> {
         return middle;
       }
     }
+    // The heads were meaningless if the key has another prefix. It is outside the page then.
+    int order = comparePrefix(page, key, from, to);
+    if (order != 0) {
+      low = order < 0 ? page.count : 0;
+    }
     return -low - 1;
+  }
+
+  /** Compares the key of a slot with {@code key[from, to)}. */
+  private int compare(S slot, byte[] key, int from, int to) {
+    byte[] array = keyArray(slot);
+    return Arrays.compareUnsigned(array, keyFrom(array), keyTo(array), key, from, to);
+  }
+
+  /** Compares the prefix of a page with the beginning of {@code key[from, to)}. */
+  private int comparePrefix(Page<S> page, byte[] key, int from, int to) {
+    int length = page.prefixLength;
+    if (length == 0) {
+      return 0;
+    }
+    byte[] array = keyArray(page.slot(0));
+    int start = keyFrom(array);
+    return Arrays.compareUnsigned(
+        array, start, start + length, key, from, Math.min(to, from + length));
   }
 }

@@ -3,7 +3,6 @@ package io.quorate.server.session;
 import io.quorate.server.base.Generations;
 import io.quorate.server.base.OrderedPages;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 
 /** Sessions in id order. */
 final class SessionPages extends OrderedPages<Session> {
@@ -17,7 +16,7 @@ final class SessionPages extends OrderedPages<Session> {
   }
 
   @Override
-  protected int compare(Session slot, byte[] key, int from, int to) {
-    return Arrays.compareUnsigned(slot.key, 0, slot.key.length, key, from, to);
+  protected byte[] keyArray(Session slot) {
+    return slot.key;
   }
 }

@@ -21,7 +21,17 @@ final class ZnodePages extends OrderedPages<Object> {
   }
 
   @Override
-  protected int compare(Object slot, byte[] key, int from, int to) {
-    return ZnodeRecord.compareName(record(slot), key, from, to);
+  protected byte[] keyArray(Object slot) {
+    return record(slot);
+  }
+
+  @Override
+  protected int keyFrom(byte[] record) {
+    return ZnodeRecord.nameFrom(record);
+  }
+
+  @Override
+  protected int keyTo(byte[] record) {
+    return ZnodeRecord.nameFrom(record) + ZnodeRecord.nameLength(record);
   }
 }

@@ -25,8 +25,8 @@ class OrderedPagesTest {
     private final OrderedPages<Entry> pages =
         new OrderedPages<>(generations) {
           @Override
-          protected int compare(Entry slot, byte[] key, int from, int to) {
-            return Arrays.compareUnsigned(slot.key, 0, slot.key.length, key, from, to);
+          protected byte[] keyArray(Entry slot) {
+            return slot.key;
           }
         };
     private final TreeMap<Integer, Integer> twin = new TreeMap<>();
@@ -104,6 +104,31 @@ class OrderedPagesTest {
       assertThat(found == null ? null : found.value).isEqualTo(run.twin.get(key));
       assertThat(drain(run.pages.after(run.root, key(key), 0, 4)))
           .isEqualTo(List.copyOf(run.twin.tailMap(key, false).values()));
+    }
+  }
+
+  /** The keys share long prefixes, are prefixes of each other, and end in zeros. */
+  @SeededTest(20)
+  void similarKeysOfAnyLength_areFoundInOrder(long seed) {
+    Random random = new Random(seed);
+    OrderedPages<Entry> pages = new Run().pages;
+    TreeMap<byte[], Entry> twin = new TreeMap<>(Arrays::compareUnsigned);
+    Page<Entry> root = null;
+    byte[] key = {};
+    for (int i = 0; i < 20_000; i++) {
+      key = Arrays.copyOf(key, Math.max(1, Math.min(20, key.length + random.nextInt(7) - 3)));
+      key[key.length - 1] = (byte) (random.nextInt(3) - 1);
+
+      Cursor<Entry> after = pages.after(root, key, 0, key.length);
+      assertThat(after.hasNext() ? after.next().key : null).isSameAs(twin.higherKey(key));
+      assertThat(pages.find(root, key, 0, key.length)).isSameAs(twin.get(key));
+
+      if (twin.remove(key) != null) {
+        root = pages.remove(root, key, 0, key.length);
+      } else {
+        twin.put(key, new Entry(key, i));
+        root = pages.insert(root, key, 0, key.length, twin.get(key));
+      }
     }
   }
 
