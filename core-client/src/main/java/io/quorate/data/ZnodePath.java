@@ -27,20 +27,21 @@ public final class ZnodePath {
       return "a path does not end in /";
     }
     int start = 1;
-    for (int i = 1; i <= path.length(); i++) {
-      if (i == path.length() || path.charAt(i) == '/') {
-        int length = i - start;
-        if (length == 0) {
-          return "empty component at index " + start;
-        }
-        boolean dot = path.charAt(start) == '.';
-        if (dot && (length == 1 || (length == 2 && path.charAt(start + 1) == '.'))) {
-          return "relative component at index " + start;
-        }
-        start = i + 1;
-      } else if (isForbidden(path.charAt(i))) {
-        return "character U+" + Integer.toHexString(path.charAt(i)) + " at index " + i;
+    while (start < path.length()) {
+      int slash = path.indexOf('/', start);
+      int end = slash < 0 ? path.length() : slash;
+      if (end == start) {
+        return "empty component at index " + start;
       }
+      if (end - start <= 2 && path.charAt(start) == '.' && path.charAt(end - 1) == '.') {
+        return "relative component at index " + start;
+      }
+      for (int i = start; i < end; i++) {
+        if (isForbidden(path.charAt(i))) {
+          return "character U+" + Integer.toHexString(path.charAt(i)) + " at index " + i;
+        }
+      }
+      start = end + 1;
     }
     return null;
   }

@@ -13,6 +13,7 @@ import io.quorate.server.base.Invariant;
 import io.quorate.server.session.Refusal;
 import io.quorate.server.session.SessionTable;
 import io.quorate.server.tree.FoundZnode;
+import io.quorate.server.tree.TreeLimits;
 import io.quorate.server.tree.TreeView;
 import io.quorate.server.tree.ZnodeChange;
 import io.quorate.server.tree.ZnodeTerms;
@@ -175,12 +176,17 @@ final class ApplyContext {
 
   /** Deletes a znode that exists, has no children and is not built in. */
   void delete(String path) {
+    delete(path, existing(path));
+  }
+
+  /** Deletes a znode that the caller has found already. */
+  void delete(String path, FoundZnode found) {
+    Invariant.check(!TreeLimits.isBuiltIn(path), "a built-in znode can't be deleted");
     String parent = ZnodePath.parent(path);
-    FoundZnode found = existing(path);
     List<Acl> acl = list(found);
     long owner = found.owner();
     leaveLifetimes(path, found);
-    tree.delete(path, zxid);
+    tree.delete(found, zxid);
     if (owner != 0) {
       sessions.ephemerals().remove(owner, path);
       undoWith(() -> sessions.ephemerals().add(owner, path));

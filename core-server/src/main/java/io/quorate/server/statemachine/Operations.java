@@ -17,7 +17,6 @@ import io.quorate.server.tree.TreeLimits;
 import io.quorate.server.tree.ZnodeTerms;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,7 +134,10 @@ final class Operations {
 
   /** Formats the number in a sequential name as ZooKeeper does. */
   private static String sequence(int number) {
-    return String.format(Locale.ROOT, "%010d", number);
+    // The same as the format "%010d", which would take as long as the rest of a create.
+    String sign = number < 0 ? "-" : "";
+    String digits = Long.toString(Math.abs((long) number));
+    return sign + "0".repeat(Math.max(0, 10 - sign.length() - digits.length())) + digits;
   }
 
   /** A mode with a time to live needs one, and any other mode allows none. */
@@ -167,7 +169,7 @@ final class Operations {
     unless(context.mayLimit(path, null), ErrorCode.NO_AUTH);
     requireVersion(op.expectedVersion(), found.stat().version());
     unless(found.childCount() == 0, ErrorCode.NOT_EMPTY);
-    context.delete(path);
+    context.delete(path, found);
     return new OpResult.Deleted();
   }
 

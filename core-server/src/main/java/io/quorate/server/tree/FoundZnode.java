@@ -17,16 +17,17 @@ public final class FoundZnode {
   /** UTF-8 of its path. */
   final byte[] path;
 
-  final Object slot;
   final byte[] record;
 
   /** Null for a znode that never had children. */
-  private final @Nullable InnerZnode inner;
+  final @Nullable InnerZnode inner;
+
+  /** Null until it is decoded. */
+  private @Nullable ZnodeStat stat;
 
   FoundZnode(ZnodePages pages, byte[] path, Object slot) {
     this.pages = pages;
     this.path = path;
-    this.slot = slot;
     inner = slot instanceof InnerZnode znode ? znode : null;
     record = ZnodePages.record(slot);
   }
@@ -37,7 +38,10 @@ public final class FoundZnode {
   }
 
   public ZnodeStat stat() {
-    return inner == null ? ZnodeRecord.stat(record) : inner.stat();
+    if (stat == null) {
+      stat = inner == null ? ZnodeRecord.stat(record) : inner.stat();
+    }
+    return stat;
   }
 
   public List<Acl> acl() {
@@ -54,7 +58,7 @@ public final class FoundZnode {
   }
 
   public OpResult.Data data() {
-    return new OpResult.Data(ZnodeRecord.data(record), stat());
+    return new OpResult.Data(ZnodeRecord.data(record, stat().dataLength()), stat());
   }
 
   /** Number of created children, as a signed int. This is the next sequence number. */

@@ -166,8 +166,14 @@ final class ZnodeRecord {
   }
 
   static byte @Nullable [] data(byte[] record) {
-    Fields fields = new Fields(record);
-    return fields.hasData ? Arrays.copyOfRange(record, fields.dataFrom, record.length) : null;
+    return data(record, dataLength(record));
+  }
+
+  /** Returns the data without decoding the fields, for a caller that knows its length. */
+  static byte @Nullable [] data(byte[] record, int length) {
+    return (flags(record) & DATA) == 0
+        ? null
+        : Arrays.copyOfRange(record, record.length - length, record.length);
   }
 
   /** 0 for null data. */

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ZnodeTree extends TreeView {
   /** Approximate memory of an {@link InnerZnode} and its first page. */
-  private static final long OBJECT_BYTES = 176;
+  private static final long OBJECT_BYTES = 216;
 
   private static final ZnodeStat ZERO = new ZnodeStat(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
   private static final byte[] EMPTY = {};
@@ -118,7 +118,7 @@ public final class ZnodeTree extends TreeView {
     byte[] record = ZnodeRecord.pack(name(bytes), stat, terms, data);
     int slash = lastSlash(bytes);
     long parentHash = pathHash(bytes, slash);
-    InnerZnode parent = ownedPath(bytes, slash, 1, ZnodeRecord.dataLength(record));
+    InnerZnode parent = ownedPath(bytes, slash, 1, length(data));
     digest -= parent.digestPart(parentHash);
     parent.children = pages.insert(parent.children, bytes, slash + 1, bytes.length, record);
     parent.childCount++;
@@ -130,22 +130,20 @@ public final class ZnodeTree extends TreeView {
   }
 
   /** Removes a znode, which must exist and have no children, and must not be built in. */
-  public void delete(String path, long zxid) {
-    Invariant.check(!TreeLimits.isBuiltIn(path), "a built-in znode can't be deleted");
-    byte[] bytes = path.getBytes(UTF_8);
+  public void delete(FoundZnode found, long zxid) {
+    byte[] bytes = found.path;
     int slash = lastSlash(bytes);
-    Object slot = Invariant.present(find(bytes), "the znode to delete does not exist");
     long hash = pathHash(bytes, bytes.length);
-    if (slot instanceof InnerZnode znode) {
+    InnerZnode znode = found.inner;
+    if (znode != null) {
       Invariant.check(
           znode.childCount == 0, "the znode to delete has %d children", znode.childCount);
       digest -= znode.digestPart(hash);
       objects--;
     }
-    byte[] record = ZnodePages.record(slot);
-    count(hash, record, -1);
+    count(hash, found.record, -1);
     long parentHash = pathHash(bytes, slash);
-    InnerZnode parent = ownedPath(bytes, slash, -1, -ZnodeRecord.dataLength(record));
+    InnerZnode parent = ownedPath(bytes, slash, -1, -found.stat().dataLength());
     digest -= parent.digestPart(parentHash);
     parent.children = pages.remove(childrenOf(parent), bytes, slash + 1, bytes.length);
     parent.childCount--;
@@ -157,22 +155,21 @@ public final class ZnodeTree extends TreeView {
   /** Replaces the data of a znode. Returns its new stat. */
   public ZnodeStat setData(
       FoundZnode znode, byte @Nullable [] data, int version, long zxid, long timeMillis) {
-    return replace(
-        znode.path, znode.slot, ZnodeRecord.changed(znode.record, data, version, zxid, timeMillis));
+    byte[] changed = ZnodeRecord.changed(znode.record, data, version, zxid, timeMillis);
+    return replace(znode, changed, length(data) - znode.stat().dataLength());
   }
 
   /** Replaces access and lifetime of a znode. Returns its new stat. */
   public ZnodeStat setTerms(FoundZnode znode, ZnodeTerms terms) {
-    return replace(znode.path, znode.slot, ZnodeRecord.withTerms(znode.record, terms));
+    return replace(znode, ZnodeRecord.withTerms(znode.record, terms), 0);
   }
 
-  private ZnodeStat replace(byte[] path, Object slot, byte[] changed) {
-    byte[] record = ZnodePages.record(slot);
+  private ZnodeStat replace(FoundZnode found, byte[] changed, int moreData) {
+    byte[] path = found.path;
     long hash = pathHash(path, path.length);
-    count(hash, record, -1);
+    count(hash, found.record, -1);
     count(hash, changed, 1);
-    int moreData = ZnodeRecord.dataLength(changed) - ZnodeRecord.dataLength(record);
-    if (slot instanceof InnerZnode) {
+    if (found.inner != null) {
       InnerZnode znode = ownedPath(path, path.length, 0, moreData);
       znode.record = changed;
       return znode.stat();
@@ -228,6 +225,10 @@ public final class ZnodeTree extends TreeView {
 
   private static Page<Object> childrenOf(InnerZnode znode) {
     return Invariant.present(znode.children, "a znode above the changed one has no children");
+  }
+
+  private static int length(byte @Nullable [] data) {
+    return data == null ? 0 : data.length;
   }
 
   private static byte[] name(byte[] path) {
