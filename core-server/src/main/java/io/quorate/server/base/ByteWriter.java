@@ -107,9 +107,9 @@ public final class ByteWriter {
     INT.set(bytes, at, value);
   }
 
-  /** A copy of the written bytes. */
+  /** Returns the written bytes, perhaps without a copy. Do not overwrite them afterwards. */
   public byte[] toBytes() {
-    return Arrays.copyOf(bytes, length);
+    return length == bytes.length ? bytes : Arrays.copyOf(bytes, length);
   }
 
   /** A copy of the written bytes in {@code [from, to)}. */

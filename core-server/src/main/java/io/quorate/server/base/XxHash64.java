@@ -3,6 +3,7 @@ package io.quorate.server.base;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 
 /**
  * XXH64, a fast 64-bit hash by Yann Collet (xxHash, "doc/xxhash_spec.md"). It is not cryptographic.
@@ -15,6 +16,9 @@ public final class XxHash64 {
   private static final long P4 = 0x85EBCA77C2B2AE63L;
   private static final long P5 = 0x27D4EB2F165667C5L;
 
+  /** The hash consumes its input in stripes of this length. */
+  private static final int STRIPE_BYTES = 32;
+
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
   private static final VarHandle INT =
@@ -23,34 +27,52 @@ public final class XxHash64 {
   private XxHash64() {}
 
   public static long hash(byte[] bytes, int offset, int length, long seed) {
-    int at = offset;
-    int end = offset + length;
-    long h;
-    if (length >= 32) {
-      long a = seed + P1 + P2;
-      long b = seed + P2;
-      long c = seed;
-      long d = seed - P1;
-      while (at <= end - 32) {
-        a = round(a, readLong(bytes, at));
-        b = round(b, readLong(bytes, at + 8));
-        c = round(c, readLong(bytes, at + 16));
-        d = round(d, readLong(bytes, at + 24));
-        at += 32;
-      }
-      h =
-          Long.rotateLeft(a, 1)
-              + Long.rotateLeft(b, 7)
-              + Long.rotateLeft(c, 12)
-              + Long.rotateLeft(d, 18);
-      h = merge(h, a);
-      h = merge(h, b);
-      h = merge(h, c);
-      h = merge(h, d);
-    } else {
-      h = seed + P5;
+    return length < STRIPE_BYTES
+        ? finish(seed + P5 + length, bytes, offset, offset + length)
+        : hashStripes(bytes, offset, bytes, offset + STRIPE_BYTES, offset + length, seed);
+  }
+
+  /** Hashes a header of at most 32 bytes and a payload like one array, without a copy of both. */
+  public static long hash(byte[] header, byte[] payload, long seed) {
+    int taken = Math.min(payload.length, STRIPE_BYTES - header.length);
+    byte[] first = Arrays.copyOf(header, header.length + taken);
+    System.arraycopy(payload, 0, first, header.length, taken);
+    return first.length < STRIPE_BYTES
+        ? hash(first, 0, first.length, seed)
+        : hashStripes(first, 0, payload, taken, payload.length, seed);
+  }
+
+  /** Hashes the stripe at {@code first[firstAt]}, followed by {@code rest[from, end)}. */
+  private static long hashStripes(
+      byte[] first, int firstAt, byte[] rest, int from, int end, long seed) {
+    long a = round(seed + P1 + P2, readLong(first, firstAt));
+    long b = round(seed + P2, readLong(first, firstAt + 8));
+    long c = round(seed, readLong(first, firstAt + 16));
+    long d = round(seed - P1, readLong(first, firstAt + 24));
+    int at = from;
+    while (at <= end - STRIPE_BYTES) {
+      a = round(a, readLong(rest, at));
+      b = round(b, readLong(rest, at + 8));
+      c = round(c, readLong(rest, at + 16));
+      d = round(d, readLong(rest, at + 24));
+      at += STRIPE_BYTES;
     }
-    h += length;
+    long h =
+        Long.rotateLeft(a, 1)
+            + Long.rotateLeft(b, 7)
+            + Long.rotateLeft(c, 12)
+            + Long.rotateLeft(d, 18);
+    h = merge(h, a);
+    h = merge(h, b);
+    h = merge(h, c);
+    h = merge(h, d);
+    return finish(h + STRIPE_BYTES + (end - from), rest, at, end);
+  }
+
+  /** Adds the bytes after the last whole stripe. */
+  private static long finish(long hash, byte[] bytes, int from, int end) {
+    long h = hash;
+    int at = from;
     while (at <= end - 8) {
       h = Long.rotateLeft(h ^ round(0, readLong(bytes, at)), 27) * P1 + P4;
       at += 8;

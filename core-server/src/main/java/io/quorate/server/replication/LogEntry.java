@@ -43,11 +43,11 @@ public record LogEntry(long zxid, long chainHash, long timeMillis, EntryKind kin
 
   /** Appends the stored body to {@code out}. */
   public void writeBody(ByteBuffer out) {
-    out.putLong(zxid)
-        .putLong(timeMillis)
-        .put(kind.wireNumber())
-        .putInt(payload.length)
-        .put(payload);
+    writeHeader(out).put(payload);
+  }
+
+  private ByteBuffer writeHeader(ByteBuffer out) {
+    return out.putLong(zxid).putLong(timeMillis).put(kind.wireNumber()).putInt(payload.length);
   }
 
   /**
@@ -57,9 +57,8 @@ public record LogEntry(long zxid, long chainHash, long timeMillis, EntryKind kin
   public static long chainHash(
       long previousHash, long zxid, long timeMillis, EntryKind kind, byte[] payload) {
     LogEntry entry = new LogEntry(zxid, 0, timeMillis, kind, payload);
-    ByteBuffer body = ByteBuffer.allocate(entry.bodyLength());
-    entry.writeBody(body);
-    return XxHash64.hash(body.array(), 0, body.position(), previousHash);
+    ByteBuffer header = entry.writeHeader(ByteBuffer.allocate(BODY_HEADER_BYTES));
+    return XxHash64.hash(header.array(), payload, previousHash);
   }
 
   @Override
