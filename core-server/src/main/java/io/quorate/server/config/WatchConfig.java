@@ -20,7 +20,9 @@ public record WatchConfig(
             name = "watch.history.bytes.max",
             value = "32MiB",
             max = "64GiB",
-            doc = "Estimated memory for these changes. The oldest are dropped first.")
+            doc =
+                "Estimated memory for these changes. The oldest are dropped first."
+                    + " A single command with more than 8MiB of changes empties the history.")
         long historyBytesMax,
     @Setting(name = "watch.slice.work", value = "128", min = "1") int sliceWork,
     @Setting(name = "watch.turn.slices", value = "1_000_000", min = "1") int turnSlices) {}

@@ -60,7 +60,8 @@ public final class OperationFormat {
   /** In place of the number of entries. */
   private static final int OPEN_ACL = -1;
 
-  private static final int USUAL_ANSWER_BYTES = 128;
+  /** Length of an answer that contains only a stat. */
+  private static final int USUAL_ANSWER_BYTES = 85;
 
   private OperationFormat() {}
 
@@ -70,11 +71,7 @@ public final class OperationFormat {
     out.putByte(op.kind().wireNumber());
     if (op instanceof WriteOp.Create create) {
       out.putByte(create.mode().wireNumber()).putString(create.path()).putBytes(create.data());
-      if (create.acl().equals(Acl.OPEN)) {
-        out.putInt(OPEN_ACL);
-      } else {
-        putAcl(out, create.acl());
-      }
+      putAclOrOpen(out, create.acl());
       out.putLong(create.ttlMillis()).putLong(create.expireAfterMillis());
     } else if (op instanceof WriteOp.Delete delete) {
       out.putString(delete.path()).putInt(delete.expectedVersion());
@@ -283,7 +280,16 @@ public final class OperationFormat {
         count, ACL_BYTES_MIN, entry -> new Acl(entry.readInt(), readIdentity(entry)));
   }
 
-  private static List<Acl> readAclOrOpen(ByteReader in) {
+  /** Writes an access control list, and the open one in a short form. */
+  public static void putAclOrOpen(ByteWriter out, List<Acl> acl) {
+    if (acl.equals(Acl.OPEN)) {
+      out.putInt(OPEN_ACL);
+    } else {
+      putAcl(out, acl);
+    }
+  }
+
+  public static List<Acl> readAclOrOpen(ByteReader in) {
     int count = in.readInt();
     if (count == OPEN_ACL) {
       return Acl.OPEN;

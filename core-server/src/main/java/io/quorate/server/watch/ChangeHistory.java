@@ -1,10 +1,15 @@
 package io.quorate.server.watch;
 
-import io.quorate.data.Acl;
+import io.quorate.data.WatchEvent;
+import io.quorate.server.base.ByteReader;
+import io.quorate.server.base.ByteWriter;
 import io.quorate.server.base.Invariant;
+import io.quorate.server.statemachine.OperationFormat;
 import io.quorate.server.tree.ZnodeChange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The newest changes of the tree. A client that connects to this server gets the events that it has
@@ -15,22 +20,30 @@ import java.util.List;
  *   zxid   ...  7  8      9  12  15      16 ...
  *          dropped | floor | kept         | not applied yet
  * </pre>
+ *
+ * <p>The changes of an entry are packed into one array. They outlive the next garbage collection,
+ * and its pause grows with the number of objects that it copies.
+ *
+ * <pre>
+ *   | zxid long | n int | n times: type byte, path string, acl |
+ * </pre>
  */
 public final class ChangeHistory {
-  /** Approximate memory of an entry without its changes. */
-  private static final long ENTRY_BYTES = 96;
+  /** Approximate memory of an array without its contents, and of the reference to it. */
+  private static final long ARRAY_BYTES = 32;
 
-  /** Approximate memory of a change without its path and its access control list. */
-  private static final long CHANGE_BYTES = 72;
+  /** Limits the time to pack one entry, such as the end of a session with many ephemerals. */
+  private static final long PACKED_BYTES_MAX = 8 << 20;
 
-  /** Approximate memory of an entry of an access control list, without its id. */
-  private static final long ACL_ENTRY_BYTES = 160;
+  private static final int USUAL_BYTES = 128;
+  private static final List<WatchEvent.Type> TYPES = List.of(WatchEvent.Type.values());
+  private static final byte[] DROPPED = {};
 
   private final int changesMax;
   private final long bytesMax;
 
   /** The changes of each entry, in order, from index {@link #first} on. */
-  private final ArrayList<List<ZnodeChange>> entries = new ArrayList<>();
+  private final ArrayList<byte[]> entries = new ArrayList<>();
 
   private int first;
   private long floor;
@@ -54,15 +67,19 @@ public final class ChangeHistory {
     if (changes.isEmpty()) {
       return;
     }
-    List<ZnodeChange> added = List.copyOf(changes);
+    byte[] added = pack(zxid, changes);
+    if (added == null) {
+      restart(zxid);
+      return;
+    }
     entries.add(added);
-    changeCount += added.size();
-    bytes += bytesOf(added);
+    changeCount += changes.size();
+    bytes += ARRAY_BYTES + added.length;
     while (changeCount > changesMax || bytes > bytesMax) {
-      List<ZnodeChange> oldest = entries.set(first++, List.of());
-      floor = oldest.get(0).zxid();
-      changeCount -= oldest.size();
-      bytes -= bytesOf(oldest);
+      ByteReader oldest = new ByteReader(entries.set(first++, DROPPED));
+      bytes -= ARRAY_BYTES + oldest.left();
+      floor = oldest.readLong();
+      changeCount -= oldest.readInt();
     }
     if (first > entries.size() / 2) {
       entries.subList(0, first).clear();
@@ -70,25 +87,33 @@ public final class ChangeHistory {
     }
   }
 
-  private static long bytesOf(List<ZnodeChange> changes) {
-    long bytes = ENTRY_BYTES;
+  /** Packs the changes of an entry. Returns null if they are too large to keep. */
+  private byte @Nullable [] pack(long zxid, List<ZnodeChange> changes) {
+    ByteWriter out = new ByteWriter(USUAL_BYTES).putLong(zxid).putInt(changes.size());
     for (ZnodeChange change : changes) {
-      bytes += CHANGE_BYTES + change.path().length() + bytes(change.acl());
-    }
-    return bytes;
-  }
-
-  private static long bytes(List<Acl> acl) {
-    long bytes = 0;
-    if (acl != Acl.OPEN) {
-      for (Acl entry : acl) {
-        bytes += ACL_ENTRY_BYTES + entry.identity().id().length();
+      out.putByte(TYPES.indexOf(change.type())).putString(change.path());
+      OperationFormat.putAclOrOpen(out, change.acl());
+      if (out.length() > Math.min(bytesMax, PACKED_BYTES_MAX)) {
+        return null;
       }
     }
-    return bytes;
+    return out.toBytes();
   }
 
-  /** Begins again after the state was replaced by one whose last entry has this zxid. */
+  private static List<ZnodeChange> unpack(byte[] packed) {
+    ByteReader in = new ByteReader(packed);
+    long zxid = in.readLong();
+    return in.readList(
+        1,
+        change ->
+            new ZnodeChange(
+                TYPES.get(change.readByte()),
+                change.readString(),
+                zxid,
+                OperationFormat.readAclOrOpen(change)));
+  }
+
+  /** Drops all changes. The history begins again after this zxid. */
   public void restart(long zxid) {
     entries.clear();
     first = 0;
@@ -109,18 +134,18 @@ public final class ChangeHistory {
   }
 
   /** The changes of each entry after a zxid, in order. Valid until the next change. */
-  List<List<ZnodeChange>> after(long zxid) {
+  Stream<List<ZnodeChange>> after(long zxid) {
     int low = first;
     int high = entries.size();
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (entries.get(middle).get(0).zxid() <= zxid) {
+      if (new ByteReader(entries.get(middle)).readLong() <= zxid) {
         low = middle + 1;
       } else {
         high = middle;
       }
     }
-    return entries.subList(low, entries.size());
+    return entries.subList(low, entries.size()).stream().map(ChangeHistory::unpack);
   }
 
   /** Number of changes. */

@@ -2,6 +2,7 @@ package io.quorate.server.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.data.Acl;
 import io.quorate.data.WatchEvent;
 import io.quorate.server.tree.ZnodeChange;
 import java.util.ArrayList;
@@ -61,6 +62,30 @@ class ChangeHistoryTest {
     }
     assertThat(history.changeCount()).isBetween(3, 20);
     assertThat(history.floor()).isEqualTo(100 - history.changeCount());
+  }
+
+  @Test
+  void changes_comeBackWithTheirTypesPathsAndAcls() {
+    ChangeHistory history = new ChangeHistory(5, 1 << 20);
+    List<ZnodeChange> changes =
+        List.of(
+            new ZnodeChange(WatchEvent.Type.NODE_DELETED, "/größe", 10, Acl.READ_ONLY),
+            new ZnodeChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/", 10));
+
+    history.add(10, changes);
+
+    assertThat(history.after(0)).containsExactly(changes);
+  }
+
+  @Test
+  void entryWithTooManyBytes_emptiesTheHistoryAndIsTheFloor() {
+    ChangeHistory history = new ChangeHistory(1_000, 1_000);
+    history.add(10, changes(10, 1));
+
+    history.add(20, changes(20, 100));
+
+    assertThat(history.floor()).isEqualTo(20);
+    assertThat(history.after(0)).isEmpty();
   }
 
   @Test
