@@ -2,7 +2,6 @@ package io.quorate.server.node;
 
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Zxid;
-import io.quorate.server.codec.CommandCodec;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.divergence.DigestExchange;
 import io.quorate.server.divergence.Divergence;
@@ -31,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * the {@link DigestExchange}.
  */
 final class ReplicaDriver {
+  /** Size of an entry with several commands, at most. A server decodes an entry in one step. */
+  private static final int BATCH_BYTES_MAX = 64 << 10;
+
   private final int nodeId;
   private final int stateMachineVersionMax;
   private final NodePorts ports;
@@ -123,7 +125,7 @@ final class ReplicaDriver {
       int first = next;
       int bytes = 0;
       while (next < commands.size()
-          && (next == first || bytes + commands.get(next).length <= CommandCodec.BYTES_MAX)) {
+          && (next == first || bytes + commands.get(next).length <= BATCH_BYTES_MAX)) {
         bytes += commands.get(next++).length;
       }
       byte[] payload = new byte[bytes];
