@@ -74,10 +74,10 @@ public final class NodeRunner implements PeerInbox, ClientInbox, AutoCloseable {
   /** The end of the present turn; null if nothing has happened since the last one. */
   private @Nullable ScheduledFuture<?> endOfTurn;
 
-  /** Calls of the present turn, and the time that they took. */
+  /** Calls of the present turn, and when the first one began. */
   private int turnCalls;
 
-  private long turnNanos;
+  private long turnStartNanos;
 
   /**
    * @param loop of one thread; outlives this
@@ -135,12 +135,13 @@ public final class NodeRunner implements PeerInbox, ClientInbox, AutoCloseable {
             new NodePorts(
                 peers, logThread, snapshotThread, clock, random, random, faults, observers));
     logThread.start();
-    snapshotThread.verifyFound();
     loop.execute(
         () -> {
           loopThread = Thread.currentThread();
           running = true;
           call(owned -> owned.start(recovered, rebuilt));
+          // Only now, so that the state is loaded first.
+          snapshotThread.verifyFound();
           ticks =
               loop.scheduleWithFixedDelay(
                   () -> call(Node::tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
@@ -209,7 +210,9 @@ public final class NodeRunner implements PeerInbox, ClientInbox, AutoCloseable {
   }
 
   private void runCalls() {
-    long startNanos = clock.monotonicNanos();
+    if (turnCalls == 0) {
+      turnStartNanos = clock.monotonicNanos();
+    }
     try {
       Node owned = Invariant.present(node, "the node is not started");
       for (Consumer<Node> next = calls.peek(); next != null; next = calls.peek()) {
@@ -221,7 +224,6 @@ public final class NodeRunner implements PeerInbox, ClientInbox, AutoCloseable {
       running = false;
       faults.fatal("node " + config.serverId(), e);
     }
-    turnNanos += clock.monotonicNanos() - startNanos;
   }
 
   private void endTurnSoon() {
@@ -243,9 +245,9 @@ public final class NodeRunner implements PeerInbox, ClientInbox, AutoCloseable {
           }
         });
     runCalls();
+    long turnNanos = clock.monotonicNanos() - turnStartNanos;
     observers.forEach(each -> each.turnTaken(turnCalls, turnNanos));
     turnCalls = 0;
-    turnNanos = 0;
   }
 
   // --- any thread --------------------------------------------------------------------------------

@@ -86,7 +86,7 @@ public final class SnapshotThread implements SnapshotPort, AutoCloseable {
         });
   }
 
-  /** Verifies the snapshots that the recovery did not read. Called before anything else. */
+  /** Verifies the snapshots that the recovery did not read. */
   public void verifyFound() {
     run(storage::verifySnapshots);
   }

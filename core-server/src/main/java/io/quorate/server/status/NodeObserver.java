@@ -97,7 +97,7 @@ public interface NodeObserver {
    * A turn is over, in real time.
    *
    * @param calls of the node in this turn
-   * @param nanos that they took together
+   * @param nanos from the first call to the end of the turn
    */
   default void turnTaken(int calls, long nanos) {}
 
