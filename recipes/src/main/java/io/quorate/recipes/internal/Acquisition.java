@@ -478,7 +478,9 @@ public final class Acquisition<G> {
 
   /** Has no effect on a request that was answered. */
   private void withdraw() {
-    fail(new CancellationException());
+    if (!over) {
+      fail(new CancellationException());
+    }
   }
 
   private void fail(Throwable failure) {
