@@ -1,7 +1,6 @@
 package io.quorate.samples.benchmark;
 
 import io.quorate.samples.benchmark.Results.Result;
-import io.quorate.samples.benchmark.Workload.Group;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -121,7 +120,7 @@ final class BenchmarkMain {
     Map<Side, List<Measured>> measured = new EnumMap<>(Side.class);
     workload.sides().forEach(side -> measured.put(side, new ArrayList<>()));
     Result result = new Result(workload.id, measured);
-    if (workload.group != Group.FAILOVER) {
+    if (!workload.group.measuresPause()) {
       for (Side side : workload.sides()) {
         warmUp(processes, workload, side);
       }

@@ -6,9 +6,12 @@ import io.quorate.samples.benchmark.Results.Result;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,6 +39,21 @@ class BenchmarkTest {
     assertThat(Chart.of(results)).contains("reads, 16 connections x 32").contains(">3.0<");
   }
 
+  @Test
+  void servers_haveTheJvmOptionsOfTheStartScript() throws Exception {
+    String script = Files.readString(Path.of("../core-server/cli/src/main/dist/bin/quorate"));
+    String forServers = script.substring(script.indexOf("server | ensemble)")).split(";;", 2)[0];
+
+    assertThat(Ensemble.FLAGS)
+        .filteredOn(flag -> flag.startsWith("-XX:"))
+        .isEqualTo(
+            Pattern.compile("-XX:[\\w+=-]+")
+                .matcher(forServers)
+                .results()
+                .map(MatchResult::group)
+                .toList());
+  }
+
   private static List<Measured> perSecond(long... rates) {
     return LongStream.of(rates)
         .mapToObj(rate -> new Measured(rate, 0, 1_000_000_000, 1, 1, 1, 1))
@@ -50,7 +68,7 @@ class BenchmarkTest {
     String options = "--rounds 1 --millis 1 --znodes 2000 --dir " + directory;
     String workloads =
         " leader-kill writes-16x32 creates-16x1 insert ycsb-d get delete lock-ten lock-shared"
-            + " config register queue-many";
+            + " config register queue-many kill-all";
 
     int exit =
         BenchmarkMain.run(

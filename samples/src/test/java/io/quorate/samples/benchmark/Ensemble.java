@@ -4,9 +4,12 @@ import io.quorate.server.embedded.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
@@ -193,6 +196,40 @@ final class Ensemble implements AutoCloseable {
         };
       }
     }
+  }
+
+  /** Measures the time from the start until any server opens a session, which is a write. */
+  Measured killAndStartAll() throws IOException, InterruptedException {
+    Arrays.stream(processes).forEach(Process::destroyForcibly);
+    for (Process process : processes) {
+      process.waitFor();
+    }
+    long startNanos = System.nanoTime();
+    List<FutureTask<Long>> opened = new ArrayList<>();
+    for (int i = 0; i < SERVERS; i++) {
+      start(i);
+      String address = "127.0.0.1:" + ports.get(i).client();
+      opened.add(new FutureTask<>(() -> timeOfFirstSession(address)));
+      new Thread(opened.get(i)).start();
+    }
+    long firstNanos = Long.MAX_VALUE;
+    try {
+      for (FutureTask<Long> each : opened) {
+        firstNanos = Math.min(firstNanos, each.get());
+      }
+    } catch (ExecutionException e) {
+      throw new IOException(e.getCause());
+    }
+    Recorder recorder = new Recorder();
+    recorder.add(startNanos, firstNanos);
+    return recorder.measured();
+  }
+
+  private static long timeOfFirstSession(String address) throws IOException, InterruptedException {
+    RawConnection connection = RawConnection.open(address, 1);
+    long nanos = System.nanoTime();
+    connection.close();
+    return nanos;
   }
 
   private void startAgain(int index) throws IOException, InterruptedException {

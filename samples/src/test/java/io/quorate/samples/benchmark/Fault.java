@@ -1,12 +1,14 @@
 package io.quorate.samples.benchmark;
 
-/** What happens to the leader during a round. */
+/** What happens to the servers in a round. */
 enum Fault {
   NONE,
-  /** SIGKILL, and a start when the clients can write again. */
+  /** SIGKILL for the leader, and a start when the clients can write again. */
   KILLED,
-  /** SIGSTOP, and SIGCONT when the clients can write again. */
+  /** SIGSTOP for the leader, and SIGCONT when the clients can write again. */
   FROZEN,
-  /** SIGTERM, and a start at once. */
-  RESTARTED
+  /** SIGTERM for the leader, and a start at once. */
+  RESTARTED,
+  /** SIGKILL for all servers after the round, and a start at once. */
+  ALL_KILLED
 }

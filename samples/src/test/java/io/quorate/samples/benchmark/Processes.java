@@ -42,6 +42,10 @@ final class Processes implements AutoCloseable {
       loads.put(side, load);
     }
     load.start(workload, round, millis, ensemble.pids());
+    if (workload.fault == Fault.ALL_KILLED) {
+      load.result();
+      return ensemble.killAndStartAll();
+    }
     try (Ensemble.Repair repair = ensemble.fail(workload.fault)) {
       return load.result();
     }

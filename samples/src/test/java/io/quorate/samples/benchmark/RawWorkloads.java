@@ -94,6 +94,13 @@ final class RawWorkloads {
               "YCSB " + mix.name.substring(5).toUpperCase(Locale.ROOT),
               round -> run(round, mix, many, MANY, 16, 32)));
     }
+    all.add(
+        new Workload(
+            Group.RESTART,
+            "kill-all",
+            "killed with a million znodes",
+            Fault.ALL_KILLED,
+            round -> run(round, YCSB.get(0), many, MANY, 16, 32)));
     return all;
   }
 

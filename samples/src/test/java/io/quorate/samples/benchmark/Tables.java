@@ -37,7 +37,7 @@ final class Tables {
             .toList();
     List<String> heads = new ArrayList<>(List.of(""));
     sides.forEach(side -> heads.add(side.title));
-    if (group != Group.FAILOVER) {
+    if (!group.measuresPause()) {
       heads.addAll(List.of("median ms", "99% ms", "CPU s per million"));
     }
     List<List<String>> lines = new ArrayList<>();
@@ -56,7 +56,7 @@ final class Tables {
     Stream<String> results =
         sides.stream().map(side -> row.rounds().containsKey(side) ? result(group, row, side) : "");
     Stream<String> details =
-        group == Group.FAILOVER
+        group.measuresPause()
             ? Stream.empty()
             : Stream.of(
                 details(row, sides, "%.2f", each -> each.medianNanos() / 1e6),
@@ -69,7 +69,7 @@ final class Tables {
 
   private static String result(Group group, Result row, Side side) {
     String result =
-        group == Group.FAILOVER
+        group.measuresPause()
             ? String.format(
                 Locale.ROOT,
                 "%.1f s, %.0f failed",

@@ -19,8 +19,9 @@ final class Workload {
         Side.ZOOKEEPER_ON_QUORATE,
         Side.QUORATE),
     RECIPES("Recipes", Side.CURATOR, Side.QUORATE),
-    /** Runs last, because its znodes stay in the servers. */
-    YCSB("A million znodes", Side.ZOOKEEPER, Side.QUORATE);
+    /** Runs late, because its znodes stay in the servers. */
+    YCSB("A million znodes", Side.ZOOKEEPER, Side.QUORATE),
+    RESTART("All servers fail", Side.ZOOKEEPER, Side.QUORATE);
 
     final String title;
 
@@ -32,9 +33,14 @@ final class Workload {
       this.sides = List.of(sides);
     }
 
+    /** Whether the result is the longest pause instead of a rate. */
+    boolean measuresPause() {
+      return this == FAILOVER || this == RESTART;
+    }
+
     /** Returns how good a result is: the rate, or the inverse of the longest pause. */
     double score(Measured measured) {
-      return this == FAILOVER ? 1e9 / measured.longestNanos() : measured.perSecond();
+      return measuresPause() ? 1e9 / measured.longestNanos() : measured.perSecond();
     }
   }
 
