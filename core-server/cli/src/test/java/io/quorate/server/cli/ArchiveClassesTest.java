@@ -15,8 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Goal: tools and servers use the archived classes, and ignore an outdated archive. */
 class ArchiveClassesTest {
   @Test
-  void archivesAreUsed_untilAJarChanges(@TempDir Path directory) throws Exception {
-    Path home = install(directory.resolve("with blank"));
+  void archivesAreUsed_untilAJarChanges(@TempDir Path home) throws Exception {
+    install(home);
     String logged = "QUORATE_OPTS=-Xlog:class+load bin/quorate ";
     String archived = "QuorateMain source: shared objects file";
 
@@ -30,7 +30,7 @@ class ArchiveClassesTest {
   }
 
   /** Creates a distribution from the class path of this test. Java archives only jars. */
-  private static Path install(Path home) throws IOException {
+  private static void install(Path home) throws IOException {
     Path bin = Files.createDirectories(home.resolve("bin"));
     for (String script : List.of("quorate", "archive-classes")) {
       Files.copy(Path.of("src/main/dist/bin", script), bin.resolve(script));
@@ -49,7 +49,6 @@ class ArchiveClassesTest {
         Files.copy(Path.of(entry), jar);
       }
     }
-    return home;
   }
 
   private static String run(Path home, String command) throws IOException, InterruptedException {
