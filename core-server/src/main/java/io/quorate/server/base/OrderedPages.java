@@ -222,7 +222,7 @@ public abstract class OrderedPages<S> {
     }
     full.removeFrom(kept);
     full.resize(kept);
-    updateHeads(full, kept - 1);
+    updateHeads(full, kept - 1); // with a new last key, the prefix may be longer
     add(above, at + 1, right.slot(0), right);
   }
 
@@ -371,7 +371,7 @@ public abstract class OrderedPages<S> {
   private void updateHeads(Page<S> page, int changed) {
     int last = page.count - 1;
     int before = page.prefixLength;
-    if (changed == 0 || changed == last) {
+    if (changed == 0 || changed == last) { // these two keys determine the prefix
       page.prefixLength = sharedLength(keyArray(page.slot(0)), keyArray(page.slot(last)));
     }
     if (page.prefixLength == before) {
@@ -428,7 +428,8 @@ public abstract class OrderedPages<S> {
         return middle;
       }
     }
-    // The heads were meaningless if the key has another prefix. It is outside the page then.
+    // The search assumed that the key starts with the page's prefix. Otherwise, the key sorts
+    // before or after all slots.
     int order = comparePrefix(page, key, from, to);
     if (order != 0) {
       low = order < 0 ? page.count : 0;

@@ -32,7 +32,7 @@ public final class XxHash64 {
         : hashStripes(bytes, offset, bytes, offset + STRIPE_BYTES, offset + length, seed);
   }
 
-  /** Hashes a header of at most 32 bytes and a payload like one array, without a copy of both. */
+  /** Hashes a header of at most 32 bytes, followed by a payload. Copies at most 32 bytes. */
   public static long hash(byte[] header, byte[] payload, long seed) {
     int taken = Math.min(payload.length, STRIPE_BYTES - header.length);
     byte[] first = Arrays.copyOf(header, header.length + taken);

@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The newest changes of the tree. A client that connects to this server gets the events that it has
  * missed from here. The history contains every change above {@link #floor}. It drops the oldest
- * entries, and never a part of an entry. Confined to the node thread.
+ * commands, and never a part of a command. Confined to the node thread.
  *
  * <pre>
  *   zxid   ...  7  8      9  12  15      16 ...
  *          dropped | floor | kept         | not applied yet
  * </pre>
  *
- * <p>The changes of an entry are packed into one array. They outlive the next garbage collection,
- * and its pause grows with the number of objects that it copies.
+ * <p>The changes of a command are packed into one array. This shortens garbage collection pauses,
+ * because the collector copies fewer objects.
  *
  * <pre>
  *   | zxid long | n int | n times: type byte, path string, acl |
@@ -32,7 +32,7 @@ public final class ChangeHistory {
   /** Approximate memory of an array without its contents, and of the reference to it. */
   private static final long ARRAY_BYTES = 32;
 
-  /** Limits the time to pack one entry, such as the end of a session with many ephemerals. */
+  /** Limits the time to pack one command, such as the end of a session with many ephemerals. */
   private static final long PACKED_BYTES_MAX = 8 << 20;
 
   private static final int USUAL_BYTES = 128;
@@ -42,8 +42,8 @@ public final class ChangeHistory {
   private final int changesMax;
   private final long bytesMax;
 
-  /** The changes of each entry, in order, from index {@link #first} on. */
-  private final ArrayList<byte[]> entries = new ArrayList<>();
+  /** The changes of each command, in order, from index {@link #first} on. */
+  private final ArrayList<byte[]> commands = new ArrayList<>();
 
   private int first;
   private long floor;
@@ -60,9 +60,12 @@ public final class ChangeHistory {
     this.bytesMax = bytesMax;
   }
 
-  /** Adds the changes of an entry. Call this for each applied entry, in order. */
+  /**
+   * Adds the changes of a command. Call this for each applied command, in order. Empties the
+   * history if the packed changes exceed 8 MiB or its own size.
+   */
   public void add(long zxid, List<ZnodeChange> changes) {
-    Invariant.check(zxid > newest, "an entry after 0x%x expected, found 0x%x", newest, zxid);
+    Invariant.check(zxid > newest, "a command after 0x%x expected, found 0x%x", newest, zxid);
     newest = zxid;
     if (changes.isEmpty()) {
       return;
@@ -72,22 +75,22 @@ public final class ChangeHistory {
       restart(zxid);
       return;
     }
-    entries.add(added);
+    commands.add(added);
     changeCount += changes.size();
     bytes += ARRAY_BYTES + added.length;
     while (changeCount > changesMax || bytes > bytesMax) {
-      ByteReader oldest = new ByteReader(entries.set(first++, DROPPED));
+      ByteReader oldest = new ByteReader(commands.set(first++, DROPPED));
       bytes -= ARRAY_BYTES + oldest.left();
       floor = oldest.readLong();
       changeCount -= oldest.readInt();
     }
-    if (first > entries.size() / 2) {
-      entries.subList(0, first).clear();
+    if (first > commands.size() / 2) {
+      commands.subList(0, first).clear();
       first = 0;
     }
   }
 
-  /** Packs the changes of an entry. Returns null if they are too large to keep. */
+  /** Packs the changes of a command. Returns null if they are too large to keep. */
   private byte @Nullable [] pack(long zxid, List<ZnodeChange> changes) {
     ByteWriter out = new ByteWriter(USUAL_BYTES).putLong(zxid).putInt(changes.size());
     for (ZnodeChange change : changes) {
@@ -115,7 +118,7 @@ public final class ChangeHistory {
 
   /** Drops all changes. The history begins again after this zxid. */
   public void restart(long zxid) {
-    entries.clear();
+    commands.clear();
     first = 0;
     changeCount = 0;
     bytes = 0;
@@ -133,19 +136,19 @@ public final class ChangeHistory {
     return floor <= zxid;
   }
 
-  /** The changes of each entry after a zxid, in order. Valid until the next change. */
+  /** The changes of each command after a zxid, in order. Valid until the next change. */
   Stream<List<ZnodeChange>> after(long zxid) {
     int low = first;
-    int high = entries.size();
+    int high = commands.size();
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (new ByteReader(entries.get(middle)).readLong() <= zxid) {
+      if (new ByteReader(commands.get(middle)).readLong() <= zxid) {
         low = middle + 1;
       } else {
         high = middle;
       }
     }
-    return entries.subList(low, entries.size()).stream().map(ChangeHistory::unpack);
+    return commands.subList(low, commands.size()).stream().map(ChangeHistory::unpack);
   }
 
   /** Number of changes. */
