@@ -99,6 +99,9 @@ final class SimClient {
   private long timer;
   private boolean idle;
 
+  /** Whether restarts that earlier deaths have scheduled are cancelled. */
+  private boolean silenced;
+
   SimClient(Simulation simulation, World world, SimConfig config, int index) {
     this.simulation = simulation;
     this.world = world;
@@ -182,6 +185,7 @@ final class SimClient {
     }
     life++;
     closing = false;
+    silenced = false;
     List<String> servers = new ArrayList<>();
     for (Machine server : simulation.machines()) {
       servers.add(String.valueOf(server.id()));
@@ -238,11 +242,18 @@ final class SimClient {
   /** The process dies; another one begins later, with a session of its own. */
   void die(long downTimeNanos) {
     end();
-    world.after(downTimeNanos, this::start);
+    world.after(
+        downTimeNanos,
+        () -> {
+          if (!silenced) {
+            start();
+          }
+        });
   }
 
   /** The process dies; no other one begins by itself. */
   void fallSilent() {
+    silenced = true;
     end();
   }
 
@@ -559,8 +570,7 @@ final class SimClient {
         world.marks().hit(Mark.LOST);
       }
     } else if (output instanceof SessionOutput.Closed) {
-      end();
-      world.after(random.between(1, 300) * MILLI, this::start);
+      die(random.between(1, 300) * MILLI);
     }
   }
 

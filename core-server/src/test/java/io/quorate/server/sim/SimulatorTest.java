@@ -51,6 +51,12 @@ class SimulatorTest {
    */
   private static final Set<Mark> NEVER = EnumSet.of(Mark.SYNC_TRUNC);
 
+  /** In this run, a scheduled restart of a client is due after the end has silenced it. */
+  @Test
+  void silencedClient_doesNotStartAgain() {
+    assertThat(run(0x2a6).violation()).isNull();
+  }
+
   @Test
   void fixedSeeds_passAndReachEveryMark() throws InterruptedException {
     Totals totals = new Totals();
