@@ -50,6 +50,10 @@ final class TestEnsemble {
   private final List<String> trace = new ArrayList<>();
   private final TreeMap<Long, Integer> leaders = new TreeMap<>();
   private final TreeMap<Long, Long> committed = new TreeMap<>();
+
+  /** By zxid, the epoch of the leader that committed the entry first. */
+  private final Map<Long, Long> committedIn = new TreeMap<>();
+
   private final TreeMap<SyncPlan.Kind, Integer> plans = new TreeMap<>();
   private long nowNanos = 1;
   private long wallMillis = 1_000;
@@ -420,6 +424,7 @@ final class TestEnsemble {
     } else if (effect instanceof Effect.Deliver deliver) {
       for (LogEntry entry : deliver.entries()) {
         node.apply(entry);
+        committedIn.putIfAbsent(entry.zxid(), node.replica().status().epoch());
         Long known = committed.putIfAbsent(entry.zxid(), entry.chainHash());
         if (known != null && known != entry.chainHash()) {
           throw new AssertionError("two entries committed at " + Zxid.format(entry.zxid()));
@@ -529,6 +534,7 @@ final class TestEnsemble {
     }
     for (int i = 0; i < ids.size() && ids.zxidAt(i) <= zxid; i++) {
       committed.putIfAbsent(ids.zxidAt(i), ids.hashAt(i));
+      committedIn.putIfAbsent(ids.zxidAt(i), leader.replica().status().epoch());
     }
   }
 
@@ -544,7 +550,7 @@ final class TestEnsemble {
   private void checkCut(int id, long afterZxid) {
     LogIdentifiers ids = node(id).disk().ids();
     for (Map.Entry<Long, Long> entry : committed.tailMap(afterZxid, false).entrySet()) {
-      if (ids.contains(entry.getKey(), entry.getValue())) {
+      if (mustKeep(id, ids, entry)) {
         throw new AssertionError("server " + id + " cuts committed " + describe(entry.getKey()));
       }
     }
@@ -554,12 +560,19 @@ final class TestEnsemble {
   private void checkSwitch(int id, LogIdentifiers before) {
     LogIdentifiers ids = node(id).disk().ids();
     for (Map.Entry<Long, Long> entry : committed.tailMap(ids.baseZxid(), false).entrySet()) {
-      if (before.contains(entry.getKey(), entry.getValue())
-          && !ids.contains(entry.getKey(), entry.getValue())) {
+      if (mustKeep(id, before, entry) && !ids.contains(entry.getKey(), entry.getValue())) {
         throw new AssertionError(
             "server " + id + " exchanges its log and loses " + describe(entry.getKey()));
       }
     }
+  }
+
+  /** Z10: whether the log has the entry, and the server has reached the epoch of its commit. */
+  private boolean mustKeep(int id, LogIdentifiers log, Map.Entry<Long, Long> entry) {
+    HardState promise = node(id).disk().hardState();
+    long epoch = Math.max(promise == null ? 0 : promise.epoch(), Zxid.epoch(log.lastZxid()));
+    return log.contains(entry.getKey(), entry.getValue())
+        && committedIn.getOrDefault(entry.getKey(), 0L) <= epoch;
   }
 
   /** Nobody says that more is durable than its disk has. */

@@ -14,7 +14,7 @@ record MutantHunt(Mutant mutant, Preset preset) {
   private static final String STATE = SERVER + "statemachine/";
   private static final String STORAGE = SERVER + "storage/file/";
 
-  /** In the order of the table in docs/testing.md. The first twelve cost others their data. */
+  /** The first twelve are mistakes that have lost data in other systems. */
   static final List<MutantHunt> ALL =
       List.of(
           hunt(
@@ -139,6 +139,13 @@ record MutantHunt(Mutant mutant, Preset preset) {
                   .and(
                       "    node.emit(new Effect.Synced(",
                       "    unacknowledged.add(follower.peer);\n    node.emit(new Effect.Synced("),
+              Preset.CRASH),
+          hunt(
+              "cut-too-deep",
+              REPLICATION + "SyncPlan.java",
+              "return cutTo(leader, ours);",
+              "return cutTo(leader, leader.floor(Math.max(leader.baseZxid(),"
+                  + " position.floorZxid())));",
               Preset.CRASH),
           hunt(
               "ephemeral-index-not-rebuilt",

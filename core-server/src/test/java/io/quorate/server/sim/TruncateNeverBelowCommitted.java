@@ -1,8 +1,18 @@
 package io.quorate.server.sim;
 
+import io.quorate.data.Zxid;
+import io.quorate.server.replication.HardState;
+import io.quorate.server.replication.LogEntry;
 import io.quorate.server.replication.Recovered;
 
-/** Z10: no cut and no installed history makes a server drop an entry that is committed. */
+/**
+ * Z10: no cut and no installed history makes a server drop an entry that was committed in its epoch
+ * or before.
+ *
+ * <p>A server that has missed the committing epoch may still follow a deposed leader and drop its
+ * copy. That copy was not part of the majority, because only servers that have promised an epoch
+ * acknowledge in it. The script {@code deposed-leader-cuts.txt} shows the case.
+ */
 final class TruncateNeverBelowCommitted extends Checker {
   private final Ghost ghost;
 
@@ -13,25 +23,35 @@ final class TruncateNeverBelowCommitted extends Checker {
 
   @Override
   void truncating(Machine machine, long afterZxid) {
-    long common = ghost.commonWith(machine.log());
+    long kept = mustKeep(machine);
     require(
-        afterZxid >= common,
+        afterZxid >= kept,
         machine.id(),
         "cuts its log after 0x%x though 0x%x is committed",
         afterZxid,
-        common);
+        kept);
   }
 
   @Override
   void replacing(Machine machine, Recovered installed) {
-    long common = ghost.commonWith(machine.log());
+    long kept = mustKeep(machine);
     DurableLog next = new DurableLog();
     next.replaced(installed.log());
     require(
-        ghost.commonWith(next) >= common,
+        ghost.commonWith(next) >= kept,
         machine.id(),
         "installs a history that ends at 0x%x though it held committed 0x%x",
         installed.log().lastZxid(),
-        common);
+        kept);
+  }
+
+  /** Returns the zxid up to which the server must keep its log. */
+  private long mustKeep(Machine machine) {
+    HardState promise = machine.record().hardState();
+    // The log counts too, so that the rule also holds for a server that forgets its promise.
+    long epoch =
+        Math.max(promise == null ? 0 : promise.epoch(), Zxid.epoch(machine.log().lastZxid()));
+    LogEntry last = ghost.lastBelowEpoch(epoch + 1);
+    return last == null ? Zxid.NONE : Math.min(last.zxid(), ghost.commonWith(machine.log()));
   }
 }
