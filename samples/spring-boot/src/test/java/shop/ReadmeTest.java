@@ -67,6 +67,7 @@ class ReadmeTest {
       token = ((java.util.concurrent.Callable<?>) program).call();
     }
 
+    client.sync(); // the two clients may use different servers
     assertThat(client.exists("/locks/invoice-7")).isPresent();
     assertThat((Long) token).isPositive();
     System.out.println("README       fencing token 0x" + Long.toHexString((Long) token));

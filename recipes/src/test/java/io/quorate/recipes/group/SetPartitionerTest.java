@@ -307,6 +307,7 @@ class SetPartitionerTest extends EnsembleFixture {
     SetPartitioner a = member(client("a"), "a", 4).start();
     a.await(LONG);
     Map<String, Long> before = tokens(a);
+    operator.sync(); // the two clients may use different servers
     long life = get(operator.getAsync(path + "/member-a")).stat().czxid();
 
     operator.delete(path + "/member-a");

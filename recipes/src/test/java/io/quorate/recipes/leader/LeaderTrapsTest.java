@@ -204,6 +204,7 @@ class LeaderTrapsTest extends EnsembleFixture {
     QuorateClient operator = client("operator");
     LeaderLatch latch = listening(client, "a");
     Term term = latch.await(LONG);
+    operator.sync(); // the two clients may use different servers
     String own = path + "/" + operator.children(path).names().get(0);
 
     operator.multi(Op.delete(own), Op.delete(path));
@@ -496,6 +497,7 @@ class LeaderTrapsTest extends EnsembleFixture {
     LeaderLatch latch = listening(client("a"), "a");
     Term term = latch.await(LONG);
 
+    operator.sync(); // the two clients may use different servers
     operator.delete(path + "/" + operator.children(path).names().get(0));
 
     assertThat(take(told)).isEqualTo("+" + term.fencingToken());

@@ -35,13 +35,15 @@ class RecallTest extends LockTestBase {
   @Test
   void l15_holder_hearsOnceHoweverOftenAsked_andKeepsLockAndData() throws InterruptedException {
     QuorateClient admin = client("admin");
-    DistributedLock asked = recipes("asker").lock(path);
+    QuorateClient asker = client("asker");
+    DistributedLock asked = Quorate.on(asker).lock(path);
     assertThat(asked.recall()).as("nobody holds it").isEmpty();
     Grant grant = recipes("holder").lock(path).acquire(LONG);
     BlockingQueue<String> heard = new LinkedBlockingQueue<>();
     BlockingQueue<GrantLoss> lost = new LinkedBlockingQueue<>();
     grant.onRecall(() -> heard.add("early")).onLost(lost::add);
 
+    asker.sync(); // the two clients may use different servers
     List<LockHolder> who = asked.recall();
 
     assertThat(take(heard)).isEqualTo("early");
@@ -109,6 +111,7 @@ class RecallTest extends LockTestBase {
     two.close();
     WriteGrant writer = get(writing);
     writer.onRecall(() -> heard.add("writer"));
+    asker.sync(); // the two clients may use different servers
     assertThat(asked.recall()).extracting(LockHolder::clientName).containsExactly("writer");
     assertThat(take(heard)).isEqualTo("writer");
     try (Grant reader = writer.downgrade();
@@ -121,7 +124,8 @@ class RecallTest extends LockTestBase {
   @Test
   void permits_hearOnlyWhenAsked_alsoThoseThatWereWaitedFor() throws InterruptedException {
     QuorateClient client = client("second");
-    DistributedSemaphore asked = recipes("asker").semaphore(path, 2);
+    QuorateClient asker = client("asker");
+    DistributedSemaphore asked = Quorate.on(asker).semaphore(path, 2);
     assertThat(asked.recall()).as("no such znode yet").isEmpty();
     Grant first = recipes("first").semaphore(path, 2).permits(2).acquire(LONG);
     CompletableFuture<Grant> waiting = Quorate.on(client).semaphore(path, 2).acquireAsync(LONG);
@@ -136,6 +140,7 @@ class RecallTest extends LockTestBase {
       get(client.syncAsync());
     }
 
+    asker.sync(); // the two clients may use different servers
     mayHear.set(true);
     assertThat(asked.recall()).extracting(LockHolder::clientName).containsExactly("second");
 

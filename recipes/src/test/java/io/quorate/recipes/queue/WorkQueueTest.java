@@ -554,7 +554,8 @@ class WorkQueueTest {
 
   @Test
   void q7_higherPrioritiesGoFirst_alsoWhenTheyComeLater() throws InterruptedException {
-    WorkQueue<String> queue = queue(client("a"));
+    QuorateClient client = client("a");
+    WorkQueue<String> queue = queue(client);
     WorkQueue<String> other = queue(client("b"));
     queue.priority(1).put("low");
     queue.priority(1).put("low2");
@@ -562,6 +563,7 @@ class WorkQueueTest {
 
     assertThat(takeAll(queue, 2)).containsExactly("high", "low");
     other.priority(9).put("high2");
+    client.sync(); // the two clients may use different servers
     assertThat(takeAll(queue, 2)).containsExactly("high2", "low2");
   }
 
@@ -613,6 +615,7 @@ class WorkQueueTest {
     }
 
     assertThat(refused).isEqualTo(150);
+    clients.get(0).sync(); // the other producers may use different servers
     WorkQueue<String> consumer = queues.get(0).capacity(50);
     assertThat(consumer.sizes().ready()).isEqualTo(50);
     Item<String> one = take(consumer);
@@ -762,11 +765,13 @@ class WorkQueueTest {
 
   @Test
   void itemOfATakerThatIsGone_isInFlightUntilSomebodyTakes() throws InterruptedException {
-    WorkQueue<String> producer = queue(client("p"));
+    QuorateClient producing = client("p");
+    WorkQueue<String> producer = queue(producing);
     producer.put("x");
     QuorateClient gone = client("gone");
     take(queue(gone));
     gone.close();
+    producing.sync(); // the two clients may use different servers
     assertThat(producer.sizes()).isEqualTo(new QueueSizes(0, 1, 0, 0));
 
     assertThat(take(producer).attempt()).isEqualTo(2);

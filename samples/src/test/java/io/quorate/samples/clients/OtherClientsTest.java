@@ -109,11 +109,14 @@ class OtherClientsTest {
       program.awaitLine("CONNECTED_STATE");
       program.tell("create /from-c");
       program.awaitLine("rc = 0");
+      ours.sync(); // the two clients may use different servers
       assertThat(ours.exists("/from-c")).isPresent();
 
       withoutTheLeader(
           () -> {
             ours.set("/from-c", "ours".getBytes(UTF_8));
+            program.tell("sync /from-c");
+            program.awaitLine("rc = 0");
             program.tell("get /from-c");
             return program.awaitLine("ours");
           });

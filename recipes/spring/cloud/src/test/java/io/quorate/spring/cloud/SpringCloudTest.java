@@ -162,6 +162,7 @@ class SpringCloudTest {
       EmbeddedEnsemble ensemble, QuorateClient client) throws Exception {
     long lost =
         pay.getBean(CuratorFramework.class).getZookeeperClient().getZooKeeper().getSessionId();
+    client.sync(); // Curator may use another server
     assertThat(owners(client)).containsExactly(lost);
 
     ensemble.killLeader();
@@ -181,7 +182,8 @@ class SpringCloudTest {
   }
 
   @Test
-  void balancedCall_needsNoServer(EmbeddedEnsemble ensemble) {
+  void balancedCall_needsNoServer(EmbeddedEnsemble ensemble) throws InterruptedException {
+    pay.getBean(QuorateClient.class).sync(); // Curator may use another server
     assertThat(call()).isEqualTo("hello");
 
     ensemble.ids().forEach(ensemble::kill);
@@ -197,6 +199,7 @@ class SpringCloudTest {
         Registration two = quorate.register("stock", Instance.at("10.0.0.2", 443)).start()) {
       one.await(PATIENCE);
       two.await(PATIENCE);
+      pay.getBean(QuorateClient.class).sync(); // the two clients may use different servers
       assertThat(nextTwo(balancer)).containsExactlyInAnyOrder("10.0.0.1", "10.0.0.2");
 
       one.drain();
