@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** {@code samples/benchmark}: lets all sides work in turn, and compares them round by round. */
@@ -23,13 +24,23 @@ final class BenchmarkMain {
   private static final String TABLES_BEGIN = "<!-- written by samples/benchmark --publish -->\n";
   private static final String TABLES_END = "<!-- end of the tables -->\n";
 
+  private static final String SOAK = "writes-16x32";
+  private static final long SOAK_INTERVAL_MILLIS = 30_000;
+
   /** A smaller difference between two rounds is noise. */
   private static final double FASTER = 1.05;
+
+  /** The JVM optimizes a method after at most so many calls ({@code Tier4CompileThreshold}). */
+  private static final long WARM_OPERATIONS = 15_000;
+
+  /** A slow workload waits for these operations for at most so many rounds. */
+  private static final int WARM_ROUNDS_MAX = 15;
 
   private int rounds = 5;
   private long millis = 2000;
   private int znodes = 1_000_000;
   private Path directory = Path.of("samples", "target", "benchmark");
+  private int soakMinutes;
   private boolean publish;
   private final List<Workload> workloads = new ArrayList<>();
 
@@ -54,7 +65,10 @@ final class BenchmarkMain {
   static int run(PrintStream out, String... args) throws IOException, InterruptedException {
     BenchmarkMain benchmark = new BenchmarkMain(out);
     benchmark.parse(args);
-    return benchmark.publish ? benchmark.publish() : benchmark.measure();
+    if (benchmark.publish) {
+      return benchmark.publish();
+    }
+    return benchmark.soakMinutes > 0 ? benchmark.soak() : benchmark.measure();
   }
 
   private void parse(String... args) {
@@ -68,6 +82,7 @@ final class BenchmarkMain {
         case "--millis" -> millis = Long.parseLong(args[++i]);
         case "--znodes" -> znodes = Integer.parseInt(args[++i]);
         case "--dir" -> directory = Path.of(args[++i]);
+        case "--soak" -> soakMinutes = Integer.parseInt(args[++i]);
         case "--publish" -> publish = true;
         default -> workloads.add(Workload.of(args[i]));
       }
@@ -85,8 +100,7 @@ final class BenchmarkMain {
       stored = results; // older results can't be compared with the new ones
     }
     List<Workload> chosen = all ? Workload.ALL : workloads;
-    deleteRecursively(directory.resolve("processes"));
-    try (Processes processes = new Processes(directory.resolve("processes"), znodes)) {
+    try (Processes processes = processes(Ensemble.FLAGS)) {
       for (Workload workload : chosen) {
         progress("%d of %d: %s ", chosen.indexOf(workload) + 1, chosen.size(), workload.id);
         try {
@@ -105,6 +119,38 @@ final class BenchmarkMain {
     }
     out.println("These workloads failed: " + String.join(" ", failed));
     return 1;
+  }
+
+  /** Loads Quorate alone, and prints its latency and its memory for each interval. */
+  private int soak() throws IOException, InterruptedException {
+    if (!workloads.isEmpty()) {
+      throw new IllegalArgumentException("--soak always runs " + SOAK + " and takes no workload");
+    }
+    List<String> flags = new ArrayList<>(Ensemble.FLAGS);
+    flags.add("-Xmx512m"); // the default of the start script
+    try (Processes processes = processes(flags)) {
+      out.print("warming up ");
+      warmUp(processes, Workload.of(SOAK), Side.QUORATE);
+      int intervals = (int) (TimeUnit.MINUTES.toMillis(soakMinutes) / SOAK_INTERVAL_MILLIS);
+      for (int interval = 1; interval <= intervals; interval++) {
+        Measured measured =
+            processes.run(Workload.of(SOAK), Side.QUORATE, interval, SOAK_INTERVAL_MILLIS);
+        progress(
+            "%,.0f writes/s, median %.1f ms, 99%% %.1f ms, longest %.0f ms, resident MiB %s",
+            measured.perSecond(),
+            measured.medianNanos() / 1e6,
+            measured.slowNanos() / 1e6,
+            measured.longestNanos() / 1e6,
+            processes.ensemble(Side.QUORATE).residentMebibytes());
+      }
+    }
+    out.println();
+    return 0;
+  }
+
+  private Processes processes(List<String> flags) throws IOException {
+    deleteRecursively(directory.resolve("processes"));
+    return new Processes(directory.resolve("processes"), znodes, flags);
   }
 
   private static String conditions() {
@@ -135,15 +181,19 @@ final class BenchmarkMain {
     return result;
   }
 
-  /** Repeats a workload until it no longer becomes faster, so that the JVM has compiled it. */
+  /** Repeats a workload until the JVM has compiled it and it no longer becomes faster. */
   private void warmUp(Processes processes, Workload workload, Side side)
       throws IOException, InterruptedException {
     double best = 0;
-    int round = 0;
-    for (int slower = 0; slower < 2; round--) {
-      double rate = processes.run(workload, side, round, millis).perSecond();
-      slower = rate < best * FASTER ? slower + 1 : 0;
-      best = Math.max(best, rate);
+    long operations = 0;
+    int steadyRounds = 0;
+    boolean compiled = false;
+    for (int done = 0; !compiled || steadyRounds < 2; done++) {
+      Measured measured = processes.run(workload, side, -done, millis);
+      operations += measured.count();
+      compiled = operations >= WARM_OPERATIONS || done + 1 >= WARM_ROUNDS_MAX;
+      steadyRounds = measured.perSecond() < best * FASTER ? steadyRounds + 1 : 0;
+      best = Math.max(best, measured.perSecond());
       out.print(".");
       out.flush();
     }
@@ -152,7 +202,7 @@ final class BenchmarkMain {
   private void progress(String format, Object... values) {
     Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
     out.printf("%n%2d:%02d  ", elapsed.toMinutes(), elapsed.toSecondsPart());
-    out.printf(format, values);
+    out.printf(Locale.ROOT, format, values);
     out.flush();
   }
 

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
  */
 interface Contender extends AutoCloseable {
 
-  /** The addresses of the servers, as {@code host:port,host:port}. */
-  String servers();
+  /** The connect strings, which the clients use in turn by their numbers. */
+  List<String> servers();
 
   /** The operations on znodes. Each returns when the server has answered. */
   interface Client {

@@ -31,17 +31,18 @@ class CuratorContender implements Contender {
   private static final String SERVICES = "/services";
 
   private final List<CuratorFramework> clients = new ArrayList<>();
-  private final String servers;
+  private final List<String> servers;
 
-  CuratorContender(String servers) {
+  CuratorContender(List<String> servers) {
     this.servers = servers;
   }
 
   /** Returns the connected client with this number. */
   final synchronized CuratorFramework curator(int number) throws InterruptedException {
     while (clients.size() <= number) {
+      String server = servers.get(clients.size() % servers.size());
       CuratorFramework client =
-          CuratorFrameworkFactory.newClient(servers, new ExponentialBackoffRetry(100, 5));
+          CuratorFrameworkFactory.newClient(server, new ExponentialBackoffRetry(100, 5));
       client.start();
       clients.add(client);
       require(client.blockUntilConnected((int) PATIENCE_SECONDS, TimeUnit.SECONDS), "connection");
@@ -56,7 +57,7 @@ class CuratorContender implements Contender {
   }
 
   @Override
-  public String servers() {
+  public List<String> servers() {
     return servers;
   }
 

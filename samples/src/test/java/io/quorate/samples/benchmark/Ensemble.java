@@ -1,7 +1,9 @@
 package io.quorate.samples.benchmark;
 
 import io.quorate.server.embedded.FreePorts;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,13 +44,15 @@ final class Ensemble implements AutoCloseable {
 
   private final Side side;
   private final Path directory;
+  private final List<String> flags;
   private final List<Ports> ports;
   private final Process[] processes = new Process[SERVERS];
 
   /** Starts the servers, and waits until all serve clients. */
-  Ensemble(Side side, Path directory) throws IOException, InterruptedException {
+  Ensemble(Side side, Path directory, List<String> flags) throws IOException, InterruptedException {
     this.side = side;
     this.directory = directory;
+    this.flags = flags;
     Iterator<Integer> free = FreePorts.find(3 * SERVERS).iterator();
     ports =
         Stream.generate(() -> new Ports(free.next(), free.next(), free.next()))
@@ -69,7 +73,7 @@ final class Ensemble implements AutoCloseable {
           case LIMIT -> limit(home, index);
           default -> throw new IllegalArgumentException(side + " has no servers of its own");
         };
-    processes[index] = side.start(FLAGS, program, home.resolve("server.log"));
+    processes[index] = side.start(flags, program, home.resolve("server.log"));
   }
 
   private void awaitService() throws IOException, InterruptedException {
@@ -91,6 +95,14 @@ final class Ensemble implements AutoCloseable {
     return Arrays.stream(processes)
         .map(process -> Long.toString(process.pid()))
         .collect(Collectors.joining(" "));
+  }
+
+  /** Returns the resident memory of each server. */
+  List<Long> residentMebibytes() throws IOException {
+    Process ps = new ProcessBuilder("ps", "-o", "rss=", "-p", pids()).start();
+    try (BufferedReader kibibytes = ps.inputReader(StandardCharsets.UTF_8)) {
+      return kibibytes.lines().map(line -> Long.parseLong(line.strip()) >> 10).toList();
+    }
   }
 
   /** Writes the settings of ZooKeeper's sample file, without the admin server. */

@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -15,7 +17,15 @@ import java.util.concurrent.TimeUnit;
 final class LoadMain {
   static final String DONE = "DONE ";
 
-  private LoadMain() {}
+  private final Side side;
+  private final String connectString;
+  private Contender contender;
+
+  private LoadMain(Side side, String connectString) {
+    this.side = side;
+    this.connectString = connectString;
+    contender = side.connect(List.of(connectString));
+  }
 
   public static void main(String... args) throws IOException {
     // Libraries that print must not disturb the answers.
@@ -23,18 +33,24 @@ final class LoadMain {
     System.setOut(System.err);
     BufferedReader orders =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-    try (Contender contender = Side.valueOf(args[0]).connect(args[1])) {
-      String order = orders.readLine();
-      while (order != null) {
-        answers.println(answer(contender, args[0], order.split(" ", -1)));
-        order = orders.readLine();
-      }
+    LoadMain load = new LoadMain(Side.valueOf(args[0]), args[1]);
+    for (String order = orders.readLine(); order != null; order = orders.readLine()) {
+      answers.println(load.answer(order.split(" ", -1)));
     }
+    load.contender.close();
   }
 
-  private static String answer(Contender contender, String side, String... order) {
+  private String answer(String... order) {
     try {
       Workload workload = Workload.of(order[0]);
+      List<String> servers =
+          workload.group == Workload.Group.FAILOVER
+              ? List.of(connectString)
+              : followersFirst(connectString);
+      if (!servers.equals(contender.servers())) {
+        contender.close();
+        contender = side.connect(servers);
+      }
       Round round =
           new Round(
               contender,
@@ -47,5 +63,21 @@ final class LoadMain {
       e.printStackTrace();
       return e.toString();
     }
+  }
+
+  /**
+   * Returns the single servers, with the leader last. A write at the leader needs two fewer
+   * messages, so a library that chose its server at random would make the ratios random too.
+   */
+  private static List<String> followersFirst(String connectString) throws IOException {
+    List<String> servers = List.of(connectString.split(",", -1));
+    List<String> sorted = new ArrayList<>(servers);
+    for (String server : servers) {
+      if (servers.size() > 1 && RawConnection.isLeader(server)) {
+        sorted.remove(server);
+        sorted.add(server);
+      }
+    }
+    return sorted;
   }
 }

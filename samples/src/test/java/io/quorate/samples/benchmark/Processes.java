@@ -16,26 +16,36 @@ import java.util.Map;
 final class Processes implements AutoCloseable {
   private final Path directory;
   private final int znodes;
+  private final List<String> serverFlags;
   private final Map<Side, Ensemble> ensembles = new EnumMap<>(Side.class);
   private final Map<Side, Load> loads = new EnumMap<>(Side.class);
 
   /**
    * @param directory for data and logs
    * @param znodes for the workloads with many of them
+   * @param serverFlags JVM options of the servers
    */
-  Processes(Path directory, int znodes) {
+  Processes(Path directory, int znodes, List<String> serverFlags) {
     this.directory = directory;
     this.znodes = znodes;
+    this.serverFlags = serverFlags;
+  }
+
+  /** Returns the servers of a side. */
+  Ensemble ensemble(Side side) throws IOException, InterruptedException {
+    Side owner = side.servers();
+    Ensemble ensemble = ensembles.get(owner);
+    if (ensemble == null) {
+      ensemble = new Ensemble(owner, directory.resolve(owner.name()), serverFlags);
+      ensembles.put(owner, ensemble);
+    }
+    return ensemble;
   }
 
   /** Runs one round for about {@code millis}. */
   Measured run(Workload workload, Side side, int round, long millis)
       throws IOException, InterruptedException {
-    Ensemble ensemble = ensembles.get(side.servers());
-    if (ensemble == null) {
-      ensemble = new Ensemble(side.servers(), directory.resolve(side.servers().name()));
-      ensembles.put(side.servers(), ensemble);
-    }
+    Ensemble ensemble = ensemble(side);
     Load load = loads.get(side);
     if (load == null) {
       load = new Load(side, ensemble.servers());

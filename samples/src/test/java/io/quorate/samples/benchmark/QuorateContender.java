@@ -27,15 +27,15 @@ final class QuorateContender implements Contender {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private final List<QuorateClient> clients = new ArrayList<>();
-  private final String servers;
+  private final List<String> servers;
 
-  QuorateContender(String servers) {
+  QuorateContender(List<String> servers) {
     this.servers = servers;
   }
 
   private synchronized QuorateClient quorate(int number) {
     while (clients.size() <= number) {
-      clients.add(QuorateClient.connect(servers));
+      clients.add(QuorateClient.connect(servers.get(clients.size() % servers.size())));
     }
     return clients.get(number);
   }
@@ -45,7 +45,7 @@ final class QuorateContender implements Contender {
   }
 
   @Override
-  public String servers() {
+  public List<String> servers() {
     return servers;
   }
 

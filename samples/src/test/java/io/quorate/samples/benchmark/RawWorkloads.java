@@ -1,7 +1,6 @@
 package io.quorate.samples.benchmark;
 
 import io.quorate.samples.benchmark.Workload.Group;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -110,22 +109,10 @@ final class RawWorkloads {
         + (inFlight == 1 ? "" : " x " + inFlight);
   }
 
-  /** A leader answers sooner than a follower, so a single connection uses a follower. */
-  private static List<String> followersFirst(String... servers) throws IOException {
-    List<String> sorted = new ArrayList<>(List.of(servers));
-    for (String server : servers) {
-      if (servers.length > 1 && RawConnection.isLeader(server)) {
-        sorted.remove(server);
-        sorted.add(server);
-      }
-    }
-    return sorted;
-  }
-
   private static Measured run(
       Round round, Mix mix, Records records, int size, int connections, int inFlight)
       throws Exception {
-    List<String> servers = followersFirst(round.contender().servers().split(",", -1));
+    List<String> servers = round.contender().servers();
     records.resize(servers, size);
     round.prepared();
     return RawLoad.run(servers, connections, inFlight, round.nanos(), mix.on(records));

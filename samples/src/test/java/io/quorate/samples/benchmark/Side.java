@@ -37,7 +37,7 @@ enum Side {
   }
 
   /** Returns the client library. It connects when it is first used. */
-  Contender connect(String servers) {
+  Contender connect(List<String> servers) {
     return switch (this) {
       case ZOOKEEPER, ZOOKEEPER_ON_QUORATE -> new ZooKeeperContender(servers);
       case CURATOR -> new CuratorContender(servers);

@@ -9,7 +9,7 @@ import org.apache.zookeeper.ZooKeeper;
 /** ZooKeeper's own client. Curator only opens its sessions. */
 final class ZooKeeperContender extends CuratorContender {
 
-  ZooKeeperContender(String servers) {
+  ZooKeeperContender(List<String> servers) {
     super(servers);
   }
 
