@@ -142,8 +142,8 @@ final class Ghost {
   }
 
   /**
-   * Position of the last entry that was committed in an epoch below {@code epoch}, or null. Who is
-   * elected while a later leader is at work already need not have what that one commits.
+   * Position of the last entry that was committed in an epoch below {@code epoch}, or null. A
+   * leader need not have the entries that the leader of a later epoch has committed.
    */
   @Nullable LogEntry lastBelowEpoch(long epoch) {
     int at = committed.size() - 1;
@@ -178,6 +178,16 @@ final class Ghost {
       }
     }
     return low == 0 ? 0 : committed.get(low - 1).zxid();
+  }
+
+  /** The greatest zxid in the log of a server that was committed in its epoch or before. */
+  long mustKeep(Machine machine) {
+    HardState promise = machine.record().hardState();
+    // The log counts too, so that the rule also holds for a server that forgets its promise.
+    long epoch =
+        Math.max(promise == null ? 0 : promise.epoch(), Zxid.epoch(machine.log().lastZxid()));
+    LogEntry last = lastBelowEpoch(epoch + 1);
+    return last == null ? Zxid.NONE : Math.min(last.zxid(), commonWith(machine.log()));
   }
 
   /** A leader declares everything up to {@code zxid} committed. */

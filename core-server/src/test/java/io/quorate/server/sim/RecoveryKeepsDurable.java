@@ -21,7 +21,7 @@ final class RecoveryKeepsDurable extends Checker {
       DurableLog either = new DurableLog();
       either.recovered(found.log());
       require(
-          ghost.commonWith(either) >= ghost.commonWith(expected),
+          ghost.commonWith(either) >= ghost.mustKeep(machine),
           machine.id(),
           "died while it exchanged its history and lost committed entries");
       return;

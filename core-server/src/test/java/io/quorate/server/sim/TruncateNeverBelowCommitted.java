@@ -1,8 +1,5 @@
 package io.quorate.server.sim;
 
-import io.quorate.data.Zxid;
-import io.quorate.server.replication.HardState;
-import io.quorate.server.replication.LogEntry;
 import io.quorate.server.replication.Recovered;
 
 /**
@@ -23,7 +20,7 @@ final class TruncateNeverBelowCommitted extends Checker {
 
   @Override
   void truncating(Machine machine, long afterZxid) {
-    long kept = mustKeep(machine);
+    long kept = ghost.mustKeep(machine);
     require(
         afterZxid >= kept,
         machine.id(),
@@ -34,7 +31,7 @@ final class TruncateNeverBelowCommitted extends Checker {
 
   @Override
   void replacing(Machine machine, Recovered installed) {
-    long kept = mustKeep(machine);
+    long kept = ghost.mustKeep(machine);
     DurableLog next = new DurableLog();
     next.replaced(installed.log());
     require(
@@ -43,15 +40,5 @@ final class TruncateNeverBelowCommitted extends Checker {
         "installs a history that ends at 0x%x though it held committed 0x%x",
         installed.log().lastZxid(),
         kept);
-  }
-
-  /** Returns the zxid up to which the server must keep its log. */
-  private long mustKeep(Machine machine) {
-    HardState promise = machine.record().hardState();
-    // The log counts too, so that the rule also holds for a server that forgets its promise.
-    long epoch =
-        Math.max(promise == null ? 0 : promise.epoch(), Zxid.epoch(machine.log().lastZxid()));
-    LogEntry last = ghost.lastBelowEpoch(epoch + 1);
-    return last == null ? Zxid.NONE : Math.min(last.zxid(), ghost.commonWith(machine.log()));
   }
 }
