@@ -78,15 +78,23 @@ final class BenchmarkMain {
         throw new IllegalArgumentException("expected a value after " + args[i]);
       }
       switch (args[i]) {
-        case "--rounds" -> rounds = Integer.parseInt(args[++i]);
-        case "--millis" -> millis = Long.parseLong(args[++i]);
-        case "--znodes" -> znodes = Integer.parseInt(args[++i]);
+        case "--rounds" -> rounds = positive(args[i], args[++i]);
+        case "--millis" -> millis = positive(args[i], args[++i]);
+        case "--znodes" -> znodes = positive(args[i], args[++i]);
         case "--dir" -> directory = Path.of(args[++i]);
-        case "--soak" -> soakMinutes = Integer.parseInt(args[++i]);
+        case "--soak" -> soakMinutes = positive(args[i], args[++i]);
         case "--publish" -> publish = true;
         default -> workloads.add(Workload.of(args[i]));
       }
     }
+  }
+
+  private static int positive(String option, String value) {
+    if (!value.matches("[1-9][0-9]{0,8}")) {
+      throw new IllegalArgumentException(
+          "expected a positive number after %s, found %s".formatted(option, value));
+    }
+    return Integer.parseInt(value);
   }
 
   // ---- measuring
@@ -192,8 +200,9 @@ final class BenchmarkMain {
       Measured measured = processes.run(workload, side, -done, millis);
       operations += measured.count();
       compiled = operations >= WARM_OPERATIONS || done + 1 >= WARM_ROUNDS_MAX;
-      steadyRounds = measured.perSecond() < best * FASTER ? steadyRounds + 1 : 0;
-      best = Math.max(best, measured.perSecond());
+      double rate = measured.count() == 0 ? 0 : measured.perSecond();
+      steadyRounds = rate > best * FASTER ? 0 : steadyRounds + 1;
+      best = Math.max(best, rate);
       out.print(".");
       out.flush();
     }

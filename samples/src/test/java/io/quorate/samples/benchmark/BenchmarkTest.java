@@ -1,6 +1,7 @@
 package io.quorate.samples.benchmark;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.quorate.samples.benchmark.Results.Result;
 import java.io.ByteArrayOutputStream;
@@ -52,6 +53,13 @@ class BenchmarkTest {
                 .results()
                 .map(MatchResult::group)
                 .toList());
+  }
+
+  @Test
+  void soakOfZeroMinutes_isRefused() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> BenchmarkMain.run(System.out, "--soak", "0"))
+        .withMessage("expected a positive number after --soak, found 0");
   }
 
   private static List<Measured> perSecond(long... rates) {

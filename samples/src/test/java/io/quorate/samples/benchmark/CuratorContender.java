@@ -117,7 +117,8 @@ class CuratorContender implements Contender {
   @Override
   public Writer value(String path, Consumer<String> onChange) throws Exception {
     CuratorFramework writer = curator(0);
-    writer.create().creatingParentsIfNeeded().forPath(path, new byte[0]);
+    // The reader creates the znode, so that its server has it when the cache starts.
+    curator(1).create().creatingParentsIfNeeded().forPath(path, new byte[0]);
     CountDownLatch loaded = new CountDownLatch(1);
     CuratorCache cache =
         CuratorCache.build(curator(1), path, CuratorCache.Options.SINGLE_NODE_CACHE);

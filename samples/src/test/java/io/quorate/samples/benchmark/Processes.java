@@ -51,6 +51,11 @@ final class Processes implements AutoCloseable {
       load = new Load(side, ensemble.servers());
       loads.put(side, load);
     }
+    if (workload.group == Workload.Group.FAILOVER) {
+      // A short round connects the clients first. Otherwise the fault could precede the timing.
+      load.start(workload, -round, 1, ensemble.pids());
+      load.result();
+    }
     load.start(workload, round, millis, ensemble.pids());
     if (workload.fault == Fault.ALL_KILLED) {
       load.result();
