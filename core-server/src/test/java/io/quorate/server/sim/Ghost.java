@@ -180,10 +180,10 @@ final class Ghost {
     return low == 0 ? 0 : committed.get(low - 1).zxid();
   }
 
-  /** The greatest zxid in the log of a server that was committed in its epoch or before. */
+  /** The last entry of a server's log that was committed in the server's epoch or earlier. */
   long mustKeep(Machine machine) {
     HardState promise = machine.record().hardState();
-    // The log counts too, so that the rule also holds for a server that forgets its promise.
+    // The epoch of the last entry is higher if the server has forgotten its promise.
     long epoch =
         Math.max(promise == null ? 0 : promise.epoch(), Zxid.epoch(machine.log().lastZxid()));
     LogEntry last = lastBelowEpoch(epoch + 1);

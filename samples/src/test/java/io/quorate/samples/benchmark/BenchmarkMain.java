@@ -33,7 +33,7 @@ final class BenchmarkMain {
   /** The JVM optimizes a method after at most so many calls ({@code Tier4CompileThreshold}). */
   private static final long WARM_OPERATIONS = 15_000;
 
-  /** A slow workload waits for these operations for at most so many rounds. */
+  /** A slow workload counts as compiled after this many rounds, even with fewer operations. */
   private static final int WARM_ROUNDS_MAX = 15;
 
   private int rounds = 5;
