@@ -50,6 +50,9 @@
     <micrometer.version>1.17.2</micrometer.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.5.18</logback.version>
+    <nimbus-jose-jwt.version>10.11.1</nimbus-jose-jwt.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <kerby.version>2.1.2</kerby.version>
     <picocli.version>4.7.7</picocli.version>
     <h2.version>2.3.232</h2.version>
     <postgresql.version>42.7.13</postgresql.version>
@@ -238,6 +241,21 @@
         <groupId>org.postgresql</groupId>
         <artifactId>postgresql</artifactId>
         <version>${postgresql.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>nimbus-jose-jwt</artifactId>
+        <version>${nimbus-jose-jwt.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kerby</groupId>
+        <artifactId>kerb-simplekdc</artifactId>
+        <version>${kerby.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -1,6 +1,7 @@
 """An application built on kazoo, told what to do in lines, and answering in lines.
 
 kazoo_client.py HOSTS job            one day of an application; stops in the middle until it is told to go on
+kazoo_client.py HOSTS job DIR USER PASSWORD   the same with the certificates in DIR, and with SASL
 kazoo_client.py HOSTS lock PATH DIR  takes the lock once for each line, and leaves a file in DIR meanwhile
 """
 import os
@@ -9,6 +10,7 @@ import threading
 
 from kazoo.client import KazooClient
 from kazoo.exceptions import BadVersionError
+from kazoo.security import CREATOR_ALL_ACL
 
 
 def say(text):
@@ -97,8 +99,20 @@ def take_locks(client, path, directory):
         say("DONE")
 
 
+def security(files, user, password):
+    return dict(
+        use_ssl=True,
+        ca=os.path.join(files, "ca.crt"),
+        certfile=os.path.join(files, "tls.crt"),
+        keyfile=os.path.join(files, "tls.key"),
+        sasl_options={"mechanism": "DIGEST-MD5", "username": user, "password": password},
+        default_acl=CREATOR_ALL_ACL,
+    )
+
+
 def main():
-    client = KazooClient(hosts=sys.argv[1], timeout=5.0)
+    secure = sys.argv[2] == "job" and len(sys.argv) > 3
+    client = KazooClient(hosts=sys.argv[1], timeout=5.0, **(security(*sys.argv[3:]) if secure else {}))
     client.start(timeout=20)
     if sys.argv[2] == "job":
         job(client)

@@ -1,6 +1,6 @@
 package io.quorate.client;
 
-/** The server did not accept a credential, or does not know its scheme. */
+/** The server did not accept a credential or a login, or it requires an identity. */
 public final class AuthFailedException extends QuorateException {
   private static final long serialVersionUID = 1L;
 
@@ -11,7 +11,10 @@ public final class AuthFailedException extends QuorateException {
     this.scheme = scheme;
   }
 
-  /** Returns the scheme of the credential, for example {@code digest}. */
+  /**
+   * Returns the scheme of the credential, for example {@code digest}; empty if the session was
+   * refused.
+   */
   public String scheme() {
     return scheme;
   }

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.client.connection.ClientIo;
+import io.quorate.client.connection.ConnectionSecurity;
 import io.quorate.client.connection.SessionIo;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
@@ -18,12 +19,12 @@ record ClientPlatform(
     LongSupplier clock, LongSupplier random, SessionIo io, @Nullable Executor threads) {
 
   /** Returns the clock and the random numbers of the JVM, and connections through sockets. */
-  static ClientPlatform ofJvm() {
+  static ClientPlatform ofJvm(ConnectionSecurity security) {
     long origin = System.nanoTime();
     return new ClientPlatform(
         () -> System.nanoTime() - origin,
         () -> ThreadLocalRandom.current().nextLong(),
-        new ClientIo("quorate-client"),
+        new ClientIo("quorate-client", security),
         null);
   }
 }

@@ -189,6 +189,7 @@ final class Failures {
         "%sno session within %d ms: %s answers %s: %s"
             .formatted(text, millis, refusal.server(), refusal.code(), refusal.reason());
     return switch (refusal.code()) {
+      case AUTH_FAILED -> new AuthFailedException(said, "");
       case INSUFFICIENT_SPACE -> new InsufficientSpaceException(said);
       case OVERLOADED, QUOTA_EXCEEDED -> new OverloadedException(said);
       case MALFORMED, UNIMPLEMENTED, REQUEST_TOO_LARGE -> new ServerRefusedException(said);

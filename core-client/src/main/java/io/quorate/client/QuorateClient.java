@@ -1,11 +1,14 @@
 package io.quorate.client;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.client.connection.ConnectionSecurity;
+import io.quorate.client.connection.ServerAddress;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
 import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodeStat;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -67,12 +70,17 @@ public abstract class QuorateClient implements AutoCloseable {
   }
 
   /**
-   * Reads the status of one server. This needs no session, and works without a majority.
+   * Reads the status of one server. This needs no session, and works without a majority. For TLS or
+   * a login, use {@link QuorateClientBuilder#statusAsync}.
    *
    * @param server the server as {@code host:port}
    */
   public static CompletableFuture<ServerStatus> statusAsync(String server, Duration timeout) {
-    return StatusRequest.send(server, timeout);
+    ServerAddress address = ServerAddress.parse(server);
+    return StatusRequest.send(
+        InetSocketAddress.createUnresolved(address.host(), address.port()),
+        ConnectionSecurity.NONE,
+        timeout);
   }
 
   // ---- writes

@@ -1,20 +1,29 @@
 package io.quorate.client;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.client.connection.ConnectionSecurity;
 import io.quorate.client.connection.ServerAddress;
 import io.quorate.client.session.SessionConfig;
 import io.quorate.data.Credential;
 import io.quorate.data.ZnodePath;
 import io.quorate.protocol.Framing;
+import io.quorate.tls.Certificates;
+import io.quorate.tls.Reloadable;
+import io.quorate.tls.TlsFiles;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,17 +35,19 @@ public final class QuorateClientBuilder {
   private static final Duration DURATION_MAX = Duration.ofDays(3650);
   private static final int HOST_NAME_CHARS_MAX = 200;
   private final String servers;
-  private final Supplier<ClientPlatform> platform;
+  private final Function<ConnectionSecurity, ClientPlatform> platform;
   private String namespace = ZnodePath.ROOT;
   private Duration sessionTimeout = Duration.ofSeconds(10);
   private Duration requestTimeout = Duration.ofSeconds(15);
   private @Nullable String clientName;
   private final List<Credential> credentials = new ArrayList<>();
   private final List<Consumer<AuthFailedException>> credentialRefused = new ArrayList<>();
+  private @Nullable Supplier<SSLContext> tls;
+  private @Nullable Supplier<Credential> login;
   private @Nullable MeterRegistry meters;
   private @Nullable Executor executor;
 
-  QuorateClientBuilder(String servers, Supplier<ClientPlatform> platform) {
+  QuorateClientBuilder(String servers, Function<ConnectionSecurity, ClientPlatform> platform) {
     this.servers = servers;
     this.platform = platform;
   }
@@ -78,6 +89,60 @@ public final class QuorateClientBuilder {
     return this;
   }
 
+  /**
+   * Encrypts all connections with TLS. A server's certificate must contain the host name or address
+   * by which this client knows it. The client reads the files again for each connection.
+   *
+   * @param path a file with the trusted authorities, or a directory. In a directory, {@code ca.crt}
+   *     has the trusted authorities; without it, those of the JVM count. The PEM files {@code
+   *     tls.crt} and {@code tls.key} are optional and give the client an {@code x509} identity
+   * @throws IllegalArgumentException if a file is unreadable or invalid
+   */
+  public QuorateClientBuilder tls(Path path) {
+    Reloadable<Certificates> certificates = TlsFiles.at(path).load();
+    this.tls = () -> certificates.refresh().context();
+    return this;
+  }
+
+  /** Encrypts all connections with a context of your own, for example from a key store. */
+  public QuorateClientBuilder tls(SSLContext context) {
+    this.tls = () -> context;
+    return this;
+  }
+
+  /**
+   * Logs in with a password, which gives the client the identity {@code user:NAME}. Replaces an
+   * earlier password or token. Without {@link #tls}, the password travels in plain text.
+   *
+   * <p>If the servers refuse the login, operations fail with {@link AuthFailedException} after the
+   * request timeout.
+   */
+  public QuorateClientBuilder password(String user, String password) {
+    return credential(Credential.PASSWORD, user + ":" + password);
+  }
+
+  /**
+   * Logs in with the token in a file, like {@link #password}. The client reads the file again for
+   * each connection, so Kubernetes can renew it.
+   *
+   * @throws IllegalArgumentException if the file is unreadable or empty
+   */
+  public QuorateClientBuilder tokenFile(Path file) {
+    Supplier<Credential> token =
+        () -> {
+          byte[] text =
+              new String(Reloadable.read(file), StandardCharsets.UTF_8)
+                  .strip()
+                  .getBytes(StandardCharsets.UTF_8);
+          if (text.length == 0) {
+            throw new IllegalArgumentException(file + ": expected a token, found an empty file");
+          }
+          return new Credential(Credential.TOKEN, text);
+        };
+    this.login = new Reloadable<>(List.of(file), token)::refresh;
+    return this;
+  }
+
   /** Adds a credential as text, for example {@code user:password} for {@code digest}. */
   public QuorateClientBuilder credential(String scheme, String credential) {
     return credential(scheme, credential.getBytes(StandardCharsets.UTF_8));
@@ -90,11 +155,18 @@ public final class QuorateClientBuilder {
    * #onCredentialRefused} and continues without this identity. Operations that need the identity
    * fail with {@link NoAuthException}.
    *
+   * <p>The schemes {@code password} and {@code token} are logins and behave like {@link #password}.
+   *
    * @param scheme for example {@code digest}
    * @param credential for {@code digest}, {@code user:password} in UTF-8. Copied, and never logged
    */
   public QuorateClientBuilder credential(String scheme, byte[] credential) {
-    credentials.add(new Credential(scheme, credential));
+    Credential copied = new Credential(scheme, credential);
+    if (copied.isLogin()) {
+      this.login = () -> copied;
+    } else {
+      credentials.add(copied);
+    }
     return this;
   }
 
@@ -149,9 +221,19 @@ public final class QuorateClientBuilder {
                 List.copyOf(credentialRefused),
                 meters,
                 executor),
-            platform.get());
+            platform.apply(new ConnectionSecurity(tls, login)));
     core.start();
     return new DefaultQuorateClient(core, requestTimeout);
+  }
+
+  /**
+   * Reads the status of one server, with the TLS settings, the login and the request timeout of
+   * this builder. This needs no session, and works without a majority.
+   *
+   * @param server an unresolved address is looked up in the background
+   */
+  public CompletableFuture<ServerStatus> statusAsync(InetSocketAddress server) {
+    return StatusRequest.send(server, new ConnectionSecurity(tls, login), requestTimeout);
   }
 
   private static String defaultClientName() {

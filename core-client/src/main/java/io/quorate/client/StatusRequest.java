@@ -1,10 +1,12 @@
 package io.quorate.client;
 
 import io.quorate.client.connection.ClientIo;
+import io.quorate.client.connection.ConnectionSecurity;
 import io.quorate.client.connection.ServerAddress;
 import io.quorate.client.connection.SessionIo;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,23 +17,25 @@ import org.jspecify.annotations.Nullable;
 final class StatusRequest implements SessionIo.Events {
   private static final long XID = 1;
 
-  private final ServerAddress server;
-  private final SessionIo io = new ClientIo("quorate-status");
+  private final InetSocketAddress server;
+  private final ClientIo io;
   private final CompletableFuture<ServerStatus> future = new CompletableFuture<>();
   private SessionIo.@Nullable Link link;
 
-  private StatusRequest(ServerAddress server) {
+  private StatusRequest(InetSocketAddress server, ConnectionSecurity security) {
     this.server = server;
+    io = new ClientIo("quorate-status", security);
   }
 
-  static CompletableFuture<ServerStatus> send(String server, Duration timeout) {
-    StatusRequest request = new StatusRequest(ServerAddress.parse(server));
+  static CompletableFuture<ServerStatus> send(
+      InetSocketAddress server, ConnectionSecurity security, Duration timeout) {
+    StatusRequest request = new StatusRequest(server, security);
     request.io.execute(() -> request.start(timeout));
     return request.future;
   }
 
   private void start(Duration timeout) {
-    link = io.connect(server.toString(), this);
+    link = io.connect(server, this);
     var unused =
         io.schedule(
             timeout.toNanos(), () -> down("no answer within " + timeout.toMillis() + " ms"));
@@ -63,8 +67,8 @@ final class StatusRequest implements SessionIo.Events {
 
   @Override
   public void down(String cause) {
-    future.completeExceptionally(
-        new UnavailableException("no status from " + server + ": " + cause));
+    ServerAddress name = new ServerAddress(server.getHostString(), server.getPort());
+    future.completeExceptionally(new UnavailableException("no status from " + name + ": " + cause));
     io.shutDown();
   }
 

@@ -5,11 +5,17 @@ import org.jspecify.annotations.Nullable;
 
 /** A secret that proves an identity to a server. {@link #toString} does not show it. */
 public final class Credential {
+  /** The scheme of a login with {@code user:password} in UTF-8. */
+  public static final String PASSWORD = "password";
+
+  /** The scheme of a login with a token. */
+  public static final String TOKEN = "token";
+
   /** The longest name of a scheme, in characters. */
   public static final int SCHEME_CHARS_MAX = 32;
 
   /** The longest secret, in bytes. */
-  public static final int BYTES_MAX = 1024;
+  public static final int BYTES_MAX = 7 << 10;
 
   private final String scheme;
   private final byte[] bytes;
@@ -34,6 +40,11 @@ public final class Credential {
 
   public String scheme() {
     return scheme;
+  }
+
+  /** Returns whether the client presents this credential before its session begins. */
+  public boolean isLogin() {
+    return scheme.equals(PASSWORD) || scheme.equals(TOKEN);
   }
 
   /** Returns a copy of the secret. */

@@ -11,9 +11,10 @@ import java.util.List;
  * A user or an address that can have permissions, for example {@code ip:10.0.0.7}, {@code
  * digest:ann:<hash>} or {@code world:anyone}.
  *
- * <p>A client has the identity of its address, and one for each accepted credential.
+ * <p>A client has the identity of its address, of its certificate, of its login, and of each
+ * accepted credential.
  *
- * @param scheme {@code world}, {@code ip}, {@code digest}, {@code auth} or {@code super}
+ * @param scheme one of the constants of this class
  * @param id the identity within this scheme
  */
 public record Identity(String scheme, String id) {
@@ -29,11 +30,23 @@ public record Identity(String scheme, String id) {
   /** An IP address. Access control lists can also contain a range such as {@code 10.0.0.0/8}. */
   public static final String IP = "ip";
 
+  /** A client with a certificate. The id is its subject, for example {@code CN=billing,O=Shop}. */
+  public static final String X509 = "x509";
+
+  /** A ZooKeeper client after a SASL login. The id is its user name or Kerberos principal. */
+  public static final String SASL = "sasl";
+
+  /** A native client after a login with a password or a token. The id is its user name. */
+  public static final String USER = "user";
+
   /** The super user, who has all permissions. Access control lists cannot contain it. */
   public static final String SUPER = "super";
 
   /** Every client. */
   public static final Identity ANYONE = new Identity(WORLD, "anyone");
+
+  /** The schemes whose identities a server verifies. Any client can invent a digest identity. */
+  public static final List<String> VERIFIED_SCHEMES = List.of(X509, SASL, USER);
 
   private static final String HIDDEN = "x";
 
@@ -64,6 +77,9 @@ public record Identity(String scheme, String id) {
 
   /** Returns a copy in which an {@code x} replaces the hash of a digest identity. */
   public Identity masked() {
+    if (scheme.equals(AUTH)) {
+      return new Identity(AUTH, ""); // users of ZooKeeper's shell often write a password there
+    }
     int colon = id.indexOf(':');
     return scheme.equals(DIGEST) && colon >= 0
         ? new Identity(scheme, id.substring(0, colon + 1) + HIDDEN)

@@ -34,8 +34,8 @@ public final class Framing {
   /** The largest body in bytes: the largest data of a znode, and space for the other fields. */
   public static final int BODY_BYTES_MAX = DataLimits.DATA_BYTES_MAX + (64 << 10);
 
-  /** The largest body from a client without a session, in bytes. */
-  public static final int BODY_BYTES_BEFORE_SESSION_MAX = 1 << 10;
+  /** The largest body from a client without a session, in bytes. It has room for a token. */
+  public static final int BODY_BYTES_BEFORE_SESSION_MAX = 8 << 10;
 
   /** The length of the secret of a session, in bytes. */
   public static final int SECRET_BYTES = 16;

@@ -73,6 +73,8 @@ public abstract class ArchitectureContract {
     "io.quorate.server.zookeeper",
     "io.quorate.server.zookeeper.fourletter",
     "io.quorate.client.connection..",
+    "io.quorate.server.security",
+    "io.quorate.tls",
   };
 
   private static final String[] FILES =
@@ -80,6 +82,8 @@ public abstract class ArchitectureContract {
           COMPOSITION,
           "io.quorate.server.storage.file..",
           "io.quorate.server.config..",
+          "io.quorate.server.audit",
+          "io.quorate.tls",
           "io.quorate.server.zookeeper.config",
           "io.quorate.server.zookeeper.migration");
 
@@ -87,6 +91,7 @@ public abstract class ArchitectureContract {
       concat(
           SOCKETS,
           "io.quorate.server.node..",
+          "io.quorate.server.audit",
           "io.quorate.server.storage.file..",
           "io.quorate.server.embedded..",
           "io.quorate.server.cli..",
@@ -219,7 +224,7 @@ public abstract class ArchitectureContract {
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.netty..")
-            .as("A4: Netty appears in transport, admin and the client's connection only"));
+            .as("A4: Netty appears in transport, admin, TLS and the client's connection only"));
     check(
         noClasses()
             .that()
@@ -227,13 +232,14 @@ public abstract class ArchitectureContract {
             .should()
             .dependOnClassesThat(
                 resideInAPackage("java.nio.file..")
+                    .and(not(nameMatching("java\\.nio\\.file\\.Path"))) // only a name
                     .or(nameMatching("java\\.nio\\.channels\\.(Asynchronous)?FileChannel"))
                     .or(
                         nameMatching(
                             "java\\.io\\.(File|RandomAccessFile|File(In|Out)putStream|FileReader|FileWriter)")))
             .as(
-                "A4: files are touched in storage.file, config, zookeeper.migration and the"
-                    + " composition root only"));
+                "A4: files are touched in storage.file, config, tls, audit, zookeeper.migration and"
+                    + " the composition root only"));
   }
 
   @Test

@@ -16,7 +16,7 @@ final class Arrows {
   private static final String ROOT = "io.quorate";
   private static final String SERVER = ROOT + ".server";
   private static final Set<String> TOP =
-      Set.of("data", "protocol", "client", "recipes", "spring", "samples", "server");
+      Set.of("data", "protocol", "tls", "client", "recipes", "spring", "samples", "server");
 
   /** What puts the rest together: outside the order that the other rows must form. */
   private static final Set<String> UNORDERED = Set.of("server", "embedded", "cli");

@@ -16,6 +16,7 @@ public final class ClientOnPlatform {
    */
   public static QuorateClientBuilder builder(
       String servers, LongSupplier clock, LongSupplier random, SessionIo io, Executor threads) {
-    return new QuorateClientBuilder(servers, () -> new ClientPlatform(clock, random, io, threads));
+    return new QuorateClientBuilder(
+        servers, security -> new ClientPlatform(clock, random, io, threads));
   }
 }

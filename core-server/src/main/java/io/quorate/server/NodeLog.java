@@ -7,6 +7,7 @@ import io.quorate.server.divergence.Divergence;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.replication.SyncPlan;
 import io.quorate.server.statemachine.ApplyResult;
+import io.quorate.server.statemachine.Caller;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.status.NodeStatus;
@@ -95,7 +96,7 @@ final class NodeLog implements NodeObserver {
   }
 
   @Override
-  public void commandApplied(long zxid, Command command, ApplyResult result) {
+  public void commandApplied(long zxid, long timeMillis, Command command, ApplyResult result) {
     if (leads
         && command instanceof Command.ExpireSession expiry
         && result.answer() instanceof OpResult.Done) {
@@ -107,7 +108,7 @@ final class NodeLog implements NodeObserver {
   }
 
   @Override
-  public void refused(ErrorCode code, String reason, String remoteAddress) {
+  public void refused(Caller caller, ErrorCode code, String reason, String remoteAddress) {
     refusals.merge(code, 1L, Long::sum);
     refusalExample = reason + " (" + remoteAddress + ")";
   }

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorate.server.admin.AdminPages;
 import io.quorate.server.admin.AdminServer;
+import io.quorate.server.audit.AuditLog;
 import io.quorate.server.config.ClientConfig;
 import io.quorate.server.config.EnsembleConfig;
 import io.quorate.server.config.PeerAddress;
@@ -19,6 +20,7 @@ import io.quorate.server.node.RebuildingFaultHandler;
 import io.quorate.server.replication.Member;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.ReplicaConfig;
+import io.quorate.server.security.Security;
 import io.quorate.server.status.NodeStatus;
 import io.quorate.server.storage.Storage;
 import io.quorate.server.storage.file.FileStorage;
@@ -62,7 +64,9 @@ public final class QuorateServer implements AutoCloseable {
   /** Replaced when the state has to be rebuilt. */
   private volatile Running running;
 
-  /** Null if there is none. Continues during a rebuild. */
+  // These continue during a rebuild.
+  private final AuditLog audit;
+  private final Security security;
   private final @Nullable AdminServer admin;
 
   /** The sockets of a server, all bound. */
@@ -94,16 +98,24 @@ public final class QuorateServer implements AutoCloseable {
   private QuorateServer(ServerConfig config, ServerOptions options) {
     this.config = fitted(config.requireConsistent());
     this.options = options;
-    admin = config.admin().isOn() ? bindAdmin() : null;
+    List<AutoCloseable> lasting = new ArrayList<>();
     boolean started = false;
     try {
+      audit = new AuditLog(config, options.clock());
+      lasting.add(audit);
+      security = new Security(this.config, audit::loginFailed);
+      lasting.add(security);
+      admin = config.admin().isOn() ? bindAdmin() : null;
+      if (admin != null) {
+        lasting.add(admin);
+      }
       synchronized (lifecycle) {
         running = open(this.config, null);
       }
       started = true;
     } finally {
-      if (!started && admin != null) {
-        admin.close();
+      if (!started) {
+        closeReversed(lasting);
       }
     }
     if (admin != null) {
@@ -118,6 +130,13 @@ public final class QuorateServer implements AutoCloseable {
         admin == null ? "off" : admin.address(),
         config.dataDir(),
         config.ensemble().servers());
+    if (!config.unencryptedPorts().isEmpty()) {
+      LOG.warn(
+          "These ports accept plain text from other machines: {}. See docs/security.md to turn TLS"
+              + " on. server={}",
+          String.join(", ", config.unencryptedPorts()),
+          config.serverId());
+    }
   }
 
   /** Lowers the limits of a configuration to the resources of this process. */
@@ -136,6 +155,7 @@ public final class QuorateServer implements AutoCloseable {
     AdminServer server =
         new AdminServer(
             AdminServer.Options.of(config.admin().bind(), config.admin().port()),
+            security,
             "quorate-" + config.serverId() + "-admin");
     try {
       server.bind();
@@ -163,7 +183,7 @@ public final class QuorateServer implements AutoCloseable {
     List<AutoCloseable> opened = new ArrayList<>();
     boolean started = false;
     try {
-      Sockets sockets = bind(at, options, opened);
+      Sockets sockets = bind(at.client().port(), opened);
       RealDisk disk = RealDisk.open(at.dataDir());
       opened.add(disk);
       StorageLog log = new StorageLog(at.serverId());
@@ -188,6 +208,7 @@ public final class QuorateServer implements AutoCloseable {
                   new NodeLog(at.serverId()),
                   log,
                   meters,
+                  audit,
                   new StorageMeters(options.meters(), at.serverId()),
                   options.observer()));
       opened.add(node);
@@ -252,6 +273,7 @@ public final class QuorateServer implements AutoCloseable {
    * Starts a server. On return, its storage is recovered and its ports are open. It serves clients
    * when it has found a quorum.
    *
+   * @throws IllegalArgumentException if the configuration, or a file that it names, is invalid
    * @throws java.io.UncheckedIOException if a port cannot be opened; the message contains the port
    * @throws io.quorate.server.storage.StorageException if the data directory is in use or cannot be
    *     used; the message contains it
@@ -261,19 +283,32 @@ public final class QuorateServer implements AutoCloseable {
   }
 
   /** Opens the ports. This comes first, because it fails if the server is running already. */
-  private static Sockets bind(
-      ServerConfig config, ServerOptions options, List<AutoCloseable> opened) {
+  private Sockets bind(int clientPort, List<AutoCloseable> opened) {
     // One thread for all sockets and the node, so that no message has to wake a second one.
     EventLoops loops = EventLoops.start("quorate-" + config.serverId() + "-node", 1);
     opened.add(loops);
     ServerMeters meters = new ServerMeters(options.meters(), config.serverId());
+    meters.gauge(
+        "quorate.server.tls.expiry.seconds",
+        "Time until the first certificate of this server or its authority expires; NaN without"
+            + " TLS.",
+        security::secondsUntilExpiry);
+    meters.gauge(
+        "quorate.server.audit.lost",
+        "Lines that the audit log has lost since the start.",
+        audit::lostLines);
     NettyPeerTransport peers =
         new NettyPeerTransport(
-            config, loops, new RealClock(), new SecureRandom()::nextLong, meters, options.faults());
+            security,
+            loops,
+            new RealClock(),
+            new SecureRandom()::nextLong,
+            meters,
+            options.faults());
     opened.add(peers);
-    ClientListener clients = new ClientListener(config.client(), loops, new PortMeters(meters));
+    ClientListener clients = new ClientListener(security, loops, new PortMeters(meters));
     opened.add(clients);
-    return new Sockets(loops, peers, clients, peers.bind(), clients.bind());
+    return new Sockets(loops, peers, clients, peers.bind(), clients.bind(clientPort));
   }
 
   private static void closeReversed(List<AutoCloseable> opened) {
@@ -397,6 +432,8 @@ public final class QuorateServer implements AutoCloseable {
           admin.close();
         }
         ending.accept(running);
+        security.close();
+        audit.close();
         ServerMeters.removeAll(options.meters(), id());
       }
     }

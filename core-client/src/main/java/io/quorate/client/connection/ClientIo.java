@@ -12,7 +12,9 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.ScheduledFuture;
+import io.quorate.data.Credential;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -23,6 +25,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 
 /**
  * Connects through sockets, on one I/O thread. Uses epoll where it is available, otherwise NIO.
@@ -36,6 +40,7 @@ public final class ClientIo implements SessionIo {
   private final EventLoop loop;
   private final Bootstrap bootstrap;
   private final ExecutorService lookupThreads;
+  private final ConnectionSecurity security;
 
   /** Completes when the I/O thread ends. */
   private final CompletableFuture<Void> over = new CompletableFuture<>();
@@ -47,7 +52,8 @@ public final class ClientIo implements SessionIo {
   /** The addresses tried so far by host name, with the most recent one at the end. */
   private final Map<String, LinkedHashSet<InetAddress>> tried = new HashMap<>();
 
-  public ClientIo(String threadName) {
+  public ClientIo(String threadName, ConnectionSecurity security) {
+    this.security = security;
     boolean epoll = Epoll.isAvailable();
     IoHandlerFactory handlers = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
     this.group =
@@ -100,11 +106,37 @@ public final class ClientIo implements SessionIo {
   @Override
   public Link connect(String server, Events events) {
     ServerAddress address = ServerAddress.parse(server);
-    LinkedHashSet<InetAddress> before =
-        tried.computeIfAbsent(address.host(), host -> new LinkedHashSet<>());
-    ServerConnection connection = new ServerConnection(bootstrap, address.port(), before, events);
-    var unused = lookUp(address.host()).whenCompleteAsync(connection::found, loop);
+    return connect(address.host(), address.port(), lookUp(address.host()), events);
+  }
+
+  /** Starts to connect to one address of a server. Looks the name up only if it is unresolved. */
+  public Link connect(InetSocketAddress server, Events events) {
+    String host = server.getHostString();
+    CompletableFuture<List<InetAddress>> addresses =
+        server.isUnresolved()
+            ? lookUp(host)
+            : CompletableFuture.completedFuture(List.of(server.getAddress()));
+    return connect(host, server.getPort(), addresses, events);
+  }
+
+  private Link connect(
+      String host, int port, CompletableFuture<List<InetAddress>> addresses, Events events) {
+    LinkedHashSet<InetAddress> before = tried.computeIfAbsent(host, any -> new LinkedHashSet<>());
+    ServerConnection connection = new ServerConnection(bootstrap, host, port, before, events);
+    CompletableFuture<ServerConnection.Target> target =
+        security.equals(ConnectionSecurity.NONE)
+            ? addresses.thenApply(this::target)
+            : addresses.thenApplyAsync(this::target, lookupThreads);
+    var unused = target.whenCompleteAsync(connection::found, loop);
     return connection;
+  }
+
+  /** Reads the present certificates and token. */
+  private ServerConnection.Target target(List<InetAddress> addresses) {
+    Supplier<SSLContext> tls = security.tls();
+    Supplier<Credential> login = security.login();
+    return new ServerConnection.Target(
+        addresses, tls == null ? null : tls.get(), login == null ? null : login.get());
   }
 
   private CompletableFuture<List<InetAddress>> lookUp(String host) {

@@ -10,16 +10,22 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import io.netty.util.concurrent.ImmediateExecutor;
+import io.quorate.data.Credential;
 import io.quorate.protocol.Framing;
 import io.quorate.protocol.NativeCodec;
 import io.quorate.protocol.ProtocolException;
 import io.quorate.protocol.SocketFailure;
 import io.quorate.protocol.message.ClientMessage;
+import io.quorate.tls.TlsHandshake;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.StringJoiner;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,13 +38,28 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Ses
   /** The time for an address to answer if the host name has other addresses left to try. */
   private static final int ONE_OF_SEVERAL_MILLIS = 300;
 
+  /**
+   * What an attempt needs from the resolver and from files.
+   *
+   * @param tls null for plain text
+   * @param login null for none
+   */
+  record Target(
+      List<InetAddress> addresses, @Nullable SSLContext tls, @Nullable Credential login) {}
+
   private final Bootstrap bootstrap;
+  private final String host;
   private final int port;
   private final LinkedHashSet<InetAddress> tried;
   private final SessionIo.Events events;
   private final ArrayDeque<InetAddress> untried = new ArrayDeque<>();
   private final StringJoiner causes = new StringJoiner(", ");
   private @Nullable Channel channel;
+  private @Nullable SSLContext tls;
+  private @Nullable Credential login;
+
+  /** Whether an address has accepted the TCP connection. */
+  private boolean connected;
 
   /** Whether the connection has failed or was closed. No events follow. */
   private boolean over;
@@ -48,8 +69,13 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Ses
    *     at the end
    */
   ServerConnection(
-      Bootstrap bootstrap, int port, LinkedHashSet<InetAddress> tried, SessionIo.Events events) {
+      Bootstrap bootstrap,
+      String host,
+      int port,
+      LinkedHashSet<InetAddress> tried,
+      SessionIo.Events events) {
     this.bootstrap = bootstrap;
+    this.host = host;
     this.port = port;
     this.tried = tried;
     this.events = events;
@@ -58,16 +84,18 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Ses
   // ---- connecting -------------------------------------------------------------------------------
 
   /** Connects to one of the addresses that a lookup has found. */
-  void found(List<InetAddress> addresses, @Nullable Throwable failure) {
+  void found(@Nullable Target target, @Nullable Throwable failure) {
     if (over) {
       return;
     }
-    if (failure != null || addresses.isEmpty()) {
+    if (target == null || target.addresses().isEmpty()) {
       goDown(failure == null ? "unknown host" : SocketFailure.reason(failure));
       return;
     }
-    tried.retainAll(addresses);
-    untried.addAll(addresses);
+    tls = target.tls();
+    login = target.login();
+    tried.retainAll(target.addresses());
+    untried.addAll(target.addresses());
     untried.removeAll(tried);
     untried.addAll(tried);
     connectNext();
@@ -156,11 +184,55 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Ses
             .addFirst(
                 new LengthFieldBasedFrameDecoder(
                     Framing.BODY_BYTES_MAX, 0, Framing.LENGTH_BYTES, 0, Framing.LENGTH_BYTES));
+    if (tls != null) {
+      SSLEngine engine = tls.createSSLEngine(host, port);
+      engine.setUseClientMode(true);
+      SSLParameters parameters = engine.getSSLParameters();
+      parameters.setEndpointIdentificationAlgorithm("HTTPS"); // checks the host name
+      engine.setSSLParameters(parameters);
+      added
+          .pipeline()
+          .addFirst(
+              TlsHandshake.handlers(
+                  engine, ImmediateExecutor.INSTANCE, new Handshake(added.channel())));
+    }
+  }
+
+  /** Receives the result of the TLS handshake of one channel. */
+  private final class Handshake implements TlsHandshake.Outcome {
+    private final Channel encrypted;
+
+    Handshake(Channel encrypted) {
+      this.encrypted = encrypted;
+    }
+
+    @Override
+    public void succeeded() {
+      begin(encrypted);
+    }
+
+    @Override
+    public void failed(String reason) {
+      if (connected) {
+        goDown("TLS handshake failed: " + reason);
+      }
+    }
   }
 
   @Override
   public void channelActive(ChannelHandlerContext active) {
-    var unused = active.write(Unpooled.wrappedBuffer(Framing.magic()), active.voidPromise());
+    connected = true;
+    if (tls == null) {
+      begin(active.channel());
+    }
+  }
+
+  /** Sends the magic and the login. The server answers a login only if it refuses it. */
+  private void begin(Channel to) {
+    var unused = to.write(Unpooled.wrappedBuffer(Framing.magic()), to.voidPromise());
+    if (login != null) {
+      write(new ClientMessage.Auth(0, login.scheme(), login.bytes()));
+    }
     events.up();
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.client.dispatch;
 
+import io.quorate.protocol.LogLimit;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;

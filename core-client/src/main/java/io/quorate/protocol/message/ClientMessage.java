@@ -9,8 +9,9 @@ import java.util.List;
  * A message from a client.
  *
  * <p>The first message of a connection is {@link OpenSession}, {@link AttachSession} or {@link
- * StatusQuery}. The client must wait for the answer before it sends anything else. Later, the
- * server answers requests in order. Pongs can overtake other answers.
+ * StatusQuery}. Only a login ({@link Auth}) may precede it. The client must wait for the answer
+ * before it sends anything else. Later, the server answers requests in order. Pongs can overtake
+ * other answers.
  *
  * <p>The client chooses the {@code xid} of a request, and the answer repeats it. Unanswered
  * requests of a connection must have different ones.
@@ -86,8 +87,12 @@ public sealed interface ClientMessage {
    * Adds an identity to this connection, for all later requests. The client sends this message
    * again on each new connection, before other requests.
    *
+   * <p>As the very first message, it is a login with the scheme {@code password} or {@code token}.
+   * The server answers a login only with {@link ServerMessage.Refused}, so the client does not
+   * wait.
+   *
    * @param scheme for example {@code digest}
-   * @param credential for {@code digest}, {@code user:password} in UTF-8. Never logged
+   * @param credential a token, or {@code user:password} in UTF-8. Never logged
    */
   record Auth(long xid, String scheme, byte[] credential) implements ClientMessage {
     /** Does not show the credential. */

@@ -12,6 +12,9 @@ import java.util.List;
  * {@code ip} compares the bits of its prefix, and all other schemes compare the whole id.
  */
 public final class Access {
+  /** As in ZooKeeper, this user matches every entry of the scheme {@code sasl}. */
+  private static final Identity SASL_SUPER = new Identity(Identity.SASL, "super");
+
   private Access() {}
 
   /**
@@ -55,7 +58,7 @@ public final class Access {
 
   private static boolean matches(Identity wanted, Identity found) {
     if (!wanted.scheme().equals(Identity.IP)) {
-      return wanted.id().equals(found.id());
+      return wanted.id().equals(found.id()) || found.equals(SASL_SUPER);
     }
     IpPrefix prefix = IpPrefix.parse(wanted.id());
     return prefix != null && prefix.covers(found.id());

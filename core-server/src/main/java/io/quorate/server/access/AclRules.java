@@ -75,7 +75,9 @@ public final class AclRules {
     }
     List<Acl> expanded = new ArrayList<>();
     for (Identity identity : identities) {
-      if (identity.scheme().equals(Identity.DIGEST)) { // an address authenticates nobody
+      // An address authenticates nobody.
+      if (identity.scheme().equals(Identity.DIGEST)
+          || Identity.VERIFIED_SCHEMES.contains(identity.scheme())) {
         expanded.add(new Acl(entry.permissions(), identity));
       }
     }
@@ -84,19 +86,30 @@ public final class AclRules {
 
   private static boolean isValid(Identity identity) {
     String id = identity.id();
+    if (!new String(id.getBytes(UTF_8), UTF_8).equals(id)) {
+      return false; // it has an unpaired surrogate
+    }
     return switch (identity.scheme()) {
       case Identity.WORLD -> identity.equals(Identity.ANYONE);
       case Identity.DIGEST -> isDigest(id);
       case Identity.IP -> IpPrefix.parse(id) != null;
+      // The JDK's parser of names is stricter, but it may differ between servers.
+      case Identity.X509 -> id.isEmpty() || id.indexOf('=') > 0;
+      case Identity.SASL -> isPrincipal(id);
+      case Identity.USER -> !id.isEmpty();
       default -> false;
     };
   }
 
+  /** Any name without a realm, or {@code name@REALM}, or {@code name/host@REALM}. */
+  private static boolean isPrincipal(String id) {
+    int at = id.indexOf('@');
+    int slash = id.indexOf('/');
+    return at < 0 || (at == id.lastIndexOf('@') && slash == id.lastIndexOf('/') && slash < at);
+  }
+
   /** Two parts around a colon. As in ZooKeeper, more colons may follow the second part. */
   private static boolean isDigest(String id) {
-    if (!new String(id.getBytes(UTF_8), UTF_8).equals(id)) {
-      return false; // it has an unpaired surrogate
-    }
     int end = id.length();
     while (end > 0 && id.charAt(end - 1) == ':') {
       end--;

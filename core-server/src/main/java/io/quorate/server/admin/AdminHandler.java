@@ -13,10 +13,21 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
+import io.quorate.data.Credential;
+import io.quorate.data.Identity;
 import io.quorate.server.admin.AdminPages.Page;
+import io.quorate.server.config.Need;
+import io.quorate.server.config.UserRole;
+import io.quorate.server.security.Remote;
+import io.quorate.server.security.Security;
 import io.quorate.server.transport.Unwatched;
+import io.quorate.tls.TlsHandshake;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,10 +36,12 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static final Logger LOG = LoggerFactory.getLogger(AdminHandler.class);
 
   private final AdminPages pages;
+  private final Security security;
   private boolean answered;
 
-  AdminHandler(AdminPages pages) {
+  AdminHandler(AdminPages pages, Security security) {
     this.pages = pages;
+    this.security = security;
   }
 
   @Override
@@ -43,6 +56,10 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       answer(context, new Page(code, AdminPages.TEXT, "expected an HTTP request\n"));
       return;
     }
+    if (security.adminTls().mode() == Need.REQUIRED && !TlsHandshake.isUsedBy(context.channel())) {
+      answer(context, new Page(400, AdminPages.TEXT, "this port requires TLS: use https://\n"));
+      return;
+    }
     HttpMethod method = request.method();
     if (!method.equals(HttpMethod.GET) && !method.equals(HttpMethod.HEAD)) {
       answer(context, new Page(405, AdminPages.TEXT, "expected GET or HEAD\n"));
@@ -50,7 +67,72 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
     String uri = request.uri();
     int query = uri.indexOf('?');
-    answer(context, pages.page(query < 0 ? uri : uri.substring(0, query)));
+    authorize(
+        context,
+        query < 0 ? uri : uri.substring(0, query),
+        request.headers().get(HttpHeaderNames.AUTHORIZATION));
+  }
+
+  /**
+   * Answers with a page if the client has its role. The address comes from the connection, never
+   * from a header (CVE-2024-51504).
+   */
+  private void authorize(
+      ChannelHandlerContext context, String path, @Nullable String authorization) {
+    List<Identity> identities = Remote.identities(context.channel());
+    UserRole role = AdminPages.roleFor(path);
+    if (has(role, identities)) {
+      answer(context, pages.page(path));
+      return;
+    }
+    if (authorization == null) {
+      boolean anonymous = Remote.certified(context.channel()).isEmpty();
+      answer(
+          context,
+          anonymous
+              ? unauthorized("expected a token, a password or a certificate")
+              : forbidden(role, identities));
+      return;
+    }
+    String[] parts = authorization.strip().split("\\s+", 2);
+    String credential = parts[parts.length - 1];
+    boolean basic = parts[0].equalsIgnoreCase("Basic");
+    security
+        .logins()
+        .check(
+            context.channel(),
+            basic ? Credential.PASSWORD : Credential.TOKEN,
+            basic ? decodeBase64(credential) : credential.getBytes(StandardCharsets.UTF_8),
+            user ->
+                answer(
+                    context,
+                    has(role, List.of(user)) ? pages.page(path) : forbidden(role, List.of(user))),
+            reason -> answer(context, unauthorized(reason)));
+  }
+
+  private boolean has(UserRole role, List<Identity> identities) {
+    return security.config().auth().roleOf(identities).includes(role);
+  }
+
+  private static byte[] decodeBase64(String text) {
+    try {
+      return Base64.getDecoder().decode(text);
+    } catch (IllegalArgumentException e) {
+      return new byte[0]; // fails like any wrong password
+    }
+  }
+
+  private static Page unauthorized(String reason) {
+    return new Page(401, AdminPages.TEXT, reason + "\n");
+  }
+
+  private static Page forbidden(UserRole role, List<Identity> identities) {
+    String name = role.name().toLowerCase(Locale.ROOT);
+    return new Page(
+        403,
+        AdminPages.TEXT,
+        "this page needs the role %s (auth.%ss), but the client is %s\n"
+            .formatted(name, name, identities));
   }
 
   private static void answer(ChannelHandlerContext context, Page page) {
@@ -68,6 +150,11 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
     if (page.httpStatus() == HttpResponseStatus.METHOD_NOT_ALLOWED.code()) {
       response.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD");
+    }
+    if (page.httpStatus() == HttpResponseStatus.UNAUTHORIZED.code()) {
+      response
+          .headers()
+          .set(HttpHeaderNames.WWW_AUTHENTICATE, List.of("Basic realm=\"quorate\"", "Bearer"));
     }
     context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
   }

@@ -1,6 +1,7 @@
 package io.quorate.server.admin;
 
 import io.quorate.server.base.NodeClock;
+import io.quorate.server.config.UserRole;
 import io.quorate.server.status.NodeStatus;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -40,6 +41,11 @@ public final class AdminPages {
     this.logBusyNanos = logBusyNanos;
     this.clock = clock;
     this.metrics = metrics;
+  }
+
+  /** Returns the role that a path needs. A new page is protected unless this method opens it. */
+  static UserRole roleFor(String path) {
+    return path.equals("/live") || path.equals("/ready") ? UserRole.NONE : UserRole.VIEWER;
   }
 
   Page page(String path) {

@@ -8,23 +8,30 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.quorate.protocol.LogLimit;
 import io.quorate.server.base.Invariant;
+import io.quorate.server.config.Need;
+import io.quorate.server.security.Security;
 import io.quorate.server.transport.EventLoops;
 import io.quorate.server.transport.ListeningPort;
+import io.quorate.server.transport.PendingConnections;
+import io.quorate.server.transport.TlsDetector;
 import io.quorate.server.transport.Unwatched;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The HTTP port for probes, metrics and status, with a thread of its own. Each connection gets one
  * answer from {@link AdminPages} and is closed. Only the owner calls the methods.
  */
 public final class AdminServer implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
+
   private static final int LINE_BYTES_MAX = 1 << 10;
   private static final int HEADER_BYTES_MAX = 8 << 10;
 
@@ -36,7 +43,7 @@ public final class AdminServer implements AutoCloseable {
   /**
    * @param bind host name or address of this machine
    * @param port 0 for any free port
-   * @param connectionsMax a further connection closes the oldest one
+   * @param connectionsMax a further connection closes an older one
    * @param deadline after which a connection is closed
    */
   public record Options(String bind, int port, int connectionsMax, Duration deadline) {
@@ -49,10 +56,12 @@ public final class AdminServer implements AutoCloseable {
   }
 
   private final Options options;
+  private final Security security;
   private final EventLoops loops;
 
-  /** Open connections, the oldest first. */
-  private final Queue<Channel> opened = new ConcurrentLinkedQueue<>();
+  private final PendingConnections opened;
+
+  private final LogLimit logLimit = new LogLimit(10, TimeUnit.MINUTES.toNanos(1));
 
   /** Null until {@link #start}. */
   private volatile @Nullable AdminPages pages;
@@ -62,8 +71,10 @@ public final class AdminServer implements AutoCloseable {
   /**
    * @param thread name of the thread that serves the port
    */
-  public AdminServer(Options options, String thread) {
+  public AdminServer(Options options, Security security, String thread) {
     this.options = options;
+    this.security = security;
+    opened = new PendingConnections(options.connectionsMax(), evicted -> {});
     loops = EventLoops.start(thread, 1);
   }
 
@@ -111,23 +122,32 @@ public final class AdminServer implements AutoCloseable {
       Unwatched.close(channel);
       return;
     }
-    // Close the oldest, so that idle connections do not keep a probe out.
     opened.add(channel);
-    while (opened.size() > options.connectionsMax()) {
-      Channel oldest = opened.poll();
-      if (oldest != null) {
-        Unwatched.close(oldest);
-      }
+    Unwatched.after(channel, options.deadline(), () -> Unwatched.close(channel));
+    Runnable http = () -> serveHttp(channel, present);
+    Runnable tls =
+        () -> {
+          if (security.adminTls().mode() == Need.OFF) {
+            reportTls(channel, "it uses TLS, but admin.tls is off");
+            Unwatched.close(channel);
+          } else {
+            security.adminTls().accept(channel, http, reason -> reportTls(channel, reason));
+          }
+        };
+    channel.pipeline().addLast(new TlsDetector(tls, http));
+  }
+
+  private void reportTls(Channel channel, String reason) {
+    if (logLimit.permits(System.nanoTime())) {
+      LOG.warn(
+          "No TLS connection with {} at the admin port: {}.{}",
+          channel.remoteAddress(),
+          reason,
+          logLimit.suppressed());
     }
-    channel.closeFuture().addListener(closed -> opened.remove(channel));
-    var deadline =
-        channel
-            .eventLoop()
-            .schedule(
-                () -> Unwatched.close(channel),
-                options.deadline().toMillis(),
-                TimeUnit.MILLISECONDS);
-    channel.closeFuture().addListener(closed -> deadline.cancel(false));
+  }
+
+  private void serveHttp(Channel channel, AdminPages present) {
     channel
         .pipeline()
         .addLast(
@@ -136,7 +156,7 @@ public final class AdminServer implements AutoCloseable {
                     .setMaxInitialLineLength(LINE_BYTES_MAX)
                     .setMaxHeaderSize(HEADER_BYTES_MAX)))
         .addLast(new HttpObjectAggregator(BODY_BYTES_MAX, true))
-        .addLast(new AdminHandler(present));
+        .addLast(new AdminHandler(present, security));
   }
 
   /** Closes the port, every connection and the thread. */
@@ -146,7 +166,7 @@ public final class AdminServer implements AutoCloseable {
     if (listening != null) {
       listening.close().awaitUninterruptibly(CLOSE_MILLIS_MAX);
     }
-    opened.forEach(Unwatched::close);
+    opened.closeAll();
     loops.close();
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.server.admin;
 
+import io.quorate.server.base.JsonText;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
@@ -19,7 +20,7 @@ public final class RecordJson {
 
   public static String of(Record record) {
     return Arrays.stream(record.getClass().getRecordComponents())
-        .map(component -> text(component.getName()) + ":" + member(record, component))
+        .map(component -> JsonText.quote(component.getName()) + ":" + member(record, component))
         .collect(Collectors.joining(",", "{", "}"));
   }
 
@@ -34,10 +35,10 @@ public final class RecordJson {
       throw new IllegalArgumentException("cannot read " + component, e);
     }
     if (value instanceof Long bits && name.endsWith("zxid")) {
-      return text("0x" + Long.toHexString(bits));
+      return JsonText.quote("0x" + Long.toHexString(bits));
     }
     if (value instanceof Long bits && name.endsWith("digest")) {
-      return text(String.format(Locale.ROOT, "%016x", bits));
+      return JsonText.quote(String.format(Locale.ROOT, "%016x", bits));
     }
     return value(value);
   }
@@ -51,18 +52,6 @@ public final class RecordJson {
     }
     return value instanceof Number || value instanceof Boolean
         ? value.toString()
-        : text(value.toString());
-  }
-
-  private static String text(String text) {
-    StringBuilder out = new StringBuilder("\"");
-    for (char c : text.toCharArray()) {
-      if (c < ' ' || c == '"' || c == '\\' || c == 0x7f || Character.isSurrogate(c)) {
-        out.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
-      } else {
-        out.append(c);
-      }
-    }
-    return out.append('"').toString();
+        : JsonText.quote(value.toString());
   }
 }

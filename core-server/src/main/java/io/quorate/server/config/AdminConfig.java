@@ -6,8 +6,8 @@ public record AdminConfig(
             name = "admin.bind",
             value = "127.0.0.1",
             doc =
-                "Address of the HTTP endpoints for health, metrics and status. They require"
-                    + " no login and cannot change anything.")
+                "Address of the HTTP endpoints for health, metrics and status. Metrics and"
+                    + " status need the role viewer.")
         String bind,
     @Setting(
             name = "admin.port",

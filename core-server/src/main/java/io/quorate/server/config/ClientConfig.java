@@ -63,7 +63,7 @@ public record ClientConfig(
             value = "5s",
             min = "100ms",
             max = "10m",
-            doc = "Time that a new connection has for its first request.")
+            doc = "Time that a new connection has for each of TLS, login and first request.")
         Duration handshakeTimeout,
     @Setting(
             name = "client.pending.requests.max",

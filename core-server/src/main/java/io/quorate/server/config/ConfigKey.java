@@ -1,6 +1,8 @@
 package io.quorate.server.config;
 
+import io.quorate.data.Identity;
 import io.quorate.server.base.Invariant;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -8,6 +10,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +34,13 @@ public final class ConfigKey {
     DURATION(Quantity.DURATION),
     SWITCH("on or off"),
     HOST("a host name or an address of this machine, such as 127.0.0.1 or 0.0.0.0"),
+    NEED("off, optional or required"),
+    TEXT("a text"),
+    LIST("values separated by commas"),
+    IDENTITIES(
+        "identities of x509, sasl or user, separated by semicolons, such as user:ann;"
+            + " x509:CN=ops,O=Shop"),
+    LIMIT("off or a positive number, then exceptions after semicolons, such as 100; user:batch 10"),
     PATH("a path"),
     SECRET("a text"),
     SERVERS(
@@ -53,18 +64,28 @@ public final class ConfigKey {
       this.quantity = quantity;
     }
 
-    static Form of(Class<?> type, Setting setting) {
+    static Form of(RecordComponent component, Setting setting) {
+      Class<?> type = component.getType();
       if (type == int.class || type == long.class) {
         return (setting.value() + setting.max()).endsWith("B") ? SIZE : NUMBER;
+      }
+      if (type == String.class) {
+        return setting.name().endsWith(".bind") ? HOST : TEXT;
+      }
+      if (component.getGenericType() instanceof ParameterizedType list && type == List.class) {
+        Object element = list.getActualTypeArguments()[0];
+        return element.equals(PeerAddress.class)
+            ? SERVERS
+            : element.equals(Identity.class) ? IDENTITIES : LIST;
       }
       Map<Class<?>, Form> others =
           Map.of(
               Duration.class, DURATION,
               boolean.class, SWITCH,
-              String.class, HOST,
+              Need.class, NEED,
               Path.class, PATH,
               Secret.class, SECRET,
-              List.class, SERVERS,
+              IdentityLimit.class, LIMIT,
               Set.class, WORDS);
       return Invariant.present(others.get(type), "a setting has one of these types");
     }
@@ -73,7 +94,7 @@ public final class ConfigKey {
   ConfigKey(RecordComponent component, String heading) {
     setting = component.getAnnotation(Setting.class);
     type = component.getType();
-    form = Form.of(type, setting);
+    form = Form.of(component, setting);
     this.heading = heading;
   }
 
@@ -96,8 +117,8 @@ public final class ConfigKey {
   String values() {
     return switch (form) {
       case NUMBER, SIZE, DURATION -> range();
-      case SWITCH -> form.expected;
-      case SECRET -> "at least " + min() + " bytes";
+      case SWITCH, NEED -> form.expected;
+      case SECRET -> min() > 1 ? "secret, at least " + min() + " bytes" : "secret";
       default -> form.name().toLowerCase(Locale.ROOT);
     };
   }
@@ -128,14 +149,14 @@ public final class ConfigKey {
     if (!defaultText().isEmpty()) {
       return parse(defaultText());
     }
-    return form == Form.SERVERS ? List.of() : type.isPrimitive() ? number(0) : null;
+    return type == List.class ? List.of() : type.isPrimitive() ? number(0) : null;
   }
 
   /** Describes the legal values, to follow the word "expected". */
   public String expected() {
     return switch (form) {
       case NUMBER, SIZE, DURATION -> form.expected + " from " + range();
-      case SECRET -> form.expected + " of at least " + min() + " bytes";
+      case SECRET -> form.expected + (min() > 1 ? " of at least " + min() + " bytes" : "");
       default -> form.expected;
     };
   }
@@ -149,9 +170,22 @@ public final class ConfigKey {
         yield number(number);
       }
       case SWITCH -> {
-        require(text.equals("on") || text.equals(OFF));
-        yield text.equals("on");
+        boolean on = text.equals("on") || text.equals("yes");
+        require(on || text.equals(OFF) || text.equals("no"));
+        yield on;
       }
+      case NEED -> Need.valueOf(text.toUpperCase(Locale.ROOT));
+      case TEXT -> {
+        require(!text.isEmpty());
+        yield text;
+      }
+      case LIST -> {
+        List<String> values = Stream.of(text.split(",", -1)).map(String::strip).toList();
+        require(!values.contains(""));
+        yield values;
+      }
+      case IDENTITIES -> Stream.of(text.split(";", -1)).map(AuthConfig::parseIdentity).toList();
+      case LIMIT -> new IdentityLimit(text);
       case HOST -> HostPort.requireHost(text.replaceFirst("^\\[(.*)]$", "$1"));
       case PATH -> {
         require(!text.isEmpty());
@@ -181,10 +215,15 @@ public final class ConfigKey {
       case NUMBER, SIZE -> printNumber(((Number) value).longValue());
       case DURATION -> printNumber(((Duration) value).toMillis());
       case SWITCH -> value.equals(true) ? "on" : OFF;
-      case HOST, PATH, SECRET -> value.toString();
-      case SERVERS -> PeerAddress.print((List<?>) value);
+      case HOST, NEED, TEXT, LIMIT, PATH, SECRET -> value.toString();
+      case SERVERS, LIST -> join(", ", value);
+      case IDENTITIES -> join("; ", value);
       case WORDS -> FourLetterWord.print((Set<?>) value);
     };
+  }
+
+  private static String join(String separator, Object list) {
+    return ((List<?>) list).stream().map(Object::toString).collect(Collectors.joining(separator));
   }
 
   // ---- numbers; of a duration its milliseconds -------------------------------------------------

@@ -1,6 +1,5 @@
 package io.quorate.server.config;
 
-import io.quorate.server.base.Invariant;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
@@ -12,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +28,9 @@ public final class ConfigParser {
   private static final int FILE_BYTES_MAX = 1 << 20;
 
   private static final String BYTE_ORDER_MARK = "\uFEFF";
-  private static final String SECRET = "peer.secret";
-  private static final String SECRET_FILE = "peer.secret.file";
+
+  /** Appended to the name of a secret setting, it names a file whose first line is the secret. */
+  private static final String FILE = ".file";
 
   private final Path file;
   private final List<ConfigProblem> problems = new ArrayList<>();
@@ -119,6 +120,10 @@ public final class ConfigParser {
 
   private void add(Given setting) {
     ConfigKey key = Settings.named(setting.name());
+    ConfigKey secretKey =
+        Settings.named(setting.name().replaceFirst(Pattern.quote(FILE) + "$", ""));
+    boolean inFile = key == null && secretKey != null && secretKey.isSecret();
+    key = inFile ? secretKey : key;
     if (key == null) {
       String nearest = Settings.nearestName(setting.name());
       String prefix = setting.writtenAs().replace(setting.name(), "");
@@ -129,10 +134,18 @@ public final class ConfigParser {
       return;
     }
     Given earlier = given.putIfAbsent(key.name(), setting);
-    if (earlier != null) {
+    if (earlier != null && earlier.name().equals(setting.name())) {
       report(setting, "every setting once", "it again; line " + earlier.line() + " has it");
-      return;
+    } else if (earlier != null) {
+      report(setting, "either a secret or a file with it", "both; see line " + earlier.line());
+    } else if (inFile) {
+      readSecret(key, setting);
+    } else {
+      parseValue(key, setting);
     }
+  }
+
+  private void parseValue(ConfigKey key, Given setting) {
     String text = setting.text();
     try {
       Object value = key.parse(text);
@@ -151,7 +164,6 @@ public final class ConfigParser {
   // ---- all together ----------------------------------------------------------------------------
 
   private ServerConfig finish() {
-    readSecretFile();
     for (ConfigKey key : Settings.ALL) {
       if (given.containsKey(key.name())) {
         continue;
@@ -181,23 +193,11 @@ public final class ConfigParser {
     return config;
   }
 
-  private void readSecretFile() {
-    Given setting = given.get(SECRET_FILE);
-    Path path = (Path) values.get(SECRET_FILE);
-    if (setting == null || path == null) {
-      return;
-    }
-    Given other = given.get(SECRET);
-    if (other != null) {
-      String found = "both; line " + other.line() + " has the secret";
-      report(setting, "either a secret or a file with it", found);
-      return;
-    }
-    ConfigKey key = Invariant.present(Settings.named(SECRET), SECRET);
+  private void readSecret(ConfigKey key, Given setting) {
+    Path path = resolve(Path.of(setting.text()));
     try {
-      String text = Files.readString(path).lines().findFirst().orElse("").strip();
-      values.put(SECRET, key.parse(text));
-      return;
+      values.put(
+          key.name(), key.parse(Files.readString(path).lines().findFirst().orElse("").strip()));
     } catch (NoSuchFileException e) {
       report(setting, "a file with the secret", "no file " + path);
     } catch (IOException e) {
@@ -205,7 +205,6 @@ public final class ConfigParser {
     } catch (IllegalArgumentException e) {
       report(setting, key.expected() + " in " + path, "a shorter one");
     }
-    values.remove(SECRET_FILE);
   }
 
   private void report(Given setting, String expected, String found) {

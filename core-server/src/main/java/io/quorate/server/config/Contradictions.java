@@ -1,6 +1,9 @@
 package io.quorate.server.config;
 
+import io.quorate.data.Identity;
+import io.quorate.data.ZnodePath;
 import io.quorate.server.base.Invariant;
+import io.quorate.tls.TlsHandshake;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +45,8 @@ final class Contradictions {
     contradictions.findInServers();
     contradictions.findMissingSecret();
     contradictions.findInOwnAddresses();
+    contradictions.findInTls();
+    contradictions.findInAuth();
     contradictions.findInPorts();
     contradictions.findInTimes();
     contradictions.findInTheRest();
@@ -87,29 +92,75 @@ final class Contradictions {
   }
 
   private void findMissingSecret() {
-    if (ensemble.secret() != null) {
+    if (ensemble.secret() != null || config.tls().peerMode() == Need.REQUIRED) {
       return;
     }
-    String expected = "loopback only, as long as there is no peer.secret or peer.secret.file";
-    refuse(
-        !HostPort.isLoopback(ensemble.bind()),
-        expected,
-        "peer.bind",
-        "peer.secret",
-        "peer.secret.file");
+    String expected =
+        "loopback only, unless peer.tls is required or there is a peer.secret or peer.secret.file";
+    refuse(!HostPort.isLoopback(ensemble.bind()), expected, "peer.bind", "peer.secret", "peer.tls");
     List<String> beyond =
         ensemble.servers().stream()
             .filter(server -> !server.address().isLoopback())
             .map(PeerAddress::toString)
             .toList();
     if (!beyond.isEmpty()) {
-      add(
-          expected,
-          String.join(", ", beyond),
-          "ensemble.servers",
-          "peer.secret",
-          "peer.secret.file");
+      add(expected, String.join(", ", beyond), "ensemble.servers", "peer.secret", "peer.tls");
     }
+  }
+
+  private void findInTls() {
+    TlsConfig tls = config.tls();
+    for (String port : tls.insecure() ? List.<String>of() : config.unencryptedPorts()) {
+      refuse(
+          true,
+          "loopback, unless %s.tls is required (set tls.certificate) or insecure = yes"
+              .formatted(port),
+          port + ".bind",
+          port + ".tls",
+          "tls.certificate",
+          "insecure");
+    }
+    require("tls.certificate", tls.clientMode() != Need.OFF, "client.tls");
+    require("tls.certificate", tls.adminMode() != Need.OFF, "admin.tls");
+    require("tls.certificate", tls.clientPort() >= 0, "client.tls.port");
+    require("tls.certificate", tls.key() != null, "tls.key");
+    require("peer.tls.certificate", tls.peerKey() != null, "peer.tls.key");
+    boolean servesTls = tls.clientMode() != Need.OFF || tls.clientPort() >= 0;
+    require("tls.trust", servesTls && tls.clientCertificates() == Need.REQUIRED, "client.tls.auth");
+    boolean linksUseTls = tls.peerMode() != Need.OFF;
+    require("tls.certificate", linksUseTls && tls.peerCertificate() == null, "peer.tls");
+    require(
+        "tls.trust",
+        linksUseTls && tls.peerTrust() == null && ensemble.servers().size() > 1,
+        "peer.tls");
+    refuse(
+        !TlsHandshake.PROTOCOLS.containsAll(tls.protocols()),
+        "TLSv1.3, TLSv1.2 or both",
+        "tls.protocols");
+  }
+
+  /** Reports a missing setting if another one needs it. */
+  private void require(String name, boolean needed, String by) {
+    if (needed && values.get(name) == null) {
+      add("a value, because " + by + " needs it", "none", name, by);
+    }
+  }
+
+  private void findInAuth() {
+    require("auth.jwt.issuer", config.auth().jwtKeys() != null, "auth.jwt.keys");
+    refuse(
+        !List.of(Identity.X509, Identity.SASL, Identity.USER, Identity.DIGEST, Identity.IP)
+            .containsAll(config.auth().requiredSchemes()),
+        "some of x509, sasl, user, digest and ip",
+        "auth.required.schemes");
+    refuse(
+        !config.audit().paths().stream().allMatch(ZnodePath::isValid),
+        "paths of znodes",
+        "audit.paths");
+    refuse(
+        !config.audit().excludedPaths().stream().allMatch(ZnodePath::isValid),
+        "paths of znodes",
+        "audit.paths.excluded");
   }
 
   private void findInOwnAddresses() {

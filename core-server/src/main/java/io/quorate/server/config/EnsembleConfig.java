@@ -1,6 +1,5 @@
 package io.quorate.server.config;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -28,7 +27,7 @@ public record EnsembleConfig(
             value = "127.0.0.1",
             doc =
                 "Address on which this server accepts the other servers. Addresses other than"
-                    + " loopback require a secret.")
+                    + " loopback require TLS or a secret.")
         String bind,
     @Setting(
             name = "peer.port",
@@ -41,12 +40,8 @@ public record EnsembleConfig(
             min = "16",
             doc =
                 "Shared secret with which the servers authenticate each other. Required"
-                    + " unless all addresses are loopback.")
+                    + " unless peer.tls is required or all addresses are loopback.")
         @Nullable Secret secret,
-    @Setting(
-            name = "peer.secret.file",
-            doc = "File whose first line is the secret, as an alternative to peer.secret.")
-        @Nullable Path secretFile,
     @Setting(
             name = "election.timeout",
             value = "1s",

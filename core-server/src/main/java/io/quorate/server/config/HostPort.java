@@ -58,6 +58,7 @@ public record HostPort(String host, int port) {
   public static boolean isLoopback(String host) {
     return host.equalsIgnoreCase("localhost")
         || host.equals("::1")
+        || host.equals("0:0:0:0:0:0:0:1")
         || host.matches("127(\\.[0-9]{1,3}){3}");
   }
 

@@ -1,6 +1,8 @@
 package io.quorate.server.config;
 
+import io.quorate.data.Identity;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,9 @@ public record ServerConfig(
         long memoryBudgetBytes,
     @Setting(doc = "The ensemble") EnsembleConfig ensemble,
     @Setting(doc = "Clients") ClientConfig client,
+    @Setting(doc = "TLS") TlsConfig tls,
+    @Setting(doc = "Authentication") AuthConfig auth,
+    @Setting(doc = "Audit log") AuditConfig audit,
     @Setting(doc = "Log and snapshots") StorageConfig storage,
     @Setting(doc = "Watches") WatchConfig watches,
     @Setting(doc = "Znodes") TreeConfig tree,
@@ -98,6 +103,26 @@ public record ServerConfig(
         .filter(server -> server.id() == serverId)
         .findFirst()
         .orElseThrow();
+  }
+
+  /** Returns whether the client port shows the status of this server to a client. */
+  public boolean showsStatusTo(List<Identity> identities) {
+    return tls.insecure() || auth.roleOf(identities).includes(UserRole.VIEWER);
+  }
+
+  /** Returns the ports that accept plain text from other machines: client, peer and admin. */
+  public List<String> unencryptedPorts() {
+    List<String> ports = new ArrayList<>();
+    if (!HostPort.isLoopback(client.bind()) && tls.clientMode() != Need.REQUIRED) {
+      ports.add("client");
+    }
+    if (!HostPort.isLoopback(ensemble.bind()) && tls.peerMode() != Need.REQUIRED) {
+      ports.add("peer");
+    }
+    if (admin.isOn() && !HostPort.isLoopback(admin.bind()) && tls.adminMode() != Need.REQUIRED) {
+      ports.add("admin");
+    }
+    return ports;
   }
 
   /** Returns all settings as lines of a configuration file, with {@code ***} for secrets. */

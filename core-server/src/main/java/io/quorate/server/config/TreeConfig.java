@@ -1,18 +1,9 @@
 package io.quorate.server.config;
 
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
-/** The super user, and when the leader deletes znodes whose time is over. */
+/** When the leader deletes znodes whose time is over. */
 public record TreeConfig(
-    @Setting(
-            name = "auth.super.digest",
-            min = "30",
-            doc =
-                "Super user, who has all permissions on every znode, as user:hash. The hash"
-                    + " is the Base64 of the SHA-1 of user:password, as in ZooKeeper's superDigest."
-                    + " Use the same value on each server.")
-        @Nullable Secret superDigest,
     @Setting(
             name = "sweep.due.interval",
             value = "250ms",

@@ -1,7 +1,9 @@
 package io.quorate.server.config;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Settings for clients and monitors of ZooKeeper. */
 public record ZooKeeperConfig(
@@ -9,8 +11,9 @@ public record ZooKeeperConfig(
             name = "zookeeper.words",
             value = "isro, srvr",
             doc =
-                "Four-letter words that the client port answers, without a login. Monitoring"
-                    + " tools need mntr, ruok, srvr and stat.")
+                "Four-letter words that the client port answers. Monitoring tools need mntr,"
+                    + " ruok, srvr and stat. All but isro and ruok need the role viewer, unless"
+                    + " insecure = yes.")
         Set<FourLetterWord> words,
     @Setting(
             name = "zookeeper.read.only",
@@ -33,4 +36,37 @@ public record ZooKeeperConfig(
                 "Addresses at which clients reach each server. They appear in"
                     + " /zookeeper/config, where Curator reads them. List all servers or none, and"
                     + " use the same value on each server.")
-        List<PeerAddress> clientAddresses) {}
+        List<PeerAddress> clientAddresses,
+    @Setting(
+            name = "zookeeper.sasl.jaas",
+            doc =
+                "JAAS file that turns SASL on: Kerberos with a Krb5LoginModule, otherwise"
+                    + " DIGEST-MD5 with the options user_NAME. Changes take effect at the next"
+                    + " login.")
+        @Nullable Path jaas,
+    @Setting(name = "zookeeper.sasl.section", value = "Server", doc = "Section of the JAAS file.")
+        String jaasSection,
+    @Setting(
+            name = "zookeeper.sasl.super.password",
+            min = "1",
+            doc =
+                "Replaces the password of the DIGEST-MD5 user super, who matches every sasl"
+                    + " entry of an access control list.")
+        @Nullable Secret saslSuperPassword,
+    @Setting(
+            name = "zookeeper.sasl.allow.failed",
+            value = "off",
+            doc =
+                "Whether a client may continue without an identity after a failed SASL" + " login.")
+        boolean allowsFailedSasl,
+    @Setting(
+            name = "zookeeper.kerberos.remove.host",
+            value = "off",
+            doc =
+                "Whether the identity omits the host of a principal from this server's" + " realm.")
+        boolean removesKerberosHost,
+    @Setting(
+            name = "zookeeper.kerberos.remove.realm",
+            value = "off",
+            doc = "Whether the identity omits the realm if it is this server's realm.")
+        boolean removesKerberosRealm) {}

@@ -13,6 +13,7 @@ import io.quorate.server.replication.PeerStatus;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.replication.SyncPlan;
 import io.quorate.server.statemachine.ApplyResult;
+import io.quorate.server.statemachine.Caller;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.status.NodeStatus;
@@ -333,7 +334,7 @@ public final class NodeMeters implements NodeObserver {
   }
 
   @Override
-  public void commandApplied(long zxid, Command command, ApplyResult result) {
+  public void commandApplied(long zxid, long timeMillis, Command command, ApplyResult result) {
     if (result.answer() instanceof OpResult.Failure) {
       return;
     }
@@ -387,7 +388,7 @@ public final class NodeMeters implements NodeObserver {
   }
 
   @Override
-  public void answered(ClientMessage request, OpResult result, long arrivedNanos) {
+  public void answered(Caller caller, ClientMessage request, OpResult result, long arrivedNanos) {
     requests.answered(request, result, arrivedNanos);
   }
 
@@ -402,7 +403,7 @@ public final class NodeMeters implements NodeObserver {
   }
 
   @Override
-  public void refused(ErrorCode code, String reason, String remoteAddress) {
+  public void refused(Caller caller, ErrorCode code, String reason, String remoteAddress) {
     refusals(code).increment();
   }
 }

@@ -165,7 +165,7 @@ final class ApplyLoop {
 
   private void apply(StateMachine live, long zxid, long timeMillis, Command command) {
     ApplyResult result = live.apply(zxid, timeMillis, command);
-    ports.observers().forEach(each -> each.commandApplied(zxid, command, result));
+    ports.observers().forEach(each -> each.commandApplied(zxid, timeMillis, command, result));
     duties.applied(zxid, command);
     for (String warning : live.takeQuotaWarnings()) {
       ports.observers().forEach(each -> each.notice(warning, true));

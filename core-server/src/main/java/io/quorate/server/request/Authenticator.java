@@ -2,27 +2,31 @@ package io.quorate.server.request;
 
 import io.quorate.data.Identity;
 import io.quorate.protocol.message.ClientMessage;
+import io.quorate.server.config.AuthConfig;
 import io.quorate.server.config.Secret;
-import java.util.ArrayList;
+import io.quorate.server.config.UserRole;
+import io.quorate.server.statemachine.Caller;
+import java.util.LinkedHashSet;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
 
 /**
- * Determines the identities of a connection: its address, and those that it authenticates for.
- * There is no list of users. A client proves a digest identity with any name and password, and the
- * access control lists contain the hashes. Credentials are not passed on to other classes.
+ * Determines the identities of a connection: its address, those that its transport has verified,
+ * its digest identities, and the marks of its role.
+ *
+ * <p>A client proves a digest identity with any name and password, and the access control lists
+ * contain the hashes. Credentials are not passed on to other classes.
  */
 final class Authenticator {
   /** Characters of all identities of a connection, which are written to the log with each write. */
   static final int IDENTITY_CHARS_MAX = 16 << 10;
 
-  private final @Nullable Secret superDigest;
+  private static final Identity SUPER = new Identity(Identity.SUPER, "");
 
-  /**
-   * @param superDigest the digest identity that has all permissions; null for none
-   */
-  Authenticator(@Nullable Secret superDigest) {
-    this.superDigest = superDigest;
+  private final AuthConfig config;
+
+  Authenticator(AuthConfig config) {
+    this.config = config;
   }
 
   /** Returns the identities of a new connection. */
@@ -31,33 +35,66 @@ final class Authenticator {
     return address.isEmpty() ? List.of() : List.of(new Identity(Identity.IP, address));
   }
 
-  /** Returns the identities after a message; the same list if the message is refused. */
-  List<Identity> after(ClientMessage.Auth auth, List<Identity> before) {
-    Identity proven = proven(auth);
-    if (proven == null || before.contains(proven)) {
-      return before;
+  /** Adds the identities that the transport has verified. */
+  void addVerified(ClientState connection) {
+    add(connection, connection.client().verifiedIdentities());
+  }
+
+  /** Adds the identity that a message proves, if any. */
+  void add(ClientState connection, ClientMessage.Auth auth) {
+    if (auth.scheme().equals(Identity.DIGEST)) {
+      add(connection, List.of(Identity.digest(auth.credential())));
+    } else {
+      addVerified(connection);
     }
-    List<Identity> after = new ArrayList<>(before);
-    after.add(proven);
-    if (isSuper(proven)) {
-      after.add(new Identity(Identity.SUPER, ""));
+  }
+
+  private void add(ClientState connection, List<Identity> proven) {
+    if (connection.identities().containsAll(proven)) {
+      return;
     }
-    int chars = after.stream().mapToInt(identity -> identity.text().length()).sum();
-    return chars > IDENTITY_CHARS_MAX ? before : List.copyOf(after);
+    Set<Identity> after = new LinkedHashSet<>(connection.identities());
+    after.addAll(proven);
+    UserRole role = config.roleOf(proven);
+    if (role == UserRole.ADMIN || proven.stream().anyMatch(this::isSuperDigest)) {
+      after.add(SUPER);
+    } else if (role == UserRole.OPERATOR) {
+      after.add(Caller.OPERATOR);
+    }
+    if (after.stream().mapToInt(identity -> identity.text().length()).sum() <= IDENTITY_CHARS_MAX) {
+      connection.setIdentities(List.copyOf(after));
+    }
+  }
+
+  private boolean isSuperDigest(Identity identity) {
+    Secret superDigest = config.superDigest();
+    return superDigest != null
+        && identity.scheme().equals(Identity.DIGEST)
+        && superDigest.equals(Secret.of(identity.id()));
   }
 
   /** Returns whether the message was accepted, given the identities after it. */
-  boolean isAccepted(ClientMessage.Auth auth, List<Identity> after) {
-    Identity proven = proven(auth);
-    return proven != null && after.contains(proven);
+  static boolean isAccepted(ClientMessage.Auth auth, List<Identity> after) {
+    if (auth.scheme().equals(Identity.DIGEST)) {
+      return after.contains(Identity.digest(auth.credential()));
+    }
+    return Identity.VERIFIED_SCHEMES.contains(auth.scheme())
+        && after.stream().anyMatch(identity -> identity.scheme().equals(auth.scheme()));
   }
 
-  /** Null if the scheme is unknown. */
-  private static @Nullable Identity proven(ClientMessage.Auth auth) {
-    return auth.scheme().equals(Identity.DIGEST) ? Identity.digest(auth.credential()) : null;
+  /** Returns whether this server requires an identity that the client does not have. */
+  boolean lacksIdentity(ClientState connection) {
+    return config.lacksIdentity(connection.identities());
   }
 
-  private boolean isSuper(Identity identity) {
-    return superDigest != null && superDigest.equals(Secret.of(identity.id()));
+  /** Returns whether a client needs a session to prove the required identity. */
+  boolean provesIdentityLater(ClientState connection) {
+    return connection.client().logsInLate() || config.requiredSchemes().contains(Identity.DIGEST);
+  }
+
+  /** Explains the refusal of a client that lacks an identity. */
+  String requirement() {
+    return "this server requires an identity (%s), but the client has none. Give it a certificate, a password or a token"
+        .formatted(String.join(" or ", config.requiredSchemes()));
   }
 }

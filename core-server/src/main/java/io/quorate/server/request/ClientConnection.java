@@ -1,6 +1,8 @@
 package io.quorate.server.request;
 
+import io.quorate.data.Identity;
 import io.quorate.protocol.message.ServerMessage;
+import java.util.List;
 
 /**
  * A connected client, as the node sees it. The transports and the simulated network implement it.
@@ -15,6 +17,16 @@ public interface ClientConnection {
 
   /** Numeric address of the client, without port and zone; empty if it has none. */
   String hostAddress();
+
+  /** The identities that the transport has verified so far, by a certificate or a login. */
+  default List<Identity> verifiedIdentities() {
+    return List.of();
+  }
+
+  /** Whether this client logs in only after its session has begun, as ZooKeeper's clients do. */
+  default boolean logsInLate() {
+    return false;
+  }
 
   /**
    * Whether this client accepts a server without a quorum, which only lets it read the state after

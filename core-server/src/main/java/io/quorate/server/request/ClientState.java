@@ -5,6 +5,7 @@ import io.quorate.data.Identity;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.Invariant;
+import io.quorate.server.statemachine.Caller;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
@@ -154,6 +155,11 @@ final class ClientState {
   /** Identities for the requests that arrive now. Immutable. */
   List<Identity> identities() {
     return identities;
+  }
+
+  /** Returns the session, if there is one, and the present identities. */
+  Caller caller() {
+    return new Caller(sessionId, identities);
   }
 
   void setIdentities(List<Identity> proven) {

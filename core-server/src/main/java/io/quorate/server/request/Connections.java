@@ -78,11 +78,13 @@ final class Connections {
 
   void bind(ClientState connection, long sessionId, long attachZxid) {
     connection.bind(sessionId, attachZxid);
+    observers.forEach(each -> each.connected(connection.caller()));
     bySession.put(sessionId, connection);
   }
 
   void bindToRead(ClientState connection, long sessionId, long timeoutMillis) {
     connection.bindToRead(sessionId, timeoutMillis);
+    observers.forEach(each -> each.connected(connection.caller()));
     bySession.put(sessionId, connection);
   }
 
@@ -94,7 +96,9 @@ final class Connections {
   /** Tells the client why, and closes the connection. */
   void refuse(ClientState connection, ErrorCode code, String reason) {
     send(connection, new ServerMessage.Refused(code, reason));
-    observers.forEach(each -> each.refused(code, reason, connection.client().remoteAddress()));
+    observers.forEach(
+        each ->
+            each.refused(connection.caller(), code, reason, connection.client().remoteAddress()));
     end(connection);
   }
 

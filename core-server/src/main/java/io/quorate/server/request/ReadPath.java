@@ -26,7 +26,6 @@ final class ReadPath {
   private final Resources resources;
   private final Connections connections;
   private final WatchRegistry watches;
-  private final Authenticator authenticator;
   private final Resumptions resumptions;
   private final EnsembleNode ensemble;
 
@@ -36,11 +35,9 @@ final class ReadPath {
       Resources resources,
       Connections connections,
       WatchRegistry watches,
-      Authenticator authenticator,
       Resumptions resumptions) {
     this.server = server;
     this.resources = resources;
-    this.authenticator = authenticator;
     this.connections = connections;
     this.watches = watches;
     this.resumptions = resumptions;
@@ -60,7 +57,7 @@ final class ReadPath {
     if (request instanceof ClientMessage.Auth auth) {
       return response(
           auth.xid(),
-          authenticator.isAccepted(auth, identities)
+          Authenticator.isAccepted(auth, identities)
               ? new OpResult.Done()
               : OpResult.Failure.of(ErrorCode.AUTH_FAILED));
     }

@@ -4,6 +4,7 @@ import io.quorate.protocol.message.ClientMessage;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +37,7 @@ final class RequestQueue {
     private final ArrayDeque<Request> requests = new ArrayDeque<>();
     private int turnLeft = CLIENTS_TURN;
 
-    /** Whether it waits for the client to read; then it is not in {@link #round}. */
+    /** Whether it waits for {@link #resume}; then it is not in {@link #round}. */
     private boolean isParked;
 
     Lane(ClientConnection connection) {
@@ -49,6 +50,15 @@ final class RequestQueue {
 
   /** Lanes with messages that may be handled now, the next one first. */
   private final ArrayDeque<Lane> round = new ArrayDeque<>();
+
+  private final Predicate<ClientConnection> isOverLimit;
+
+  /**
+   * @param isOverLimit whether a client is skipped until {@link #resume}, because it is too fast
+   */
+  RequestQueue(Predicate<ClientConnection> isOverLimit) {
+    this.isOverLimit = isOverLimit;
+  }
 
   /** A client connected. */
   void open(ClientConnection connection) {
@@ -79,7 +89,7 @@ final class RequestQueue {
   }
 
   /**
-   * A client has read answers, so that it may get more.
+   * A client may continue, because it has read answers or is below its limit again.
    *
    * @return whether its messages waited for that
    */
@@ -102,7 +112,8 @@ final class RequestQueue {
       return pings.remove();
     }
     for (Lane lane = round.peek(); lane != null; lane = round.peek()) {
-      if (!lane.connection.takesMore()) {
+      if (!lane.connection.takesMore()
+          || (isOverLimit.test(lane.connection) && isOpen(lane.connection))) {
         round.remove();
         lane.turnLeft = CLIENTS_TURN;
         lane.isParked = true;
@@ -120,6 +131,11 @@ final class RequestQueue {
       return next;
     }
     return null;
+  }
+
+  /** Whether a connection is open. A closed one is never skipped, as nothing would resume it. */
+  boolean isOpen(ClientConnection connection) {
+    return lanes.containsKey(connection.id());
   }
 
   /** Whether no message may be handled now. */

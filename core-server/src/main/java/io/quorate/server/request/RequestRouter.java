@@ -10,6 +10,7 @@ import io.quorate.server.base.RandomSource;
 import io.quorate.server.config.ClientConfig;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.statemachine.ApplyResult;
+import io.quorate.server.statemachine.Caller;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.status.ServerState;
@@ -36,6 +37,7 @@ public final class RequestRouter {
 
   private static final long FIRING_BYTES_MAX = 64L << 20;
 
+  private final ServerConfig config;
   private final ServerState server;
   private final Resources resources;
   private final Proposals proposals;
@@ -53,6 +55,7 @@ public final class RequestRouter {
   private final ReadPath reads;
   private final Resumptions resumptions;
   private final Authenticator authenticator;
+  private final IdentityLimits identityLimits;
   private final GuessLimit guesses = new GuessLimit();
 
   private final int sliceWork;
@@ -61,7 +64,7 @@ public final class RequestRouter {
   private long stateBytes;
 
   /** Messages of clients that are not handled yet. */
-  private final RequestQueue queue = new RequestQueue();
+  private final RequestQueue queue;
 
   /** The newest entry, while its answer waits for the events; null if none does. */
   private @Nullable Applied unanswered;
@@ -84,6 +87,7 @@ public final class RequestRouter {
       RandomSource secrets,
       NodeClock clock,
       List<NodeObserver> observers) {
+    this.config = config;
     this.server = server;
     this.proposals = proposals;
     this.clock = clock;
@@ -110,10 +114,11 @@ public final class RequestRouter {
             confirmations,
             readOnlyMode);
     writes = new WritePath(config, server, resources, proposals, connections);
-    authenticator = new Authenticator(config.tree().superDigest());
+    authenticator = new Authenticator(config.auth());
+    identityLimits = new IdentityLimits(config.auth(), server, clock);
+    queue = new RequestQueue(identityLimits::holdsBack);
     resumptions = new Resumptions(server, connections, watches, history, this::mayRead);
-    reads =
-        new ReadPath(config, server, resources, connections, watches, authenticator, resumptions);
+    reads = new ReadPath(config, server, resources, connections, watches, resumptions);
   }
 
   // --- clients -----------------------------------------------------------------------------------
@@ -172,17 +177,31 @@ public final class RequestRouter {
       next.connection().taken(next.bytes());
     }
     // Without a session, the client was refused: the rest of what it sent is ignored.
-    if (connection != null && message != null) {
+    if (connection != null && message != null && !evadesLimit(next.connection())) {
       handle(connection, next, message);
     } else if (connection != null) {
       connections.gone(connection);
     }
+    if (message == null) {
+      identityLimits.closed(next.connection());
+    }
     return true;
   }
 
+  /** A client must not get around its rate by closing its connection while requests wait. */
+  private boolean evadesLimit(ClientConnection client) {
+    return identityLimits.isOverdrawn(client) && !queue.isOpen(client);
+  }
+
   private void handle(ClientState connection, RequestQueue.Request request, ClientMessage message) {
+    if (connection.phase() == ClientState.Phase.NEW) {
+      authenticator.addVerified(connection);
+    }
+    if (!(message instanceof ClientMessage.Ping)) {
+      identityLimits.charge(connection.client(), 1, request.bytes());
+    }
     if (message instanceof ClientMessage.StatusQuery query) {
-      connections.send(connection, server.status().toMessage(query.xid(), clock));
+      status(connection, query);
       return;
     }
     connection.arrived(message, request.bytes(), request.arrivedNanos());
@@ -200,18 +219,57 @@ public final class RequestRouter {
     }
   }
 
+  private void status(ClientState connection, ClientMessage.StatusQuery query) {
+    if (config.showsStatusTo(connection.identities())) {
+      connections.send(connection, server.status().toMessage(query.xid(), clock));
+    } else {
+      connections.refuse(
+          connection,
+          ErrorCode.NO_AUTH,
+          "the status needs the role viewer (auth.viewers), but the client is "
+              + connection.identities());
+    }
+  }
+
   private void enter(ClientState connection, ClientMessage message) {
-    if (message instanceof ClientMessage.OpenSession open) {
-      gate.open(connection, open);
+    if (authenticator.lacksIdentity(connection) && !authenticator.provesIdentityLater(connection)) {
+      connections.refuse(connection, ErrorCode.AUTH_FAILED, authenticator.requirement());
+    } else if (message instanceof ClientMessage.OpenSession open) {
+      if (admits(connection, 0)) {
+        gate.open(connection, open);
+      }
     } else if (message instanceof ClientMessage.AttachSession attach) {
-      gate.attach(connection, attach);
+      if (admits(connection, attach.sessionId())) {
+        gate.attach(connection, attach);
+      }
     } else {
       malformed(connection, "the first message must open or attach a session", message);
     }
   }
 
+  /** Refuses the connection if its identity has too many sessions. */
+  private boolean admits(ClientState connection, long sessionId) {
+    String refusal = identityLimits.admit(connection, sessionId);
+    if (refusal != null) {
+      connections.refuse(connection, ErrorCode.OVERLOADED, refusal);
+    }
+    return refusal == null;
+  }
+
+  /** Whether a message can be part of a login, and neither shows nor changes a znode. */
+  private boolean belongsToLogin(ClientState connection, ClientMessage message) {
+    boolean inTime =
+        connection.arrivedNanos() - connection.firstArrivedNanos()
+            < limits.handshakeTimeout().toNanos();
+    return message instanceof ClientMessage.Auth
+        || message instanceof ClientMessage.RemoveWatch
+        || (message instanceof ClientMessage.Ping && inTime);
+  }
+
   private void request(ClientState connection, ClientMessage message) {
-    if (connection.isClosing()) {
+    if (authenticator.lacksIdentity(connection) && !belongsToLogin(connection, message)) {
+      connections.refuse(connection, ErrorCode.AUTH_FAILED, authenticator.requirement());
+    } else if (connection.isClosing()) {
       malformed(connection, "the session is being closed", message);
     } else if (connection.requestCount() >= limits.pendingRequestsMax()) {
       connections.refuse(
@@ -252,7 +310,10 @@ public final class RequestRouter {
         return;
       }
       // Takes effect for the following requests at once, but is answered in its order.
-      connection.setIdentities(authenticator.after(auth, connection.identities()));
+      authenticator.add(connection, auth);
+      if (!admits(connection, connection.sessionId())) {
+        return;
+      }
     }
     boolean needsIndex =
         message instanceof ClientMessage.Sync
@@ -287,7 +348,9 @@ public final class RequestRouter {
       long arrivedNanos) {
     connections.send(connection, answer);
     connection.traffic().countReply(arrivedNanos, clock.monotonicNanos(), answer.zxid());
-    observers.forEach(each -> each.answered(request, answer.result(), arrivedNanos));
+    identityLimits.chargeReply(connection.client(), answer.result());
+    Caller caller = connection.caller();
+    observers.forEach(each -> each.answered(caller, request, answer.result(), arrivedNanos));
   }
 
   private void pong(ClientState connection, long pingId) {
@@ -472,6 +535,7 @@ public final class RequestRouter {
   /** Time has passed. After a while without a leader, sends the clients to other servers. */
   public void tick() {
     long nowNanos = clock.monotonicNanos();
+    identityLimits.tick(queue);
     if (lost && nowNanos - lostAtNanos >= limits.suspendAfterNanos()) {
       readOnlyMode.begin();
       if (connections.count() > 0) {

@@ -119,7 +119,7 @@ final class ApplyContext {
    * Whether the caller may give this data to a znode, as far as it holds the limits of a subtree.
    *
    * <p>That takes ADMIN on the root of the subtree, or on the nearest znode above it. Where
-   * everybody has ADMIN on {@code /} or a znode right below it, a hard limit takes a super user: it
+   * everybody has ADMIN on {@code /} or a znode right below it, a hard limit takes an operator: it
    * would bind all others as well, also below znodes that only they may change.
    *
    * <p>Every caller may remove the limits of a subtree that no longer exists. Otherwise a client
@@ -129,7 +129,7 @@ final class ApplyContext {
    */
   boolean mayLimit(String path, byte @Nullable [] data) {
     String subtree = QuotaIndex.limitedBy(path);
-    if (subtree == null || !caller.isLimited()) {
+    if (subtree == null || !caller.isLimited() || caller.identities().contains(Caller.OPERATOR)) {
       return true;
     }
     String root = subtree;

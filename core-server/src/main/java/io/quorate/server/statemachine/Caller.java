@@ -22,6 +22,9 @@ public record Caller(long sessionId, List<Identity> identities) {
    */
   public static final Identity UNLIMITED = new Identity("quota", "unlimited");
 
+  /** Marks a client with the role operator, which may set every quota. */
+  public static final Identity OPERATOR = new Identity("role", "operator");
+
   public Caller {
     identities = List.copyOf(identities);
   }

@@ -10,6 +10,7 @@ import io.quorate.server.replication.LogEntry;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.replication.SyncPlan;
 import io.quorate.server.statemachine.ApplyResult;
+import io.quorate.server.statemachine.Caller;
 import io.quorate.server.statemachine.Command;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +41,8 @@ public interface NodeObserver {
 
   // --- state -------------------------------------------------------------------------------------
 
-  /** A command was applied, with this result; {@link #applied} follows. */
-  default void commandApplied(long zxid, Command command, ApplyResult result) {}
+  /** A command was applied at that log time, with this result; {@link #applied} follows. */
+  default void commandApplied(long zxid, long timeMillis, Command command, ApplyResult result) {}
 
   /** An entry was applied. */
   default void applied(LogEntry entry, long digest) {}
@@ -57,12 +58,15 @@ public interface NodeObserver {
 
   // --- clients -----------------------------------------------------------------------------------
 
+  /** A client has opened its session at this server, or has moved it here. */
+  default void connected(Caller caller) {}
+
   /**
    * A request was answered.
    *
    * @param arrivedNanos when it came to this server, on the node's monotonic clock
    */
-  default void answered(ClientMessage request, OpResult result, long arrivedNanos) {}
+  default void answered(Caller caller, ClientMessage request, OpResult result, long arrivedNanos) {}
 
   /** A ping was answered: it was confirmed by a quorum round. */
   default void ponged() {}
@@ -71,7 +75,7 @@ public interface NodeObserver {
   default void fired(int watches) {}
 
   /** A client was told why it is not served any more, and closed. */
-  default void refused(ErrorCode code, String reason, String remoteAddress) {}
+  default void refused(Caller caller, ErrorCode code, String reason, String remoteAddress) {}
 
   // --- storage -----------------------------------------------------------------------------------
 

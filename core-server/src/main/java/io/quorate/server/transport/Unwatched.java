@@ -1,16 +1,37 @@
 package io.quorate.server.transport;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /** Calls on a channel whose future is not needed. The pipeline gets the exception of a failure. */
 public final class Unwatched {
   private Unwatched() {}
 
-  /** Closes; {@code channelInactive} follows. */
+  /** Closes at once, even if TLS has bytes to send; {@code channelInactive} follows. */
   @SuppressWarnings("FutureReturnValueIgnored") // see the class comment
   public static void close(Channel channel) {
-    channel.close();
+    ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
+    (tls == null ? channel : tls).close();
+  }
+
+  /** Tells the other side that no more data follows. The connection can still receive. */
+  public static void closeOutput(DuplexChannel channel) {
+    SslHandler tls = channel.pipeline().get(SslHandler.class);
+    ChannelFuture told = tls == null ? channel.newSucceededFuture() : tls.closeOutbound();
+    told.addListener(done -> channel.shutdownOutput().addListener(shut -> {}));
+  }
+
+  /** Runs a task on the channel's loop after a delay, unless the channel closes before. */
+  public static void after(Channel channel, Duration delay, Runnable task) {
+    ScheduledFuture<?> timer =
+        channel.eventLoop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+    channel.closeFuture().addListener(closed -> timer.cancel(false));
   }
 
   /**

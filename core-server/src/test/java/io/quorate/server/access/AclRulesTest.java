@@ -29,8 +29,10 @@ class AclRulesTest {
     "31, digest, ann:",
     "31, digest, a:b:c",
     "31, super,  ''",
-    "31, sasl,   ann",
-    "31, x509,   CN=ann",
+    "31, sasl,   ann@A@B",
+    "31, sasl,   a/b/c@A",
+    "31, user,   ''",
+    "31, x509,   ann",
     "31, '',     ''",
     "31, digest, 'ann:\ud800'",
   })
@@ -39,6 +41,15 @@ class AclRulesTest {
     assertThat(AclRules.toStore(List.of(bad), List.of(ANN))).isNull();
     assertThat(AclRules.toStore(List.of(Acl.OPEN.get(0), bad), List.of(ANN))).isNull();
     assertThat(AclRules.firstNotValid(List.of(Acl.OPEN.get(0), bad), List.of(ANN))).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"sasl, ann", "sasl, ann/host@REALM", "x509, 'CN=ann,O=Shop'", "user, ann"})
+  void verifiedIdentity_isStored_andReplacesAuth(String scheme, String id) {
+    Identity identity = new Identity(scheme, id);
+    assertThat(AclRules.toStore(List.of(all(identity)), List.of())).containsExactly(all(identity));
+    assertThat(AclRules.toStore(Acl.CREATOR_ALL, List.of(HERE, identity)))
+        .containsExactly(all(identity));
   }
 
   @Test

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.server.base.NodeClock;
+import io.quorate.server.config.ServerConfig;
 import io.quorate.server.node.RealClock;
+import io.quorate.server.security.Security;
 import io.quorate.server.status.NodeStatus;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AdminServerTest {
   private static final String LOOPBACK = "127.0.0.1";
 
+  private final Security security = new Security(ServerConfig.defaults());
   private final NodeClock clock = new RealClock();
   private final List<AdminServer> servers = new ArrayList<>();
 
@@ -44,7 +47,7 @@ class AdminServerTest {
   }
 
   private InetSocketAddress start(AdminServer.Options options, @Nullable Supplier<String> metrics) {
-    AdminServer server = new AdminServer(options, "admin-test");
+    AdminServer server = new AdminServer(options, security, "admin-test");
     servers.add(server);
     server.bind();
     server.start(new AdminPages(this::picture, () -> 0, clock, metrics));
@@ -174,6 +177,7 @@ class AdminServerTest {
         new AdminServer(
             AdminServer.Options.of(
                 InetAddress.getLoopbackAddress().getHostAddress(), address.getPort()),
+            security,
             "admin-test");
     servers.add(second);
     assertThatThrownBy(second::bind)

@@ -146,7 +146,11 @@ class ConfigParserTest {
           """
           peer.port = 2999            | peer.port          | the port that ensemble.servers gives
           client.port = 2888          | client.port        | another port than peer.port
-          peer.bind = 0.0.0.0         | peer.bind          | loopback only
+          client.bind = 0.0.0.0       | client.bind        | loopback, unless client.tls is required
+          client.tls = required       | tls.certificate    | a value, because client.tls needs it
+          tls.protocols = TLSv1.1     | tls.protocols      | TLSv1.3, TLSv1.2 or both
+          auth.jwt.keys = keys        | auth.jwt.issuer    | a value, because auth.jwt.keys needs it
+          auth.admins = ip:10.0.0.1   | auth.admins        | identities of x509, sasl or user
           heartbeat.interval = 400ms  | heartbeat.interval | at most a third of election.timeout
           session.timeout.min = 1s    | session.timeout.min| at least three times election.timeout
           election.timeout = 20s      | session.timeout.min| at least three times election.timeout
@@ -156,6 +160,14 @@ class ConfigParserTest {
         .singleElement()
         .asString()
         .contains(subject + ": expected " + expected);
+  }
+
+  @Test
+  void insecurePeerPort_stillNeedsASecret() {
+    assertThat(problems(MINIMAL + "peer.bind = 0.0.0.0\ninsecure = yes\n"))
+        .singleElement()
+        .asString()
+        .contains("peer.bind: expected loopback only");
   }
 
   @Test

@@ -29,6 +29,9 @@ final class ConfigReference {
 
         * Durations and sizes have a unit: `500ms`, `10s`, `2m`, `1h`; `512B`, `64KiB`, `64MiB`, `1GiB`.
         * Paths are relative to the directory of the file.
+        * Every secret can be in a file instead: `peer.secret.file = FILE` reads `peer.secret` from the first line of FILE.
+        * `yes` and `no` mean `on` and `off`.
+        * Lists are separated by commas, and identities by semicolons: `auth.admins = user:ann; x509:CN=ops,O=Shop`.
         * A server with an unknown, repeated, invalid or contradictory setting does not start. It reports all errors at once.
         """);
     documented()

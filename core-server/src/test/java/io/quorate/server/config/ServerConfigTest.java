@@ -38,6 +38,27 @@ class ServerConfigTest {
         client.pending.requests.max = 100
         client.writes.in.flight.max = 64
         client.outbound.bytes.max = 2MiB
+        tls.certificate = /etc/tls/server.p12
+        tls.password = changeit
+        tls.trust = /etc/tls/ca.crt
+        tls.protocols = TLSv1.3
+        client.tls = optional
+        client.tls.port = 2281
+        client.tls.auth = required
+        client.tls.handshakes.max = 10
+        insecure = on
+        auth.required = on
+        auth.required.schemes = x509, user
+        auth.jwt.audience = locks
+        auth.admins = user:ann; x509:CN=ops,O=Shop
+        auth.super.digest = super:D/InIHSb7yEEbrWz8b9l71RjZJU=
+        limits.identity.sessions = 100; x509:CN=a b 10
+        limits.identity.requests = off
+        limits.identity.bytes = 1MiB
+        audit.file.bytes = 1MiB
+        audit.files.kept = 2
+        audit.reads = on
+        audit.paths = /a, /b
         log.segment.bytes = 16MiB
         log.kept.bytes = 0B
         snapshot.every.commands = 10000
@@ -47,7 +68,6 @@ class ServerConfigTest {
         storage.disk.reserve = 256MiB
         watch.history.changes.max = 0
         watch.history.bytes.max = 1MiB
-        auth.super.digest = super:D/InIHSb7yEEbrWz8b9l71RjZJU=
         sweep.due.interval = 100ms
         sweep.containers.interval = 2m
         sweep.containers.unused = 1h
@@ -56,6 +76,10 @@ class ServerConfigTest {
         zookeeper.read.only = on
         zookeeper.enforce.quota = off
         zookeeper.client.addresses = 1@n1:2181, 2@n2:2181, 3@n3:2181
+        zookeeper.sasl.section = Zoo
+        zookeeper.sasl.allow.failed = off
+        zookeeper.kerberos.remove.host = on
+        zookeeper.kerberos.remove.realm = on
         admin.bind = 10.0.0.3
         admin.port = off
         """;
@@ -65,6 +89,7 @@ class ServerConfigTest {
     assertThat(config.toText())
         .isEqualTo(
             text.replace("correct horse # battery", "***")
+                .replace("changeit", "***")
                 .replace("super:D/InIHSb7yEEbrWz8b9l71RjZJU=", "***"));
     assertThat(config.ensemble().secret()).isEqualTo(Secret.of("correct horse # battery"));
     assertThat(config.watches().historyBytesMax()).isEqualTo(1 << 20);

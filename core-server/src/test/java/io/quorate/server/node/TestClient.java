@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.CreateMode;
 import io.quorate.data.ErrorCode;
+import io.quorate.data.Identity;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.data.WriteOp;
@@ -27,6 +28,11 @@ final class TestClient implements ClientConnection {
 
   private boolean closed;
 
+  private final String address;
+
+  /** What its transport has verified. */
+  List<Identity> verified = List.of();
+
   /** Whether it would take a server without a quorum. */
   boolean takesReadOnly;
 
@@ -39,6 +45,11 @@ final class TestClient implements ClientConnection {
   long lastNumber;
 
   TestClient(TestEnsemble ensemble, TestServer server) {
+    this(ensemble, server, "127.0.0.1");
+  }
+
+  TestClient(TestEnsemble ensemble, TestServer server, String address) {
+    this.address = address;
     this.ensemble = ensemble;
     this.server = server;
     id = ensemble.nextConnection();
@@ -219,7 +230,12 @@ final class TestClient implements ClientConnection {
 
   @Override
   public String hostAddress() {
-    return "127.0.0.1";
+    return address;
+  }
+
+  @Override
+  public List<Identity> verifiedIdentities() {
+    return verified;
   }
 
   @Override

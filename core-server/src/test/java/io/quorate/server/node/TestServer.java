@@ -283,7 +283,7 @@ final class TestServer {
     }
 
     @Override
-    public void commandApplied(long zxid, Command command, ApplyResult result) {
+    public void commandApplied(long zxid, long timeMillis, Command command, ApplyResult result) {
       afterCommand.accept(command);
     }
 

@@ -1056,7 +1056,7 @@ final class Machine {
   /** What the node says of itself, at the moment it does it. */
   private final class Observer implements NodeObserver {
     @Override
-    public void commandApplied(long zxid, Command command, ApplyResult result) {
+    public void commandApplied(long zxid, long timeMillis, Command command, ApplyResult result) {
       if (alterNext
           && command instanceof Command.OpenSession open
           && result.answer() instanceof OpResult.Done) {

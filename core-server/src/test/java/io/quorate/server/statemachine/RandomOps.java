@@ -50,6 +50,7 @@ public final class RandomOps {
           List.of(new Acl(Acl.READ, ANN), new Acl(Acl.READ, ANN), new Acl(Acl.ADMIN, BOB)),
           List.of(),
           List.of(new Acl(Acl.ALL, new Identity("sasl", "x"))),
+          List.of(new Acl(Acl.ALL, new Identity("unknown", "x"))),
           List.of(new Acl(0, Identity.ANYONE)));
 
   private final Random random;

@@ -246,9 +246,14 @@ final class ReferenceTree {
     for (Acl entry : given) {
       List<Identity> who = List.of(entry.identity());
       if (entry.identity().scheme().equals("auth")) {
-        who = identities.stream().filter(i -> i.scheme().equals("digest")).toList();
+        who =
+            identities.stream()
+                .filter(i -> List.of("digest", "x509", "sasl", "user").contains(i.scheme()))
+                .toList();
       }
-      boolean known = List.of("world", "digest", "ip", "auth").contains(entry.identity().scheme());
+      boolean known =
+          List.of("world", "digest", "ip", "auth", "x509", "sasl", "user")
+              .contains(entry.identity().scheme());
       if (!known || who.isEmpty()) {
         return null;
       }

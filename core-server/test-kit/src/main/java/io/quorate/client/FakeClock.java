@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.client.connection.ClientIo;
+import io.quorate.client.connection.ConnectionSecurity;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -77,9 +78,9 @@ public final class FakeClock extends Clock {
     return new QuorateClientBuilder(servers, this::platform);
   }
 
-  private ClientPlatform platform() {
+  private ClientPlatform platform(ConnectionSecurity security) {
     long origin = nanoTime();
-    SkippingIo io = new SkippingIo(new ClientIo("quorate-client"), this);
+    SkippingIo io = new SkippingIo(new ClientIo("quorate-client", security), this);
     return new ClientPlatform(
         () -> nanoTime() - origin, () -> ThreadLocalRandom.current().nextLong(), io, null);
   }

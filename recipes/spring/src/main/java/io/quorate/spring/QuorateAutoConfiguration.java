@@ -6,6 +6,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.Subscription;
 import io.quorate.recipes.GrantLoss;
+import java.nio.file.Path;
 import java.util.Objects;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -38,6 +39,12 @@ public class QuorateAutoConfiguration {
             .requestTimeout(properties.requestTimeout());
     if (properties.clientName() != null) {
       builder.clientName(properties.clientName());
+    }
+    if (properties.tls() != null) {
+      builder.tls(Path.of(properties.tls()));
+    }
+    if (properties.tokenFile() != null) {
+      builder.tokenFile(Path.of(properties.tokenFile()));
     }
     properties.credentials().forEach(builder::credential);
     meters.ifUnique(builder::meters);

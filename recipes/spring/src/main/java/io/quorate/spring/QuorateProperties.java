@@ -20,7 +20,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     holds
  * @param requestTimeout what each operation gets, through all reconnects and retries
  * @param clientName who this is, for people who wait for its locks; by default host and process id
- * @param credentials by scheme, such as digest: user:password
+ * @param tls turns TLS on: a directory with ca.crt and optionally tls.crt and tls.key, or a file
+ *     with the trusted authorities
+ * @param tokenFile file with a token to log in with; it is read again for each connection
+ * @param credentials by scheme, such as password: user:password, or digest: user:password
  * @param locks of Spring Integration's LockRegistry
  * @param leader of the tasks that only the leader runs
  */
@@ -32,6 +35,8 @@ public record QuorateProperties(
     @DefaultValue("10s") Duration sessionTimeout,
     @DefaultValue("15s") Duration requestTimeout,
     @Nullable String clientName,
+    @Nullable String tls,
+    @Nullable String tokenFile,
     @DefaultValue Map<String, String> credentials,
     @DefaultValue Locks locks,
     @DefaultValue Leader leader) {

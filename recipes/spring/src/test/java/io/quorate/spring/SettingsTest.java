@@ -5,10 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
+import io.quorate.server.embedded.EmbeddedEnsemble;
+import io.quorate.server.security.Users;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -55,6 +60,28 @@ class SettingsTest {
         start(Object::new, "quorate.connect[0]=127.0.0.1:1", "quorate.connect[1]=127.0.0.2:1")) {
       assertThat(application.getBean(QuorateProperties.class).connect())
           .containsExactly("127.0.0.1:1", "127.0.0.2:1");
+    }
+  }
+
+  @Test
+  void tlsAndTokenFile_reachTheClient(@TempDir Path directory) throws Exception {
+    Path users = Files.writeString(directory.resolve("users"), Users.tokenLine("shop", "a token"));
+    Path token = Files.writeString(directory.resolve("token"), "a token");
+    try (EmbeddedEnsemble ensemble =
+            EmbeddedEnsemble.builder()
+                .servers(1)
+                .tls(true)
+                .setting("auth.users.file", users.toString())
+                .start();
+        ConfigurableApplicationContext application =
+            start(
+                Object::new,
+                "quorate.connect=" + ensemble.connectString(),
+                "quorate.tls=" + ensemble.certificate("CN=shop"),
+                "quorate.token-file=" + token)) {
+      assertThat(application.getBean(QuorateClient.class).whoAmI())
+          .extracting(Object::toString)
+          .contains("x509:CN=shop", "user:shop");
     }
   }
 

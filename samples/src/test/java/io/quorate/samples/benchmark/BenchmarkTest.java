@@ -76,7 +76,7 @@ class BenchmarkTest {
     String options = "--rounds 1 --millis 1 --znodes 2000 --dir " + directory;
     String workloads =
         " leader-kill writes-16x32 creates-16x1 insert ycsb-d get delete lock-ten lock-shared"
-            + " config register queue-many kill-all";
+            + " config register queue-many tls-16x32 kill-all";
 
     int exit =
         BenchmarkMain.run(

@@ -1,11 +1,13 @@
 package io.quorate.samples.benchmark;
 
+import io.quorate.server.embedded.CertificateAuthority;
 import io.quorate.server.embedded.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -58,6 +60,9 @@ final class Ensemble implements AutoCloseable {
         Stream.generate(() -> new Ports(free.next(), free.next(), free.next()))
             .limit(SERVERS)
             .toList();
+    if (side.usesTls()) {
+      new CertificateAuthority("CN=Benchmark").issue(directory, "CN=server", "127.0.0.1");
+    }
     for (int i = 0; i < SERVERS; i++) {
       start(i);
     }
@@ -68,8 +73,8 @@ final class Ensemble implements AutoCloseable {
     Path home = Files.createDirectories(directory.resolve("server-" + (index + 1)));
     List<String> program =
         switch (side) {
-          case ZOOKEEPER -> zooKeeper(home, index);
-          case QUORATE -> quorate(home, index);
+          case ZOOKEEPER, ZOOKEEPER_TLS -> zooKeeper(home, index);
+          case QUORATE, QUORATE_TLS -> quorate(home, index);
           case LIMIT -> limit(home, index);
           default -> throw new IllegalArgumentException(side + " has no servers of its own");
         };
@@ -131,6 +136,18 @@ final class Ensemble implements AutoCloseable {
                         "server.%d=127.0.0.1:%d:%d"
                             .formatted(
                                 id, ports.get(id - 1).peer(), ports.get(id - 1).election()))));
+    appendIfTls(
+        config,
+        """
+        serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory
+        client.portUnification=true
+        ssl.clientAuth=none
+        ssl.keyStore.location=%1$s/tls-combined.pem
+        sslQuorum=true
+        ssl.quorum.keyStore.location=%1$s/tls-combined.pem
+        ssl.quorum.trustStore.location=%1$s/ca.crt
+        ssl.quorum.trustStore.type=PEM
+        """);
     return List.of(ReferenceServerMain.class.getName(), config.toString());
   }
 
@@ -151,12 +168,27 @@ final class Ensemble implements AutoCloseable {
                 ports.get(index).client(),
                 ports.get(index).peer(),
                 list(", ", id -> id + "@127.0.0.1:" + ports.get(id - 1).peer())));
+    appendIfTls(
+        config,
+        """
+        client.tls = optional
+        tls.certificate = %1$s/tls-combined.pem
+        tls.trust = %1$s/ca.crt
+        """);
     return List.of(
         "io.quorate.server.cli.QuorateMain",
         "server",
         "--config",
         config.toString(),
         "--until-input-ends");
+  }
+
+  /** The client port also accepts plain text, with which the benchmark looks for the leader. */
+  private void appendIfTls(Path config, String settings) throws IOException {
+    if (side.usesTls()) {
+      Files.writeString(
+          config, String.format(settings, directory.toAbsolutePath()), StandardOpenOption.APPEND);
+    }
   }
 
   private static String list(String separator, IntFunction<String> server) {

@@ -86,9 +86,15 @@ final class Processes implements AutoCloseable {
 
     Load(Side side, String servers) throws IOException {
       log = Files.createDirectories(directory).resolve("load-" + side + ".log");
+      String trust =
+          side.usesTls() ? directory.resolve(side.name()).resolve("ca.crt").toString() : "";
       process =
           side.start(
-              List.of("-Xmx512m", "-XX:+UseG1GC", "-Dbenchmark.znodes=" + znodes),
+              List.of(
+                  "-Xmx512m",
+                  "-XX:+UseG1GC",
+                  "-Dbenchmark.znodes=" + znodes,
+                  "-D" + TlsChannel.TRUST + "=" + trust),
               List.of(LoadMain.class.getName(), side.name(), servers),
               log);
       orders = new OutputStreamWriter(process.getOutputStream(), StandardCharsets.UTF_8);

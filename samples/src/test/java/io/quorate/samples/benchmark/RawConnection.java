@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
+import java.nio.channels.ByteChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
@@ -41,6 +42,7 @@ final class RawConnection implements AutoCloseable {
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   private final SocketChannel channel;
+  private final ByteChannel stream;
   private final ByteBuffer out = ByteBuffer.allocateDirect(1 << 16);
   private final ByteBuffer in = ByteBuffer.allocateDirect(1 << 16);
 
@@ -51,8 +53,9 @@ final class RawConnection implements AutoCloseable {
   private int unanswered;
   private int missing;
 
-  private RawConnection(SocketChannel channel, int inFlight) {
+  private RawConnection(SocketChannel channel, int inFlight) throws IOException {
     this.channel = channel;
+    this.stream = TlsChannel.on(channel);
     sentNanos = new long[inFlight];
   }
 
@@ -171,7 +174,7 @@ final class RawConnection implements AutoCloseable {
   private void flush() throws IOException {
     out.flip();
     while (out.hasRemaining()) {
-      channel.write(out);
+      stream.write(out);
     }
     out.clear();
   }
@@ -202,7 +205,7 @@ final class RawConnection implements AutoCloseable {
   }
 
   private void read() throws IOException {
-    if (channel.read(in) < 0) {
+    if (stream.read(in) < 0) {
       throw new EOFException("the server closed the connection");
     }
   }

@@ -70,6 +70,15 @@ final class RawWorkloads {
         }
       }
     }
+    Mix writes = MIXES.get(2);
+    for (int[] shape : new int[][] {{16, 32}, {16, 1}, {1, 1}}) {
+      all.add(
+          new Workload(
+              Group.TLS,
+              "tls-%dx%d".formatted(shape[0], shape[1]),
+              title(writes, shape[0], shape[1]),
+              round -> run(round, writes, few, FEW, shape[0], shape[1])));
+    }
     Records many = new Records("/ycsb", MANY, 64);
     // The rounds are spread over the growth from none to all.
     all.add(

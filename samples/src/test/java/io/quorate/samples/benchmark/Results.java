@@ -35,9 +35,10 @@ record Results(String conditions, List<Result> workloads) {
     List<Double> ratios(Side other) {
       Workload.Group group = Workload.of(workload).group;
       List<Double> ratios = new ArrayList<>();
-      for (int i = 0; i < rounds.get(Side.QUORATE).size(); i++) {
+      for (int i = 0; i < rounds.get(group.subject()).size(); i++) {
         ratios.add(
-            group.score(rounds.get(Side.QUORATE).get(i)) / group.score(rounds.get(other).get(i)));
+            group.score(rounds.get(group.subject()).get(i))
+                / group.score(rounds.get(other).get(i)));
       }
       return ratios;
     }

@@ -18,6 +18,8 @@ enum Side {
   ZOOKEEPER("ZooKeeper"),
   CURATOR("Curator"),
   ZOOKEEPER_ON_QUORATE("ZooKeeper's client on Quorate"),
+  QUORATE_TLS("Quorate with TLS"),
+  ZOOKEEPER_TLS("ZooKeeper with TLS"),
   /** The least work for a replicated write: {@link LimitMain}. */
   LIMIT("limit");
 
@@ -25,6 +27,11 @@ enum Side {
 
   Side(String title) {
     this.title = title;
+  }
+
+  /** Returns whether the clients and the links between the servers use TLS. */
+  boolean usesTls() {
+    return this == QUORATE_TLS || this == ZOOKEEPER_TLS;
   }
 
   /** Returns the side that has the servers of this one. */
@@ -39,9 +46,9 @@ enum Side {
   /** Returns the client library. It connects when it is first used. */
   Contender connect(List<String> servers) {
     return switch (this) {
-      case ZOOKEEPER, ZOOKEEPER_ON_QUORATE -> new ZooKeeperContender(servers);
+      case ZOOKEEPER, ZOOKEEPER_ON_QUORATE, ZOOKEEPER_TLS -> new ZooKeeperContender(servers);
       case CURATOR -> new CuratorContender(servers);
-      case QUORATE, LIMIT -> new QuorateContender(servers);
+      case QUORATE, QUORATE_TLS, LIMIT -> new QuorateContender(servers);
     };
   }
 
@@ -68,7 +75,7 @@ enum Side {
   private boolean mayUse(String entry) {
     String normal = entry.replace('\\', '/');
     // ZooKeeper wants to see a Netty, though by default it uses none: ours is there for that.
-    if (this == QUORATE || this == LIMIT) {
+    if (this == QUORATE || this == QUORATE_TLS || this == LIMIT) {
       return !normal.contains("/org/apache/");
     }
     return !normal.contains("/quorate-") && !normal.contains("/protobuf-");

@@ -76,13 +76,16 @@ final class Tables {
                 row.median(side, each -> each.longestNanos() / 1e9),
                 row.median(side, Measured::failed))
             : String.format(Locale.ROOT, "%,.0f/s", row.median(side, Measured::perSecond));
-    return side == Side.QUORATE || side == Side.LIMIT ? result : result + ratio(row.ratios(side));
+    return side == group.subject() || side == Side.LIMIT
+        ? result
+        : result + ratio(group.subject(), row.ratios(side));
   }
 
-  private static String ratio(List<Double> rounds) {
+  private static String ratio(Side subject, List<Double> rounds) {
     return String.format(
         Locale.ROOT,
-        ", Quorate %.1fx (%.1f to %.1f)",
+        ", %s %.1fx (%.1f to %.1f)",
+        subject.title,
         Results.median(rounds),
         Collections.min(rounds),
         Collections.max(rounds));

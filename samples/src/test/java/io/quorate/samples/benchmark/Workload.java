@@ -12,6 +12,7 @@ final class Workload {
   enum Group {
     FAILOVER("The leader fails", Side.CURATOR, Side.QUORATE),
     RAW("Requests without a client library", Side.ZOOKEEPER, Side.QUORATE),
+    TLS("Writes with TLS", Side.ZOOKEEPER_TLS, Side.ZOOKEEPER, Side.QUORATE, Side.QUORATE_TLS),
     CALLS(
         "One call after the other",
         Side.ZOOKEEPER,
@@ -31,6 +32,11 @@ final class Workload {
     Group(String title, Side... sides) {
       this.title = title;
       this.sides = List.of(sides);
+    }
+
+    /** Returns the side that is compared with the others. */
+    Side subject() {
+      return sides.get(sides.size() - 1);
     }
 
     /** Whether the result is the longest pause instead of a rate. */

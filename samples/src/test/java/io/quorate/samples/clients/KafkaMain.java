@@ -37,7 +37,7 @@ public final class KafkaMain {
   public static void main(String[] args) throws IOException, InterruptedException {
     Files.createDirectories(Path.of(args[1]));
     Path directory = Files.createTempDirectory(Path.of(args[1]), "run-").toAbsolutePath();
-    try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(3)) {
+    try (EmbeddedEnsemble ensemble = SecureEnsemble.start(directory)) {
       new KafkaMain(
               Files.readString(Path.of(args[0])).strip(),
               directory,
@@ -65,11 +65,25 @@ public final class KafkaMain {
         log.dirs=%s
         zookeeper.connect=%s/kafka
         zookeeper.session.timeout.ms=6000
+        zookeeper.clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty
+        zookeeper.ssl.client.enable=true
+        zookeeper.ssl.keystore.location=%4$s/tls-combined.pem
+        zookeeper.ssl.truststore.location=%4$s/ca.crt
+        zookeeper.ssl.truststore.type=PEM
+        zookeeper.set.acl=true
         offsets.topic.replication.factor=1
         offsets.topic.num.partitions=1
         group.initial.rebalance.delay.ms=0
         """
-            .formatted(bootstrap, directory.resolve("data"), ensemble.connectString()));
+            .formatted(
+                bootstrap,
+                directory.resolve("data"),
+                ensemble.connectString(),
+                ensemble.certificate("CN=kafka")));
+    Files.writeString(
+        directory.resolve("kafka.jaas"),
+        "Client { org.apache.zookeeper.server.auth.DigestLoginModule required username=\"%s\" password=\"%s\"; };"
+            .formatted(SecureEnsemble.USER, SecureEnsemble.PASSWORD));
     Process broker = startBroker();
     try {
       useTopic("before");
@@ -176,6 +190,7 @@ public final class KafkaMain {
                 "-Xmx512m",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
+                "-Djava.security.auth.login.config=" + directory.resolve("kafka.jaas"),
                 "-Dlog4j.configuration="
                     + Path.of("samples/src/test/kafka/log4j.properties").toUri(),
                 "-cp",

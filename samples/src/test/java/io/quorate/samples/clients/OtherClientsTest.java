@@ -63,13 +63,13 @@ class OtherClientsTest {
     ensemble.close();
   }
 
-  private static Program kazoo(String... arguments) {
+  private static Program kazoo(EmbeddedEnsemble servers, String... arguments) {
     List<String> command =
         Stream.concat(
                 Stream.of(
                     "/usr/bin/python3",
                     Path.of("src", "test", "resources", "clients", "kazoo_client.py").toString(),
-                    ensemble.connectString()),
+                    servers.connectString()),
                 Stream.of(arguments))
             .toList();
     return new Program(command);
@@ -89,7 +89,7 @@ class OtherClientsTest {
   @Test
   @Tag("programs")
   void kazoo_keepsItsSessionItsLockAndItsWatches() throws Exception {
-    try (Program program = kazoo("job")) {
+    try (Program program = kazoo(ensemble, "job")) {
       program.awaitLine("READY");
 
       withoutTheLeader(
@@ -97,6 +97,24 @@ class OtherClientsTest {
             program.tell("go on");
             return program.awaitLine("DONE");
           });
+    }
+  }
+
+  @Test
+  @Tag("programs")
+  void kazoo_doesTheSameWithACertificateAndSasl(@TempDir Path directory) throws Exception {
+    try (EmbeddedEnsemble secure = SecureEnsemble.start(directory);
+        Program program =
+            kazoo(
+                secure,
+                "job",
+                secure.certificate("CN=kazoo").toString(),
+                SecureEnsemble.USER,
+                SecureEnsemble.PASSWORD)) {
+      program.awaitLine("READY");
+      secure.killLeader();
+      program.tell("go on");
+      program.awaitLine("DONE");
     }
   }
 
@@ -220,7 +238,7 @@ class OtherClientsTest {
     String path = "/mixed";
     Path inside = directory.resolve("inside");
     ExecutorService threads = Executors.newCachedThreadPool();
-    try (Program python = kazoo("lock", path, directory.toString());
+    try (Program python = kazoo(ensemble, "lock", path, directory.toString());
         CuratorFramework curator = curator();
         QuorateClient client = ensemble.client("ours")) {
       python.awaitLine("READY");

@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * Access control lists as text: {@code SCHEME:ID:PERMISSIONS,...}, where the permissions are some
  * of the letters {@code cdrwa} (create, delete, read, write, admin) or none, such as {@code
- * world:anyone:r,digest:ann:<hash>:cdrwa}. The id may hold colons.
+ * world:anyone:r,digest:ann:<hash>:cdrwa}. The id may contain colons and commas.
  */
 final class AclText {
   private static final String LETTERS = "cdrwa";
@@ -28,7 +28,7 @@ final class AclText {
 
   static List<Acl> parse(String text) {
     List<Acl> entries = new ArrayList<>();
-    for (String entry : text.split(",", -1)) {
+    for (String entry : text.split("(?<=:[a-z]{0,16}),", -1)) {
       int first = entry.indexOf(':');
       int last = entry.lastIndexOf(':');
       if (first < 1 || last == first) {

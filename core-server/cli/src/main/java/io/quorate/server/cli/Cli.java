@@ -70,6 +70,7 @@ final class Cli {
             new LockCommand(quorate),
             new QuotaCommand(quorate),
             new StatusCommand(quorate),
+            new UserCommand(context),
             new CheckCommand(context),
             new EnsembleCommand(context),
             new ImportCommand(context),
@@ -78,8 +79,8 @@ final class Cli {
         commands.stream().filter(command -> List.of(args).contains(name(command))).toList();
     CommandLine line = new CommandLine(quorate);
     (named.isEmpty() ? commands : named).forEach(line::addSubcommand);
-    for (String local : List.of("check", "ensemble", "import", "server")) {
-      hide(line, local, "--connect", "--timeout", "--auth", "--auth-file");
+    for (String local : List.of("check", "ensemble", "import", "server", "user")) {
+      hide(line, local, "--connect", "--timeout", "--auth", "--auth-file", "--token-file", "--tls");
     }
     hide(line, "lock", "--timeout"); // it has --wait
     return line;

@@ -11,6 +11,7 @@ import java.io.PrintStream;
  * @param in data; its end also stops the servers of {@code quorate ensemble}
  * @param connect default of {@code --connect}
  * @param auth credential that is used without {@code --auth} and {@code --auth-file}; can be empty
+ * @param tls default of {@code --tls}; can be empty
  * @param stop for commands that run until they are stopped
  */
 record CliContext(
@@ -19,4 +20,5 @@ record CliContext(
     InputStream in,
     String connect,
     String auth,
+    String tls,
     StopSignal stop) {}

@@ -43,7 +43,8 @@ final class ClientOptions implements AutoCloseable {
       scope = ScopeType.INHERIT,
       paramLabel = "SCHEME:CREDENTIAL",
       description =
-          "Credentials, for example digest:user:password; may be given several times. Other users"
+          "Credentials, for example password:user:secret or digest:user:secret; may be given"
+              + " several times. Other users"
               + " of this machine can see them in the list of processes. --auth-file and the"
               + " environment variable QUORATE_AUTH (one credential) avoid that.")
   private List<String> auth = new ArrayList<>();
@@ -55,7 +56,24 @@ final class ClientOptions implements AutoCloseable {
       description = "File with credentials, one SCHEME:CREDENTIAL on each line.")
   private @Nullable Path authFile;
 
+  @Option(
+      names = "--token-file",
+      scope = ScopeType.INHERIT,
+      paramLabel = "FILE",
+      description = "File with a token to log in with.")
+  private @Nullable Path tokenFile;
+
+  @Option(
+      names = "--tls",
+      scope = ScopeType.INHERIT,
+      paramLabel = "PATH",
+      description =
+          "Use TLS. PATH is a file with the trusted authorities, or a directory with ca.crt and"
+              + " optionally tls.crt and tls.key. Default: the environment variable QUORATE_TLS.")
+  private String tls;
+
   ClientOptions(CliContext context) {
+    this.tls = context.tls();
     this.context = context;
     this.servers = context.connect();
   }
@@ -68,12 +86,33 @@ final class ClientOptions implements AutoCloseable {
   /** Connects as above, with other settings. The client is closed with this object. */
   QuorateClient connect(QuorateClientBuilder builder) throws InterruptedException {
     List<Credential> credentials = credentials();
-    QuorateClient connected = builder.requestTimeout(timeout).build();
+    QuorateClient connected = configure(builder, credentials).build();
     client = connected;
     for (Credential credential : credentials) {
-      connected.addCredential(credential.scheme(), credential.bytes());
+      if (!credential.isLogin()) {
+        connected.addCredential(credential.scheme(), credential.bytes());
+      }
     }
     return connected;
+  }
+
+  /** Returns a builder with the timeout, the TLS settings and the login of the user. */
+  QuorateClientBuilder builder() {
+    return configure(QuorateClient.builder(servers), credentials());
+  }
+
+  private QuorateClientBuilder configure(
+      QuorateClientBuilder builder, List<Credential> credentials) {
+    if (!tls.isEmpty()) {
+      builder.tls(Path.of(tls));
+    }
+    credentials.stream()
+        .filter(Credential::isLogin)
+        .forEach(login -> builder.credential(login.scheme(), login.bytes()));
+    if (tokenFile != null) {
+      builder.tokenFile(tokenFile);
+    }
+    return builder.requestTimeout(timeout);
   }
 
   @Override

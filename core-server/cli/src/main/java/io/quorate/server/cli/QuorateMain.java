@@ -22,6 +22,7 @@ public final class QuorateMain {
     PrintStream err = utf8(new FileOutputStream(FileDescriptor.err));
     String connect = System.getenv("QUORATE_CONNECT");
     String auth = System.getenv("QUORATE_AUTH");
+    String tls = System.getenv("QUORATE_TLS");
     StopSignal stop = new StopSignal();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> onShutdown(stop, out, err), "stop"));
 
@@ -33,6 +34,7 @@ public final class QuorateMain {
                 System.in,
                 connect == null || connect.isBlank() ? CONNECT_DEFAULT : connect,
                 auth == null ? "" : auth.strip(),
+                tls == null ? "" : tls.strip(),
                 stop),
             args);
     out.flush();

@@ -225,7 +225,7 @@ final class QuotaCommand {
         refused.getMessage()
             + "; expected permission a on "
             + path
-            + ", or the super user for a hard limit on / or a znode right below it where everybody"
-            + " has permission a");
+            + ", or the role operator for a hard limit on / or a znode right below it where"
+            + " everybody has permission a");
   }
 }

@@ -13,7 +13,9 @@ import io.quorate.server.ServerOptions;
 import io.quorate.server.TerminatingFaultHandler;
 import io.quorate.server.config.ConfigParser;
 import io.quorate.server.config.HostPort;
+import io.quorate.server.config.Need;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.security.Security;
 import io.quorate.server.storage.file.RealDisk;
 import io.quorate.server.zookeeper.ZooKeeperProtocol;
 import io.quorate.server.zookeeper.config.ZooCfg;
@@ -88,6 +90,7 @@ final class ServerCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     ServerConfig settings = settings();
     if (checkConfig) {
+      checkFiles(settings);
       context.out().print(settings.toText());
       return ExitCodes.OK;
     }
@@ -104,6 +107,15 @@ final class ServerCommand implements Callable<Integer> {
       context.out().println("server " + server.id() + " closes");
     }
     return ExitCodes.OK;
+  }
+
+  /** Reads the certificates and the users. */
+  private static void checkFiles(ServerConfig settings) {
+    try {
+      new Security(settings).close();
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure(ExitCodes.CONFIG, String.valueOf(e.getMessage()));
+    }
   }
 
   private ServerConfig settings() throws IOException {
@@ -187,7 +199,9 @@ final class ServerCommand implements Callable<Integer> {
             server.role(),
             text(server.clientAddress()),
             text(server.peerAddress()),
-            admin == null ? "off" : "http://" + text(admin),
+            admin == null
+                ? "off"
+                : (settings.tls().adminMode() == Need.OFF ? "http://" : "https://") + text(admin),
             settings.dataDir());
   }
 

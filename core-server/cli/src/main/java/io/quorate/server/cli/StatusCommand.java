@@ -1,14 +1,15 @@
 package io.quorate.server.cli;
 
-import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.ServerStatus;
+import io.quorate.client.connection.ServerAddress;
 import io.quorate.data.Zxid;
 import io.quorate.server.admin.RecordJson;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,10 +61,9 @@ final class StatusCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     Map<String, CompletableFuture<ServerStatus>> asked = new LinkedHashMap<>();
+    QuorateClientBuilder builder = quorate.client.builder();
     for (String server : quorate.client.servers.split("\\s*,\\s*")) {
-      for (String address : addressesOf(server)) {
-        asked.put(address, QuorateClient.statusAsync(address, quorate.client.timeout));
-      }
+      addressesOf(server).forEach((name, address) -> asked.put(name, builder.statusAsync(address)));
     }
     List<List<String>> rows = new ArrayList<>(List.of(HEADINGS));
     List<ServerStatus> answers = new ArrayList<>();
@@ -83,7 +83,7 @@ final class StatusCommand implements Callable<Integer> {
       } catch (ExecutionException e) {
         Throwable failure = e.getCause() == null ? e : e.getCause();
         String cause =
-            String.valueOf(failure.getMessage()).replace("no status from " + server + ": ", "");
+            String.valueOf(failure.getMessage()).replaceFirst("^no status from \\S+: ", "");
         rows.add(List.of(server, "unreachable: " + cause));
         alarms.add(server + " does not answer: " + cause);
       }
@@ -110,21 +110,25 @@ final class StatusCommand implements Callable<Integer> {
    * Returns the servers behind a name. A headless service of Kubernetes has one address for each.
    * IPv4 and IPv6 addresses belong to the same servers, so only addresses like the first one count.
    */
-  private static List<String> addressesOf(String server) {
-    String[] parts = server.split(":", 2);
+  private static Map<String, InetSocketAddress> addressesOf(String server) {
+    ServerAddress name = ServerAddress.parse(server);
+    Map<String, InetSocketAddress> alike = new LinkedHashMap<>();
     try {
-      InetAddress[] found = InetAddress.getAllByName(parts[0]);
-      List<String> alike =
-          Arrays.stream(found)
-              .filter(address -> address.getClass() == found[0].getClass())
-              .map(InetAddress::getHostAddress)
-              .map(address -> address.indexOf(':') < 0 ? address : "[" + address + "]")
-              .map(address -> parts.length == 1 ? address : address + ":" + parts[1])
-              .toList();
-      return alike.size() > 1 ? alike : List.of(server);
+      InetAddress[] found = InetAddress.getAllByName(name.host());
+      for (InetAddress address : found) {
+        if (address.getClass() == found[0].getClass()) {
+          // The address keeps the name, which the certificate must contain.
+          alike.put(
+              new ServerAddress(address.getHostAddress(), name.port()).toString(),
+              new InetSocketAddress(address, name.port()));
+        }
+      }
     } catch (UnknownHostException e) {
-      return List.of(server); // the request fails with the reason
+      // The request fails with the reason.
     }
+    return alike.size() > 1
+        ? alike
+        : Map.of(server, InetSocketAddress.createUnresolved(name.host(), name.port()));
   }
 
   private static List<String> row(String server, ServerStatus status) {

@@ -1,6 +1,7 @@
 package io.quorate.server.blackbox;
 
 import io.quorate.client.connection.ClientIo;
+import io.quorate.client.connection.ConnectionSecurity;
 import io.quorate.client.connection.SessionDriver;
 import io.quorate.client.connection.SessionIo;
 import io.quorate.client.session.SessionConfig;
@@ -62,7 +63,7 @@ final class RecordingClient implements SessionDriver.Sink {
     this.workload = workload;
     this.knownZxid = knownZxid;
     Random own = new Random(dice.nextLong());
-    io = new ClientIo(name);
+    io = new ClientIo(name, ConnectionSecurity.NONE);
     driver =
         new SessionDriver(
             new SessionConfig(servers, sessionTimeout.toMillis(), name, List.of()),

@@ -62,6 +62,7 @@ final class CommandRun {
                 new ByteArrayInputStream(input.getBytes(UTF_8)),
                 connect,
                 "",
+                "",
                 stop),
             args);
     stop.finished(exitCode);

@@ -23,10 +23,12 @@ class CommandTextsTest {
 
   @Test
   void acl_isReadAndWrittenInOneForm() {
-    String text = "world:anyone:r,digest:ann:h=:cdrwa,ip:fd00::/8:rw,auth::a,world:anyone:";
+    String text =
+        "world:anyone:r,x509:CN=a,O=b:r,digest:ann:h=:cdrwa,ip:fd00::/8:rw,auth::a,world:anyone:";
     assertThat(AclText.parse(text))
         .containsExactly(
             new Acl(Acl.READ, Identity.ANYONE),
+            new Acl(Acl.READ, new Identity("x509", "CN=a,O=b")),
             new Acl(Acl.ALL, new Identity("digest", "ann:h=")),
             new Acl(Acl.READ | Acl.WRITE, new Identity("ip", "fd00::/8")),
             new Acl(Acl.ADMIN, new Identity("auth", "")),
@@ -85,6 +87,7 @@ class CommandTextsTest {
             new ByteArrayInputStream(new byte[0]),
             "",
             "digest:env:3",
+            "",
             new StopSignal());
     QuorateCommand quorate = new QuorateCommand(context);
     Cli.parser(quorate, context, arguments).parseArgs(arguments);

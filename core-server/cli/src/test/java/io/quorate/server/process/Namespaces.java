@@ -108,7 +108,7 @@ public final class Namespaces implements Links, ServerProcesses.Hosts {
   /** What servers beyond loopback need. */
   @Override
   public String configuration() {
-    return "client.bind = 0.0.0.0%npeer.bind = 0.0.0.0%npeer.secret = only-for-this-test%n"
+    return "insecure = yes%nclient.bind = 0.0.0.0%npeer.bind = 0.0.0.0%npeer.secret = only-for-this-test%n"
         .formatted();
   }
 

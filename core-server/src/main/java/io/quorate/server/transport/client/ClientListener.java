@@ -3,7 +3,6 @@ package io.quorate.server.transport.client;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
@@ -11,19 +10,25 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.SocketChannel;
 import io.quorate.server.base.FaultHandler;
+import io.quorate.server.base.Invariant;
 import io.quorate.server.config.ClientConfig;
+import io.quorate.server.config.Need;
+import io.quorate.server.config.TlsConfig;
 import io.quorate.server.request.ClientInbox;
+import io.quorate.server.security.Security;
 import io.quorate.server.transport.EventLoops;
 import io.quorate.server.transport.ListeningPort;
 import io.quorate.server.transport.Unwatched;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.function.Function;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Listens on the client port, counts the connections, and gives each to its first handler.
+ * Listens on the client ports, counts the connections, and gives each to its first handler.
  *
  * <p>The thread that owns the server calls the methods. They block for a limited time.
  */
@@ -38,17 +43,19 @@ public final class ClientListener implements AutoCloseable {
   private static final WriteBufferWaterMark WATER_MARK =
       new WriteBufferWaterMark(64 << 10, 256 << 10);
 
+  private final Security security;
   private final ClientConfig config;
   private final EventLoops loops;
   private final ConnectionLimits limits;
   private final PortMeters meters;
   private final ChannelGroup channels;
-  private @Nullable Function<Admission, ChannelHandler> firstHandler;
-  private @Nullable Channel listener;
+  private final List<Channel> listeners = new ArrayList<>();
+  private volatile @Nullable ProtocolDetector detector;
 
   /** Opens nothing before {@link #bind}. */
-  public ClientListener(ClientConfig config, EventLoops loops, PortMeters meters) {
-    this.config = config;
+  public ClientListener(Security security, EventLoops loops, PortMeters meters) {
+    this.security = security;
+    this.config = security.config().client();
     this.loops = loops;
     this.meters = meters;
     this.limits = new ConnectionLimits(config.connectionsMax(), config.connectionsPerAddressMax());
@@ -56,11 +63,25 @@ public final class ClientListener implements AutoCloseable {
   }
 
   /**
-   * Opens the client port, which accepts connections after {@link #start}.
+   * Opens the client ports, which accept connections after {@link #start}.
    *
+   * @param port replaces {@code client.port}
+   * @return the address of {@code client.port}
    * @throws UncheckedIOException if the port cannot be opened; the message contains the port
    */
-  public InetSocketAddress bind() {
+  public InetSocketAddress bind(int port) {
+    TlsConfig tls = security.config().tls();
+    InetSocketAddress address = bind(config.bind(), port, tls.clientMode());
+    if (tls.clientPort() >= 0) {
+      bind(
+          Objects.requireNonNullElse(tls.clientBind(), config.bind()),
+          tls.clientPort(),
+          Need.REQUIRED);
+    }
+    return address;
+  }
+
+  private InetSocketAddress bind(String host, int port, Need tls) {
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(loops.group())
@@ -76,11 +97,11 @@ public final class ClientListener implements AutoCloseable {
                 new ChannelInitializer<SocketChannel>() {
                   @Override
                   protected void initChannel(SocketChannel channel) {
-                    accept(channel);
+                    accept(channel, tls);
                   }
                 });
-    Channel opened = ListeningPort.open(bootstrap, "client port", config.bind(), config.port(), "");
-    listener = opened;
+    Channel opened = ListeningPort.open(bootstrap, "client port", host, port, "");
+    listeners.add(opened);
     channels.add(opened);
     return (InetSocketAddress) opened.localAddress();
   }
@@ -93,17 +114,13 @@ public final class ClientListener implements AutoCloseable {
    * @param faults told when a connection cannot continue because of an error of the JVM
    */
   public void start(ClientInbox inbox, ClientProtocol other, FaultHandler faults) {
-    Channel listening = listener;
-    if (listening == null) {
-      throw new IllegalStateException("bind() comes before start()");
-    }
-    firstHandler =
-        new ProtocolDetector(new ClientPort(inbox, config, meters, faults), other)::firstHandler;
-    listening.config().setAutoRead(true);
+    Invariant.check(!listeners.isEmpty(), "bind() comes before start()");
+    detector = new ProtocolDetector(new ClientPort(inbox, security, meters, faults), other);
+    listeners.forEach(listener -> listener.config().setAutoRead(true));
   }
 
-  private void accept(SocketChannel channel) {
-    Function<Admission, ChannelHandler> present = firstHandler;
+  private void accept(SocketChannel channel, Need tls) {
+    ProtocolDetector present = detector;
     if (present == null) {
       Unwatched.close(channel);
       return;
@@ -124,7 +141,7 @@ public final class ClientListener implements AutoCloseable {
       return;
     }
     channels.add(channel);
-    channel.pipeline().addLast(present.apply(admission));
+    channel.pipeline().addLast(present.firstHandler(admission, tls));
   }
 
   /**
@@ -145,9 +162,6 @@ public final class ClientListener implements AutoCloseable {
   }
 
   private void closePort() {
-    Channel listening = listener;
-    if (listening != null) {
-      listening.close().awaitUninterruptibly(CLOSE_MILLIS_MAX);
-    }
+    listeners.forEach(listener -> listener.close().awaitUninterruptibly(CLOSE_MILLIS_MAX));
   }
 }

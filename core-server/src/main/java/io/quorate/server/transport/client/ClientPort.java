@@ -3,20 +3,22 @@ package io.quorate.server.transport.client;
 import io.quorate.server.base.FaultHandler;
 import io.quorate.server.config.ClientConfig;
 import io.quorate.server.request.ClientInbox;
+import io.quorate.server.security.Security;
 
 /** The objects that all connections of the client port share. */
 public final class ClientPort {
   private final ClientInbox inbox;
   private final ClientConfig config;
+  private final Security security;
   private final PortMeters meters;
   private final FaultHandler faults;
   private final ClientMemory memory;
   private long lastConnectionId;
 
-  public ClientPort(
-      ClientInbox inbox, ClientConfig config, PortMeters meters, FaultHandler faults) {
+  public ClientPort(ClientInbox inbox, Security security, PortMeters meters, FaultHandler faults) {
     this.inbox = inbox;
-    this.config = config;
+    this.security = security;
+    this.config = security.config().client();
     this.meters = meters;
     this.faults = faults;
     memory = new ClientMemory(config);
@@ -33,6 +35,10 @@ public final class ClientPort {
 
   public ClientConfig config() {
     return config;
+  }
+
+  public Security security() {
+    return security;
   }
 
   public PortMeters meters() {

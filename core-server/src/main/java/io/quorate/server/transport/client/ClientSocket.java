@@ -7,6 +7,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.quorate.data.ErrorCode;
+import io.quorate.data.Identity;
 import io.quorate.protocol.SocketFailure;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
@@ -15,13 +16,14 @@ import io.quorate.server.base.Invariant;
 import io.quorate.server.config.ClientConfig;
 import io.quorate.server.request.ClientConnection;
 import io.quorate.server.request.ClientInbox;
+import io.quorate.server.security.Remote;
 import io.quorate.server.transport.Unwatched;
 import io.quorate.server.transport.client.PortMeters.Cause;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,6 +76,9 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
   private final PortMeters meters;
   private final ClientMemory memory;
   private final FaultHandler faults;
+
+  /** Of the certificate, then of the login. */
+  private List<Identity> verifiedIdentities;
 
   /** Messages to the client since the last flush. */
   private @Nullable ByteBuf out;
@@ -130,7 +135,8 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
     this.id = port.nextConnectionId();
     this.channel = channel;
     this.remoteAddress = String.valueOf(channel.remoteAddress());
-    this.hostAddress = hostAddress(channel.remoteAddress());
+    this.hostAddress = Remote.address(channel);
+    this.verifiedIdentities = Remote.certified(channel);
     this.admission = admission;
     this.inbox = port.inbox();
     this.config = port.config();
@@ -168,6 +174,16 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
   @Override
   public final String hostAddress() {
     return hostAddress;
+  }
+
+  @Override
+  public final List<Identity> verifiedIdentities() {
+    return verifiedIdentities;
+  }
+
+  /** Adds the identity of a successful login. */
+  protected final void loggedIn(Identity identity) {
+    verifiedIdentities = Stream.concat(verifiedIdentities.stream(), Stream.of(identity)).toList();
   }
 
   @Override
@@ -333,6 +349,10 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
       return;
     }
     meters.closed(cause);
+    sendRefusal(code, reason);
+  }
+
+  private void sendRefusal(ErrorCode code, String reason) {
     LOG.debug("{}: refused, {}: {}", this, code, reason);
     writeOut();
     ByteBuf last = channel.alloc().buffer(BUFFER_BYTES);
@@ -368,7 +388,7 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
         .addListener(
             written -> {
               if (channel instanceof DuplexChannel duplex && written.isSuccess()) {
-                duplex.shutdownOutput().addListener(shut -> {});
+                Unwatched.closeOutput(duplex);
               } else {
                 Unwatched.close(channel);
               }
@@ -404,7 +424,9 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
           Cause.SILENT,
           ErrorCode.MALFORMED,
           messages == 0
-              ? "a first message is expected within " + config.handshakeTimeout().toMillis() + " ms"
+              ? "a first message, after any login, is expected within "
+                  + config.handshakeTimeout().toMillis()
+                  + " ms"
               : "a connection without a session may be silent for "
                   + config.idleTimeout().toMillis()
                   + " ms");
@@ -450,6 +472,11 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
     if (admission == Admission.ADMITTED) {
       opened = true;
       inbox.opened(this);
+    } else if (admission == Admission.UNENCRYPTED) {
+      sendRefusal(
+          ErrorCode.MALFORMED,
+          "this port requires TLS, but the client sends plain text. Give the client the authority"
+              + " of the servers (tls, --tls)");
     } else {
       refuse(
           Cause.TOO_MANY,
@@ -531,15 +558,5 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
       faults.fatal("client transport", cause);
     }
     Unwatched.close(channel);
-  }
-
-  /** Returns the address without its zone, which only this machine understands. */
-  private static String hostAddress(@Nullable SocketAddress remote) {
-    if (!(remote instanceof InetSocketAddress inet) || inet.getAddress() == null) {
-      return "";
-    }
-    String text = inet.getAddress().getHostAddress();
-    int zone = text.indexOf('%');
-    return zone < 0 ? text : text.substring(0, zone);
   }
 }

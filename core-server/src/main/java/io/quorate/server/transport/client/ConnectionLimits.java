@@ -42,7 +42,7 @@ final class ConnectionLimits {
         perAddress.computeIfPresent(address, (key, count) -> count == 1 ? null : count - 1);
       }
       case SHED -> shedding--;
-      case DROPPED -> {}
+      case DROPPED, UNENCRYPTED -> {}
     }
   }
 }

@@ -8,13 +8,29 @@ import io.quorate.protocol.NativeCodec;
 import io.quorate.protocol.ProtocolException;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
+import io.quorate.server.security.Logins;
 import io.quorate.server.transport.client.PortMeters.Cause;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** One native client. */
 public final class NativeConnection extends ClientSocket {
+  /** A client opens its session and may give up, but sends nothing else before an answer. */
+  private static final int MESSAGES_DURING_LOGIN_MAX = 2;
+
+  private final Logins logins;
+  private final Channel channel;
+  private boolean first = true;
+
+  /** Delivers the messages that wait for the check of the login; null if there is no such check. */
+  private @Nullable List<Runnable> afterLogin;
+
   public NativeConnection(ClientPort port, Channel channel, Admission admission) {
     super(port, channel, admission, true);
+    this.logins = port.security().logins();
+    this.channel = channel;
   }
 
   @Override
@@ -55,6 +71,31 @@ public final class NativeConnection extends ClientSocket {
       refuse(cause, e.code(), String.valueOf(e.getMessage()));
       return;
     }
-    deliver(message, bytes);
+    if (first && message instanceof ClientMessage.Auth login) {
+      logIn(login);
+    } else if (afterLogin == null) {
+      deliver(message, bytes);
+    } else if (afterLogin.size() < MESSAGES_DURING_LOGIN_MAX) {
+      afterLogin.add(() -> deliver(message, bytes));
+    } else {
+      refuse(
+          Cause.MALFORMED, ErrorCode.MALFORMED, "expected no request before the session is open");
+    }
+    first = false;
+  }
+
+  private void logIn(ClientMessage.Auth login) {
+    List<Runnable> waiting = new ArrayList<>();
+    afterLogin = waiting;
+    logins.check(
+        channel,
+        login.scheme(),
+        login.credential(),
+        identity -> {
+          loggedIn(identity);
+          afterLogin = null;
+          waiting.forEach(Runnable::run);
+        },
+        reason -> refuse(Cause.LOGIN, ErrorCode.AUTH_FAILED, reason));
   }
 }

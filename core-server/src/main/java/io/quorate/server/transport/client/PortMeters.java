@@ -11,8 +11,10 @@ public final class PortMeters {
   public enum Cause {
     /** Its first bytes belong to no known protocol. */
     UNKNOWN_PROTOCOL,
-    /** It speaks a protocol that is recognized but not served. */
-    UNSERVED_PROTOCOL,
+    /** Its TLS handshake has failed, or it disagrees with the port about using TLS. */
+    TLS,
+    /** Its password or token was refused. */
+    LOGIN,
     /** Too many connections. */
     TOO_MANY,
     /** No first bytes, no first message, or no session in time. */

@@ -7,10 +7,16 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.quorate.protocol.Framing;
+import io.quorate.protocol.LogLimit;
+import io.quorate.server.config.Need;
+import io.quorate.server.transport.PendingConnections;
 import io.quorate.server.transport.Unwatched;
+import io.quorate.tls.TlsHandshake;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,19 +24,23 @@ import org.slf4j.LoggerFactory;
 /**
  * Recognizes the protocol of a connection by its first bytes, so that all protocols share one port.
  *
- * <p>The native protocol begins with {@code D1 'Q' 'R' version}. Other first bytes are offered to
- * the {@link ClientProtocol}. A connection that nobody serves, or that sends no bytes in time, is
- * closed.
+ * <p>The native protocol begins with {@code D1 'Q' 'R' version}. TLS begins with {@code 0x16}, and
+ * the first decrypted bytes then name the protocol. Other first bytes are offered to the {@link
+ * ClientProtocol}. A connection that nobody serves, or that sends no bytes in time, is closed.
  */
 final class ProtocolDetector {
   private static final Logger LOG = LoggerFactory.getLogger(ProtocolDetector.class);
 
   private static final int NATIVE = Framing.MAGIC >>> 24;
-  private static final int TLS_HANDSHAKE = 0x16;
 
   private final ClientPort port;
   private final ClientProtocol other;
-  private long tlsConnections;
+
+  /** The connections of ports with TLS, until their protocol is known. */
+  private final PendingConnections handshakes;
+
+  /** A port scan must not fill the log. */
+  private final LogLimit logLimit = new LogLimit(10, TimeUnit.MINUTES.toNanos(1));
 
   /**
    * @param other serves the connections that are not native
@@ -38,11 +48,23 @@ final class ProtocolDetector {
   ProtocolDetector(ClientPort port, ClientProtocol other) {
     this.port = port;
     this.other = other;
+    int max = port.security().config().tls().handshakesMax();
+    handshakes =
+        new PendingConnections(
+            max,
+            channel ->
+                reportTls(
+                    channel,
+                    "more than " + max + " handshakes are open (client.tls.handshakes.max)"));
   }
 
-  /** Creates the first handler of a connection. */
-  ChannelHandler firstHandler(Admission admission) {
-    return new FirstBytes(admission);
+  /**
+   * Creates the first handler of a connection.
+   *
+   * @param tls of the port that has accepted it
+   */
+  ChannelHandler firstHandler(Admission admission, Need tls) {
+    return new FirstBytes(admission, tls);
   }
 
   /** Creates the handler that serves a connection; null if no protocol begins like this. */
@@ -57,17 +79,43 @@ final class ProtocolDetector {
         : null;
   }
 
-  private void closeUnknown(Channel channel, int firstByte) {
-    if (firstByte == TLS_HANDSHAKE) {
-      port.meters().closed(PortMeters.Cause.UNSERVED_PROTOCOL);
-      tlsConnections++;
-      if (Long.bitCount(tlsConnections) == 1) { // 1, 2, 4, ...: a port scan must not fill the log
-        LOG.warn(
-            "client {}: closed, because this server does not support TLS; {} such connections"
-                + " so far",
-            channel.remoteAddress(),
-            tlsConnections);
-      }
+  /** Appends the handlers for a TLS handshake, and for the first bytes after it. */
+  private void beginTls(Channel channel, Admission admission) {
+    Consumer<String> failed =
+        reason -> {
+          if (handshakes.remove(channel)) {
+            reportTls(channel, reason);
+          }
+        };
+    // The bytes are decrypted then, so no second handshake may follow.
+    Runnable succeeded = () -> channel.pipeline().addLast(new FirstBytes(admission, Need.OFF));
+    port.security().clientTls().accept(channel, succeeded, failed);
+    Duration timeout = port.config().handshakeTimeout();
+    Unwatched.after(
+        channel,
+        timeout,
+        () -> {
+          if (handshakes.remove(channel)) {
+            reportTls(channel, "the handshake did not finish within " + timeout.toMillis() + " ms");
+            Unwatched.close(channel);
+          }
+        });
+  }
+
+  private void reportTls(Channel channel, String reason) {
+    port.meters().closed(PortMeters.Cause.TLS);
+    if (logLimit.permits(System.nanoTime())) {
+      LOG.warn(
+          "No TLS connection with client {}: {}.{}",
+          channel.remoteAddress(),
+          reason,
+          logLimit.suppressed());
+    }
+  }
+
+  private void reportUnknown(Channel channel, int firstByte) {
+    if (firstByte == TlsHandshake.FIRST_BYTE) {
+      reportTls(channel, "it uses TLS, but client.tls is off");
     } else {
       port.meters().closed(PortMeters.Cause.UNKNOWN_PROTOCOL);
       LOG.debug(
@@ -75,7 +123,6 @@ final class ProtocolDetector {
           channel.remoteAddress(),
           Integer.toHexString(firstByte));
     }
-    Unwatched.close(channel);
   }
 
   /**
@@ -83,16 +130,21 @@ final class ProtocolDetector {
    */
   private final class FirstBytes extends ByteToMessageDecoder {
     private final Admission admission;
+    private final Need tls;
     private @Nullable ScheduledFuture<?> deadline;
 
-    FirstBytes(Admission admission) {
+    FirstBytes(Admission admission, Need tls) {
       this.admission = admission;
+      this.tls = tls;
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
       long millis = port.config().handshakeTimeout().toMillis();
       deadline = context.executor().schedule(() -> silent(context), millis, TimeUnit.MILLISECONDS);
+      if (tls != Need.OFF) {
+        handshakes.add(context.channel());
+      }
     }
 
     private void silent(ChannelHandlerContext context) {
@@ -107,13 +159,32 @@ final class ProtocolDetector {
       if (firstByte == NATIVE && in.readableBytes() < Framing.MAGIC_BYTES) {
         return;
       }
-      ChannelHandler connection = connection(in, context.channel(), admission);
-      if (connection == null) {
-        in.skipBytes(in.readableBytes());
-        closeUnknown(context.channel(), firstByte);
-      } else {
-        context.pipeline().addLast(connection).remove(this);
+      Channel channel = context.channel();
+      if (firstByte == TlsHandshake.FIRST_BYTE && tls != Need.OFF) {
+        beginTls(channel, admission);
+        context.pipeline().remove(this);
+        return;
       }
+      ChannelHandler connection =
+          tls == Need.REQUIRED ? refusal(in, channel) : connection(in, channel, admission);
+      if (connection != null) {
+        handshakes.remove(channel);
+        context.pipeline().addLast(connection).remove(this);
+        return;
+      }
+      if (tls != Need.REQUIRED) {
+        reportUnknown(channel, firstByte);
+      }
+      in.skipBytes(in.readableBytes());
+      Unwatched.close(channel);
+    }
+
+    /** Refuses plain text. Returns the handler that tells a native client why; null for others. */
+    private @Nullable ChannelHandler refusal(ByteBuf start, Channel channel) {
+      reportTls(channel, "it sends plain text, but this port requires TLS");
+      return start.getUnsignedByte(start.readerIndex()) == NATIVE
+          ? connection(start, channel, Admission.UNENCRYPTED)
+          : null;
     }
 
     /** The connection ended before its protocol was known. */

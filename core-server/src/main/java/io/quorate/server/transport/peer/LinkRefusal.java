@@ -31,7 +31,9 @@ enum LinkRefusal {
   /** Too many bytes wait for the other server. */
   OUTBOUND_FULL(15),
   /** No complete frame has arrived for too long. */
-  SILENT(16);
+  SILENT(16),
+  /** TLS has failed or is missing, or the certificate is for another host. */
+  TLS(17);
 
   private final byte wireNumber;
 

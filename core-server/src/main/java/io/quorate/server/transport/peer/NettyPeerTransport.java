@@ -13,21 +13,24 @@ import io.quorate.server.base.Invariant;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.base.RandomSource;
 import io.quorate.server.config.EnsembleConfig;
+import io.quorate.server.config.Need;
 import io.quorate.server.config.Secret;
-import io.quorate.server.config.ServerConfig;
 import io.quorate.server.metrics.ServerMeters;
 import io.quorate.server.peer.PeerInbox;
 import io.quorate.server.peer.PeerTransport;
 import io.quorate.server.replication.Member;
 import io.quorate.server.replication.Membership;
+import io.quorate.server.security.Security;
+import io.quorate.server.security.TlsPort;
 import io.quorate.server.transport.EventLoops;
 import io.quorate.server.transport.ListeningPort;
+import io.quorate.server.transport.PendingConnections;
+import io.quorate.server.transport.TlsDetector;
 import io.quorate.server.transport.Unwatched;
+import io.quorate.tls.TlsHandshake;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -36,8 +39,9 @@ import org.jspecify.annotations.Nullable;
  * Links to the other servers over TCP.
  *
  * <p>Of each two servers, the one with the higher id dials, and tries again until it succeeds. Both
- * prove that they know the shared secret before the link is up. A newer authenticated connection
- * replaces an older one, whose end this server may not have noticed.
+ * prove that they know the shared secret before the link is up. With TLS, each also needs a
+ * certificate for its host in the membership. A newer authenticated connection replaces an older
+ * one, whose end this server may not have noticed.
  *
  * <p>Confined to one event loop, which is the node's. Other threads call only {@link #bind}, {@link
  * #start}, {@link #mute} and {@link #close}, which wait for the loop.
@@ -55,6 +59,7 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
   final RandomSource random;
   final PeerLog log;
   final PeerMeters meters;
+  final TlsPort tls;
   private final byte[] secret;
   private final EventLoops loops;
   private final FaultHandler faults;
@@ -65,7 +70,15 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
   private final TreeMap<Integer, PeerLink> links = new TreeMap<>();
 
   /** Accepted connections that are in their handshake. */
-  private final Set<PeerConnection> unauthenticated = new HashSet<>();
+  private final PendingConnections unauthenticated =
+      new PendingConnections(
+          UNAUTHENTICATED_MAX,
+          channel ->
+              refused(
+                  LinkRefusal.CROWDED,
+                  0,
+                  channel,
+                  "more than " + UNAUTHENTICATED_MAX + " handshakes are in progress"));
 
   /** All sockets. Once it is closed, it closes those that are added. */
   private final ChannelGroup channels;
@@ -79,14 +92,15 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
    * @param random cryptographically secure, because the nonces come from it
    */
   public NettyPeerTransport(
-      ServerConfig config,
+      Security security,
       EventLoops loops,
       NodeClock clock,
       RandomSource random,
       ServerMeters meters,
       FaultHandler faults) {
-    this.self = config.serverId();
-    this.config = config.ensemble();
+    this.self = security.config().serverId();
+    this.config = security.config().ensemble();
+    this.tls = security.peerTls();
     Secret configured = this.config.secret();
     this.secret = configured == null ? new byte[0] : configured.bytes();
     this.loops = loops;
@@ -202,36 +216,69 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
   }
 
   private void accept(SocketChannel channel) {
-    if (unauthenticated.size() >= UNAUTHENTICATED_MAX) {
-      meters.refused(LinkRefusal.CROWDED);
-      log.refused(
-          LinkRefusal.CROWDED,
-          0,
-          String.valueOf(channel.remoteAddress()),
-          UNAUTHENTICATED_MAX + " handshakes are in progress");
-      Unwatched.close(channel);
+    channels.add(channel);
+    unauthenticated.add(channel);
+    Runnable begin =
+        () ->
+            begin(
+                channel, PeerHandshake.acceptor(self, secret, nonce(), links::containsKey), false);
+    if (tls.mode() == Need.OFF) {
+      begin.run();
       return;
     }
-    PeerHandshake handshake = PeerHandshake.acceptor(self, secret, nonce(), links::containsKey);
-    unauthenticated.add(connect(channel, handshake, false));
+    Runnable beginTls =
+        () -> tls.accept(channel, begin, reason -> refused(LinkRefusal.TLS, 0, channel, reason));
+    channel.pipeline().addLast(new TlsDetector(beginTls, begin));
+    limitTls(channel, 0);
   }
 
   /** Begins one attempt. The link is told how it ends. */
-  void dial(Member peer, int attempt, PeerLink link) {
+  void dial(Member peer, int attempt, boolean useTls, PeerLink link) {
     dialler.dial(
-        peer,
-        attempt,
-        initializer(
-            channel ->
-                connect(channel, PeerHandshake.dialler(self, peer.id(), secret, nonce()), true)),
-        link::unreachable);
+        peer, attempt, channel -> dialled(channel, peer.id(), useTls, link), link::unreachable);
   }
 
-  private PeerConnection connect(SocketChannel channel, PeerHandshake handshake, boolean dialled) {
-    PeerConnection connection = new PeerConnection(channel, owner, handshake, dialled, config);
-    channel.pipeline().addLast(connection);
+  private void dialled(Channel channel, int peer, boolean useTls, PeerLink link) {
     channels.add(channel);
-    return connection;
+    Runnable begin = () -> begin(channel, PeerHandshake.dialler(self, peer, secret, nonce()), true);
+    if (!useTls) {
+      begin.run();
+      return;
+    }
+    tls.connect(
+        channel,
+        begin,
+        reason -> {
+          refused(LinkRefusal.TLS, peer, channel, reason);
+          link.handshakeFailed(true);
+        });
+    limitTls(channel, peer);
+  }
+
+  /** Closes a connection whose first byte or TLS handshake takes too long. */
+  private void limitTls(Channel channel, int peer) {
+    Unwatched.after(
+        channel,
+        config.handshakeTimeout(),
+        () -> {
+          if (channel.pipeline().get(PeerConnection.class) == null) {
+            refused(
+                LinkRefusal.DEADLINE,
+                peer,
+                channel,
+                "no TLS handshake within " + config.handshakeTimeout().toMillis() + " ms");
+            Unwatched.close(channel);
+          }
+        });
+  }
+
+  private void begin(Channel channel, PeerHandshake handshake, boolean dialled) {
+    channel.pipeline().addLast(new PeerConnection(channel, owner, handshake, dialled, config));
+  }
+
+  private void refused(LinkRefusal why, int peer, Channel channel, String reason) {
+    meters.refused(why);
+    log.refused(why, peer, String.valueOf(channel.remoteAddress()), reason);
   }
 
   private byte[] nonce() {
@@ -249,8 +296,28 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
   /** Assigns connections to links. */
   private final class Owner implements PeerConnection.Owner {
     @Override
+    public void identified(PeerConnection connection) {
+      int peer = connection.peer();
+      if (connection.usesTls()) {
+        String host = link(peer).host();
+        HostNames names = HostNames.of(TlsHandshake.remoteChain(connection.channel()).get(0));
+        if (!names.include(host)) {
+          throw new LinkRefusedException(
+              LinkRefusal.TLS,
+              "server %d needs a certificate for %s, found one for %s"
+                  .formatted(peer, host, names));
+        }
+      } else if (tls.mode() == Need.REQUIRED) {
+        throw new LinkRefusedException(
+            LinkRefusal.TLS,
+            "server %d requires TLS, but server %d sends plain text; set peer.tls"
+                .formatted(self, peer));
+      }
+    }
+
+    @Override
     public void authenticated(PeerConnection connection) {
-      unauthenticated.remove(connection);
+      unauthenticated.remove(connection.channel());
       link(connection.peer()).up(connection);
     }
 
@@ -261,10 +328,8 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
 
     @Override
     public void ended(PeerConnection connection, @Nullable LinkRefusal why, String reason) {
-      unauthenticated.remove(connection);
       if (why != null) {
-        meters.refused(why);
-        log.refused(why, connection.peer(), connection.remoteAddress(), reason);
+        refused(why, connection.peer(), connection.channel(), reason);
       }
       PeerLink link = links.get(connection.peer());
       if (link != null) {

@@ -9,6 +9,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.quorate.protocol.SocketFailure;
 import io.quorate.server.config.EnsembleConfig;
 import io.quorate.server.transport.Unwatched;
+import io.quorate.tls.TlsHandshake;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -29,6 +30,13 @@ final class PeerConnection extends ByteToMessageDecoder {
 
   /** Hears what happens to a connection. */
   interface Owner {
+    /**
+     * The other side has sent a message of the handshake, so its id is known.
+     *
+     * @throws LinkRefusedException if its certificate does not fit this id
+     */
+    void identified(PeerConnection connection);
+
     void authenticated(PeerConnection connection);
 
     void received(PeerConnection connection, byte[] body);
@@ -45,6 +53,7 @@ final class PeerConnection extends ByteToMessageDecoder {
   private final PeerHandshake handshake;
   private final boolean dialled;
   private final EnsembleConfig config;
+  private boolean begun;
   private boolean preambleSeen;
   private boolean ended;
 
@@ -85,13 +94,33 @@ final class PeerConnection extends ByteToMessageDecoder {
     return handshake.peer();
   }
 
+  boolean usesTls() {
+    return TlsHandshake.isUsedBy(channel);
+  }
+
+  Channel channel() {
+    return channel;
+  }
+
   /** For logs. */
   String remoteAddress() {
     return String.valueOf(channel.remoteAddress());
   }
 
+  /** The connection is active already if its first bytes, or a TLS handshake, came before. */
+  @Override
+  public void handlerAdded(ChannelHandlerContext context) {
+    if (channel.isActive()) {
+      channelActive(context);
+    }
+  }
+
   @Override
   public void channelActive(ChannelHandlerContext context) {
+    if (begun) {
+      return;
+    }
+    begun = true;
     ByteBuf preamble = channel.alloc().buffer(PeerFrames.PREAMBLE_BYTES);
     Unwatched.write(channel, preamble.writeInt(PeerFrames.PREAMBLE));
     byte[] opening = handshake.opening();
@@ -181,6 +210,9 @@ final class PeerConnection extends ByteToMessageDecoder {
       return;
     }
     byte[] answer = handshake.received(body);
+    if (!isAuthenticated()) {
+      owner.identified(this);
+    }
     if (answer != null) {
       send(answer);
       flush();

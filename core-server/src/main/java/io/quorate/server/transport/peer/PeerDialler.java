@@ -1,7 +1,9 @@
 package io.quorate.server.transport.peer;
 
 import io.netty.bootstrap.Bootstrap;
-import io.netty.channel.ChannelHandler;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
@@ -43,10 +45,10 @@ final class PeerDialler implements AutoCloseable {
    * Begins one attempt.
    *
    * @param attempt counts up; chooses one of several addresses
-   * @param connection handler of the connection
+   * @param connection called on the event loop with the new connection, to add its handlers
    * @param failed called on the event loop with the reason if there is no connection
    */
-  void dial(Member peer, int attempt, ChannelHandler connection, Consumer<String> failed) {
+  void dial(Member peer, int attempt, Consumer<Channel> connection, Consumer<String> failed) {
     lookups.execute(
         () -> {
           try {
@@ -67,18 +69,20 @@ final class PeerDialler implements AutoCloseable {
   }
 
   private void connect(
-      InetSocketAddress address, ChannelHandler connection, Consumer<String> failed) {
+      InetSocketAddress address, Consumer<Channel> connection, Consumer<String> failed) {
     new Bootstrap()
         .group(loop)
         .channel(channelType)
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
         .option(ChannelOption.TCP_NODELAY, true)
         .option(ChannelOption.SO_KEEPALIVE, true)
-        .handler(connection)
+        .handler(new ChannelInboundHandlerAdapter())
         .connect(address)
         .addListener(
-            connected -> {
-              if (!connected.isSuccess()) {
+            (ChannelFuture connected) -> {
+              if (connected.isSuccess()) {
+                connection.accept(connected.channel());
+              } else {
                 failed.accept(SocketFailure.reason(connected.cause()));
               }
             });

@@ -1,6 +1,7 @@
 package io.quorate.server.transport.peer;
 
 import io.netty.buffer.ByteBuf;
+import io.quorate.tls.TlsHandshake;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,8 @@ final class PeerFrames {
       if (found != expected && i == PREAMBLE_BYTES - 1) {
         throw new LinkRefusedException(
             LinkRefusal.VERSION, "peer protocol version " + VERSION + " expected, found " + found);
+      } else if (found == TlsHandshake.FIRST_BYTE && i == 0) {
+        throw new LinkRefusedException(LinkRefusal.TLS, "it uses TLS, but peer.tls is off here");
       } else if (found != expected) {
         throw new LinkRefusedException(
             LinkRefusal.NOT_A_PEER,

@@ -1,5 +1,6 @@
 package io.quorate.server.transport.peer;
 
+import io.quorate.server.config.Need;
 import io.quorate.server.replication.Member;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,10 @@ final class PeerLink {
   private long upSinceNanos;
   private int failures;
   private int attempts;
+
+  /** Whether the last attempt used TLS and failed in its handshake. */
+  private boolean tlsFailed;
+
   private boolean mute;
   private boolean closed;
 
@@ -35,9 +40,23 @@ final class PeerLink {
 
   /** Begins to connect, if that is this side's part. */
   void dial() {
-    if (dials && !closed) {
-      transport.dial(peer, attempts++, this);
+    if (dials && !closed && connection == null) {
+      Need tls = transport.tls.mode();
+      transport.dial(
+          peer, attempts++, tls == Need.REQUIRED || (tls == Need.OPTIONAL && !tlsFailed), this);
+      tlsFailed = false;
     }
+  }
+
+  /** The host in the membership. */
+  String host() {
+    return peer.host();
+  }
+
+  /** The attempt has failed in a handshake. If TLS is optional, the next one does without it. */
+  void handshakeFailed(boolean usedTls) {
+    tlsFailed = usedTls;
+    dialLater();
   }
 
   /** The attempt has failed. */
@@ -67,7 +86,7 @@ final class PeerLink {
     connection = fresh;
     upSinceNanos = transport.clock.monotonicNanos();
     transport.meters.linksUp.incrementAndGet();
-    transport.log.linkUp(peer.id(), fresh.remoteAddress());
+    transport.log.linkUp(peer.id(), fresh.remoteAddress(), fresh.usesTls());
     transport.inbox().linkUp(peer.id());
   }
 
@@ -94,7 +113,7 @@ final class PeerLink {
     if (connection == old) {
       down(reason);
     } else if (old.isDialled() && !old.isAuthenticated()) {
-      dialLater();
+      handshakeFailed(old.usesTls());
     }
   }
 

@@ -27,8 +27,8 @@ final class PeerLog {
     this.clock = clock;
   }
 
-  void linkUp(int peer, String address) {
-    LOG.info("link up; server={} peer={} address={}", self, peer, address);
+  void linkUp(int peer, String address, boolean tls) {
+    LOG.info("link up; server={} peer={} address={} tls={}", self, peer, address, tls);
   }
 
   void linkDown(int peer, String reason) {

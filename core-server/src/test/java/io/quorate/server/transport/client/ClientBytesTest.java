@@ -13,7 +13,8 @@ import io.quorate.protocol.NativeCodec;
 import io.quorate.protocol.ProtocolException;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
-import io.quorate.server.config.ClientConfig;
+import io.quorate.server.config.Need;
+import io.quorate.server.config.ServerConfig;
 import io.quorate.server.metrics.ServerMeters;
 import io.quorate.server.request.ClientConnection;
 import io.quorate.server.transport.RecordedFaults;
@@ -40,9 +41,8 @@ class ClientBytesTest {
   private final ProtocolDetector detector;
 
   ClientBytesTest() {
-    ClientConfig config = TestClientPort.config();
     PortMeters meters = new PortMeters(new ServerMeters(new SimpleMeterRegistry(), 1));
-    ClientPort port = new ClientPort(inbox, config, meters, faults);
+    ClientPort port = new ClientPort(inbox, TestClientPort.security(), meters, faults);
     detector = new ProtocolDetector(port, TestClientPort.NONE);
   }
 
@@ -62,7 +62,7 @@ class ClientBytesTest {
 
   private EmbeddedChannel channel() {
     EmbeddedChannel channel = new EmbeddedChannel();
-    channel.pipeline().addLast(detector.firstHandler(Admission.ADMITTED));
+    channel.pipeline().addLast(detector.firstHandler(Admission.ADMITTED, Need.OFF));
     return channel;
   }
 
@@ -135,14 +135,14 @@ class ClientBytesTest {
     feed(channel, request, 0, request.length);
     ClientConnection connection = inbox.nextOpened();
     inbox.nextMessage();
-    pass(channel, TestClientPort.config().handshakeTimeout());
+    pass(channel, ServerConfig.defaults().client().handshakeTimeout());
     ServerMessage answer = new ServerMessage.Response(1, 1, new OpResult.Done());
     connection.send(answer);
-    pass(channel, TestClientPort.config().idleTimeout());
+    pass(channel, ServerConfig.defaults().client().idleTimeout());
     connection.flush();
     channel.runPendingTasks();
     assertThat(said(channel)).isEqualTo(answer);
-    pass(channel, TestClientPort.config().idleTimeout());
+    pass(channel, ServerConfig.defaults().client().idleTimeout());
     assertThat(said(channel)).isInstanceOf(ServerMessage.Refused.class);
     channel.finishAndReleaseAll();
     inbox.expectClosed(connection);

@@ -13,7 +13,7 @@ import io.quorate.protocol.ProtocolException;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.FaultHandler;
-import io.quorate.server.config.ClientConfig;
+import io.quorate.server.config.Need;
 import io.quorate.server.fuzz.Damage;
 import io.quorate.server.fuzz.FuzzTarget;
 import io.quorate.server.metrics.ServerMeters;
@@ -69,14 +69,13 @@ public final class ClientPortTarget implements FuzzTarget {
 
   private boolean run(Damage damage, FaultHandler faults) throws ProtocolException {
     RecordingInbox inbox = new RecordingInbox(Runnable::run);
-    ClientConfig config = TestClientPort.config();
     PortMeters meters = new PortMeters(new ServerMeters(new SimpleMeterRegistry(), 1));
-    ClientPort port = new ClientPort(inbox, config, meters, faults);
+    ClientPort port = new ClientPort(inbox, TestClientPort.security(), meters, faults);
     UnpooledByteBufAllocator memory = new UnpooledByteBufAllocator(false);
     EmbeddedChannel channel = new EmbeddedChannel();
     channel.config().setAllocator(memory);
     ProtocolDetector detector = new ProtocolDetector(port, other);
-    channel.pipeline().addLast(detector.firstHandler(Admission.ADMITTED));
+    channel.pipeline().addLast(detector.firstHandler(Admission.ADMITTED, Need.OFF));
     boolean session = damage.random().nextBoolean();
     if (session) {
       feed(channel, beginnings.get(0), damage);

@@ -110,8 +110,8 @@ class ClientPortTest {
 
   @ParameterizedTest
   @CsvSource({
-    "'\u0016\u0003\u0001\u0002', UNSERVED_PROTOCOL", // TLS record
-    "'\u0016', UNSERVED_PROTOCOL",
+    "'\u0016\u0003\u0001\u0002', TLS", // TLS record
+    "'\u0016', TLS",
     "GET / HTTP/1.1, UNKNOWN_PROTOCOL",
     "'\u00d1Qxy', UNKNOWN_PROTOCOL",
     "'\u00d1QP\u0001', UNKNOWN_PROTOCOL", // a peer at the wrong port
@@ -219,7 +219,7 @@ class ClientPortTest {
       ClientConnection connection = port.inbox.nextOpened();
       ServerMessage.Refused refused = client.readRefused();
       assertThat(refused.code()).isEqualTo(ErrorCode.REQUEST_TOO_LARGE);
-      assertThat(refused.reason()).contains("1024 bytes expected before a session is open");
+      assertThat(refused.reason()).contains("8192 bytes expected before a session is open");
       client.close();
       port.inbox.expectClosed(connection);
     }
@@ -516,10 +516,10 @@ class ClientPortTest {
         EventLoops loops = EventLoops.start("test-client", 1)) {
       ClientListener listener =
           new ClientListener(
-              TestClientPort.config("client.port", taken.getLocalPort()),
+              TestClientPort.security(),
               loops,
               new PortMeters(new ServerMeters(new SimpleMeterRegistry(), 1)));
-      assertThatThrownBy(listener::bind)
+      assertThatThrownBy(() -> listener.bind(taken.getLocalPort()))
           .isInstanceOf(UncheckedIOException.class)
           .hasMessageContaining("client port 127.0.0.1:" + taken.getLocalPort());
     }

@@ -1,9 +1,9 @@
 package io.quorate.server.transport.client;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.quorate.server.config.ClientConfig;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.metrics.ServerMeters;
+import io.quorate.server.security.Security;
 import io.quorate.server.transport.Await;
 import io.quorate.server.transport.EventLoops;
 import io.quorate.server.transport.RecordedFaults;
@@ -28,16 +28,15 @@ final class TestClientPort implements AutoCloseable {
    * @param settings as for {@link ServerConfig#with}
    */
   TestClientPort(Object... settings) {
-    ClientConfig config = config(settings);
     PortMeters meters = new PortMeters(new ServerMeters(registry, 1));
-    listener = new ClientListener(config, loops, meters);
-    address = listener.bind();
+    listener = new ClientListener(security(settings), loops, meters);
+    address = listener.bind(0);
     listener.start(inbox, NONE, faults);
   }
 
-  /** At any free port. */
-  static ClientConfig config(Object... settings) {
-    return ServerConfig.of("client.port", 0).with(settings).client();
+  /** Without certificates, it has no thread to close. */
+  static Security security(Object... settings) {
+    return new Security(ServerConfig.of("insecure", "yes").with(settings));
   }
 
   RawClient connect() throws IOException {

@@ -28,6 +28,9 @@ class PeerConnectionTest implements PeerConnection.Owner {
   private int authenticated;
 
   @Override
+  public void identified(PeerConnection connection) {}
+
+  @Override
   public void authenticated(PeerConnection connection) {
     authenticated = connection.peer();
   }

@@ -214,6 +214,6 @@ class PeerHandshakeTest {
   void refusalNumbers_arePinned() {
     assertThat(LinkRefusal.values())
         .extracting(refusal -> (int) refusal.wireNumber())
-        .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 14, 15, 16);
+        .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 14, 15, 16, 17);
   }
 }

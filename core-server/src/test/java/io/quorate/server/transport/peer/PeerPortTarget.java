@@ -52,6 +52,9 @@ public final class PeerPortTarget implements FuzzTarget {
     int ended;
 
     @Override
+    public void identified(PeerConnection connection) {}
+
+    @Override
     public void authenticated(PeerConnection connection) {
       authenticated = connection.peer();
     }

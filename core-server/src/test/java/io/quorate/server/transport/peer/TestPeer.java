@@ -10,6 +10,7 @@ import io.quorate.server.metrics.ServerMeters;
 import io.quorate.server.peer.PeerInbox;
 import io.quorate.server.replication.Member;
 import io.quorate.server.replication.Membership;
+import io.quorate.server.security.Security;
 import io.quorate.server.transport.Await;
 import io.quorate.server.transport.EventLoops;
 import io.quorate.server.transport.RecordedFaults;
@@ -51,7 +52,7 @@ final class TestPeer implements PeerInbox, AutoCloseable {
     this.faults = faults;
     transport =
         new NettyPeerTransport(
-            config,
+            new Security(config),
             loops,
             new SystemClock(),
             new SplittableRandom(id)::nextLong,

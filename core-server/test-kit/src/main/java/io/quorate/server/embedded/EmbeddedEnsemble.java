@@ -15,8 +15,10 @@ import io.quorate.server.status.NodeStatus;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -79,6 +81,12 @@ public final class EmbeddedEnsemble implements AutoCloseable {
   private final List<EmbeddedServer> servers;
   private final EnsembleDirectory directory;
 
+  /** Null without TLS. */
+  private final @Nullable CertificateAuthority authority;
+
+  /** The directories with the certificates of clients, by subject. */
+  private final Map<String, Path> certificates = new HashMap<>();
+
   /** Ids of the servers that {@link #isolate} has disconnected. */
   private final Set<Integer> isolated = new TreeSet<>();
 
@@ -89,7 +97,9 @@ public final class EmbeddedEnsemble implements AutoCloseable {
       FakeClock clock,
       ServerClock serverClock,
       List<EmbeddedServer> servers,
-      EnsembleDirectory directory) {
+      EnsembleDirectory directory,
+      @Nullable CertificateAuthority authority) {
+    this.authority = authority;
     this.clock = clock;
     this.serverClock = serverClock;
     this.servers = servers;
@@ -141,11 +151,34 @@ public final class EmbeddedEnsemble implements AutoCloseable {
   }
 
   QuorateClientBuilder clientBuilder(String connect, String name) {
-    return clock
-        .clientBuilder(connect)
-        .clientName(name)
-        .sessionTimeout(SESSION_TIMEOUT)
-        .requestTimeout(REQUEST_TIMEOUT);
+    QuorateClientBuilder builder =
+        clock
+            .clientBuilder(connect)
+            .clientName(name)
+            .sessionTimeout(SESSION_TIMEOUT)
+            .requestTimeout(REQUEST_TIMEOUT);
+    return authority == null ? builder : builder.tls(certificate("CN=client"));
+  }
+
+  /**
+   * Returns a directory with a client certificate, for {@link QuorateClientBuilder#tls(Path)}. See
+   * {@link CertificateAuthority#issue} for its files.
+   *
+   * @param subject for example {@code CN=billing}, which gives the identity {@code x509:CN=billing}
+   * @throws IllegalStateException without {@link Builder#tls}
+   */
+  public synchronized Path certificate(String subject) {
+    CertificateAuthority issuer = authority;
+    if (issuer == null) {
+      throw new IllegalStateException(
+          "This ensemble has no certificates. Start it with tls(true).");
+    }
+    Path next = tlsDirectory(directory).resolve("client-" + certificates.size());
+    return certificates.computeIfAbsent(subject, any -> issuer.issue(next, subject));
+  }
+
+  private static Path tlsDirectory(EnsembleDirectory root) {
+    return root.ofServer(1).resolveSibling("tls");
   }
 
   // ---- servers ---------------------------------------------------------------------------------
@@ -455,6 +488,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     private int observers;
     private @Nullable Path directory;
     private boolean fsync;
+    private boolean tls;
     private BiFunction<ServerConfig, ServerOptions, QuorateServer> starter = QuorateServer::start;
     private ServerConfig config =
         ServerConfig.of(
@@ -508,6 +542,15 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     }
 
     /**
+     * Sets whether all ports require TLS, with certificates of a new authority. The clients that
+     * the ensemble creates then have the identity {@code x509:CN=client}. Default: false.
+     */
+    public Builder tls(boolean on) {
+      this.tls = on;
+      return this;
+    }
+
+    /**
      * Changes a setting of every server, as in {@code setting("snapshot.every.commands", "100")}.
      * {@code docs/operations/configuration.md} lists the settings.
      */
@@ -527,8 +570,13 @@ public final class EmbeddedEnsemble implements AutoCloseable {
       EnsembleDirectory root = EnsembleDirectory.open(directory);
       FakeClock clock = new FakeClock();
       ServerClock serverClock = new ServerClock(clock);
+      CertificateAuthority authority =
+          tls ? new CertificateAuthority("CN=Embedded ensemble") : null;
+      ServerConfig base =
+          authority == null ? config : withCertificate(authority, tlsDirectory(root));
       EmbeddedEnsemble ensemble =
-          new EmbeddedEnsemble(clock, serverClock, places(root, serverClock), root);
+          new EmbeddedEnsemble(
+              clock, serverClock, places(base, root, serverClock), root, authority);
       boolean started = false;
       try {
         ensemble.servers.forEach(EmbeddedServer::start);
@@ -542,7 +590,17 @@ public final class EmbeddedEnsemble implements AutoCloseable {
       }
     }
 
-    private List<EmbeddedServer> places(EnsembleDirectory root, NodeClock clock) {
+    private ServerConfig withCertificate(CertificateAuthority authority, Path files) {
+      authority.issue(files, "CN=server", LOOPBACK, "localhost");
+      return config.with(
+          "tls.certificate",
+          files.resolve("tls-combined.pem"),
+          "tls.trust",
+          files.resolve("ca.crt"));
+    }
+
+    private List<EmbeddedServer> places(
+        ServerConfig base, EnsembleDirectory root, NodeClock clock) {
       int count = servers + observers;
       List<Integer> ports = root.ports(2 * count);
       List<PeerAddress> peers = new ArrayList<>();
@@ -553,7 +611,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
         clientAddresses.add(new PeerAddress(id, forClients));
       }
       ServerConfig common =
-          config.with(
+          base.with(
               "ensemble.servers",
               peers,
               "zookeeper.client.addresses",

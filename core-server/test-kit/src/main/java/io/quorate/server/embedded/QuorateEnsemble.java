@@ -36,6 +36,9 @@ public @interface QuorateEnsemble {
   /** Number of observers, 0 to 9. */
   int observers() default 0;
 
+  /** Whether all ports require TLS. See {@link EmbeddedEnsemble.Builder#tls}. */
+  boolean tls() default false;
+
   /** How long an ensemble lives. */
   Scope scope() default Scope.CLASS;
 

@@ -68,6 +68,7 @@ public final class QuorateEnsembleExtension
           EmbeddedEnsemble.builder()
               .servers(wanted.servers())
               .observers(wanted.observers())
+              .tls(wanted.tls())
               .start();
       store.put(EmbeddedEnsemble.class, ensemble);
     }

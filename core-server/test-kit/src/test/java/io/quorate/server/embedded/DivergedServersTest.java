@@ -49,7 +49,7 @@ class DivergedServersTest extends ServerFixture {
   NodeObserver observer(int id) {
     return new NodeObserver() {
       @Override
-      public void commandApplied(long zxid, Command command, ApplyResult result) {
+      public void commandApplied(long zxid, long timeMillis, Command command, ApplyResult result) {
         if (command instanceof Command.Write write
             && write.op() instanceof WriteOp.Create create
             && create.path().equals(POISON)) {

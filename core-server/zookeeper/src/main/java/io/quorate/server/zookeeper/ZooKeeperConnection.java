@@ -3,15 +3,23 @@ package io.quorate.server.zookeeper;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.ScheduledFuture;
+import io.quorate.data.ErrorCode;
+import io.quorate.data.Identity;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.Invariant;
+import io.quorate.server.config.AuthConfig;
+import io.quorate.server.security.LoginRefusedException;
+import io.quorate.server.security.Security;
 import io.quorate.server.transport.Unwatched;
 import io.quorate.server.transport.client.Admission;
 import io.quorate.server.transport.client.ClientPort;
 import io.quorate.server.transport.client.ClientSocket;
+import io.quorate.server.zookeeper.ZooKeeperSession.SaslStep;
+import io.quorate.tls.Reloadable;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The connection of a ZooKeeper client. It reads and writes frames and keeps the session alive. */
@@ -23,13 +31,24 @@ public final class ZooKeeperConnection extends ClientSocket {
   private static final int KEEP_ALIVES = 4;
 
   private final Channel channel;
+  private final Security security;
+  private final @Nullable Reloadable<Jaas> jaas;
   private final ZooKeeperSession session = new ZooKeeperSession(new Bridge());
   private @Nullable ByteBuf out;
   private @Nullable ScheduledFuture<?> keepAlive;
 
-  public ZooKeeperConnection(ClientPort port, Channel channel, Admission admission) {
+  /** Null before the first step. Only the steps use it, one after the other. */
+  private volatile Jaas.@Nullable Login login;
+
+  /**
+   * @param jaas null without SASL
+   */
+  ZooKeeperConnection(
+      ClientPort port, Channel channel, Admission admission, @Nullable Reloadable<Jaas> jaas) {
     super(port, channel, admission, false);
     this.channel = channel;
+    this.security = port.security();
+    this.jaas = jaas;
   }
 
   private final class Bridge implements ZooKeeperSession.Connection {
@@ -51,9 +70,51 @@ public final class ZooKeeperConnection extends ClientSocket {
     }
 
     @Override
+    public void sasl(byte[] token, Consumer<SaslStep> done) {
+      Reloadable<Jaas> file = jaas;
+      if (file == null) {
+        done.accept(SaslStep.IGNORED);
+        return;
+      }
+      Consumer<SaslStep> accepted =
+          step -> {
+            if (step.identity() != null) {
+              loggedIn(step.identity());
+            }
+            done.accept(step);
+          };
+      security
+          .logins()
+          .check(
+              channel, () -> evaluate(file, token), accepted, reason -> done.accept(failedSasl()));
+    }
+
+    @Override
     public void end() {
       channel.eventLoop().execute(ZooKeeperConnection.this::close); // after what is being sent
     }
+  }
+
+  private SaslStep evaluate(Reloadable<Jaas> file, byte[] token) throws LoginRefusedException {
+    Jaas.Login present = login == null ? file.refresh().new Login() : login;
+    login = present;
+    byte[] answer = present.evaluate(token);
+    return new SaslStep(answer, present.identity(), 0);
+  }
+
+  private SaslStep failedSasl() {
+    AuthConfig auth = security.config().auth();
+    if (auth.required() && auth.requiredSchemes().contains(Identity.SASL)) {
+      return new SaslStep(null, null, ZooKeeperSession.IDENTITY_REQUIRED);
+    }
+    return security.config().zooKeeper().allowsFailedSasl()
+        ? SaslStep.IGNORED
+        : new SaslStep(null, null, ErrorCode.AUTH_FAILED.wireNumber());
+  }
+
+  @Override
+  public boolean logsInLate() {
+    return true;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.quorate.server.zookeeper;
 
 import io.quorate.data.ErrorCode;
+import io.quorate.data.Identity;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.data.WatchEvent;
@@ -41,9 +42,27 @@ final class ZooKeeperSession {
     /** Runs a task after other connections had their turn. */
     void later(Runnable task);
 
+    /** Evaluates a SASL token. The result comes on the event loop, now or later. */
+    void sasl(byte[] token, Consumer<SaslStep> done);
+
     /** Closes the connection after everything was sent. */
     void end();
   }
+
+  /**
+   * The result of a SASL token.
+   *
+   * @param token for the client; null if there is none
+   * @param identity null unless this step completes the login
+   * @param error 0, or the error after which the connection closes
+   */
+  record SaslStep(byte @Nullable [] token, @Nullable Identity identity, int error) {
+    /** The answer of a ZooKeeper server without SASL. */
+    static final SaslStep IGNORED = new SaslStep(null, null, 0);
+  }
+
+  /** A message to the node whose answer is missing, with the xid of the client's request. */
+  private record Expected(int xid, Consumer<ServerMessage.Response> answered) {}
 
   /**
    * A request of the client.
@@ -89,7 +108,8 @@ final class ZooKeeperSession {
 
   private static final int RECONFIG_DISABLED = -123;
 
-  private static final String ADDRESS_SCHEME = "ip";
+  /** ZooKeeper's SESSIONCLOSEDREQUIRESASLAUTH, which it uses for every required scheme. */
+  static final int IDENTITY_REQUIRED = -124;
 
   private final Connection connection;
   private final WatchRequests watches = new WatchRequests(this);
@@ -97,7 +117,7 @@ final class ZooKeeperSession {
   private final ArrayDeque<Request> waiting = new ArrayDeque<>();
 
   /** Receivers of the answers of the node, in the order of the messages. */
-  private final ArrayDeque<Consumer<ServerMessage.Response>> expected = new ArrayDeque<>();
+  private final ArrayDeque<Expected> expected = new ArrayDeque<>();
 
   private Phase phase = Phase.NEW;
   private Handshake.@Nullable Hello hello;
@@ -261,7 +281,7 @@ final class ZooKeeperSession {
       return;
     }
     if (message instanceof ServerMessage.Response response) {
-      expected.remove().accept(response);
+      expected.remove().answered().accept(response);
       goOn();
     } else if (message instanceof ServerMessage.Events events) {
       watches.heard(events);
@@ -283,9 +303,15 @@ final class ZooKeeperSession {
               || refused.code() == ErrorCode.SESSION_SECRET_MISMATCH;
       if (phase == Phase.OPENING && unknown && hello != null) {
         expire(hello);
-      } else {
-        end();
+        return;
       }
+      if (phase == Phase.OPEN && refused.code() == ErrorCode.AUTH_FAILED) {
+        reply(
+            expected.isEmpty() ? ReplyCodec.PING_XID : expected.element().xid(),
+            0,
+            IDENTITY_REQUIRED);
+      }
+      end();
     }
   }
 
@@ -381,9 +407,10 @@ final class ZooKeeperSession {
       // ZooKeeper writes it to the log, too.
       write(
           request, Writes.ALWAYS_REFUSED, response -> reply(request, response, RECONFIG_DISABLED));
-    } else if (body instanceof ZooKeeperRequest.Sasl) {
-      // A ZooKeeper server without SASL answers with an empty token and no error.
-      takePlace(request, response -> reply(request.xid(), 0, new ZooKeeperReply.Token(null)));
+    } else if (body instanceof ZooKeeperRequest.Sasl sasl) {
+      busy = true;
+      connection.sasl(
+          sasl.token() == null ? new byte[0] : sasl.token(), step -> answerSasl(request, step));
     } else if (body instanceof ZooKeeperRequest.Plain plain) {
       plain(request, plain);
     } else if (body instanceof ZooKeeperRequest.Auth auth) {
@@ -421,7 +448,7 @@ final class ZooKeeperSession {
 
   /** Sends a message to the node on behalf of a request. */
   void ask(Request request, ClientMessage message, Consumer<ServerMessage.Response> answered) {
-    expected.add(answered);
+    expected.add(new Expected(request.xid(), answered));
     connection.deliver(message, request.bytes());
   }
 
@@ -506,13 +533,14 @@ final class ZooKeeperSession {
   }
 
   private void authenticate(Request request, ZooKeeperRequest.Auth auth) {
-    if (auth.scheme().equals(ADDRESS_SCHEME)) {
+    if (auth.scheme().equals(Identity.IP)) {
       // The session has the identity of its address from the beginning.
       takePlace(request, response -> authenticated(request, 0));
       return;
     }
-    byte[] credential = auth.credential();
-    if (credential == null) {
+    // The certificate proves the scheme x509, and SASL has its own requests.
+    byte[] credential = auth.scheme().equals(Identity.X509) ? new byte[0] : auth.credential();
+    if (credential == null || auth.scheme().equals(Identity.SASL)) {
       takePlace(request, response -> authenticated(request, ErrorCode.AUTH_FAILED.wireNumber()));
       return;
     }
@@ -520,6 +548,26 @@ final class ZooKeeperSession {
         request,
         new ClientMessage.Auth(nextXid(), auth.scheme(), credential),
         response -> authenticated(request, Results.error(response.result())));
+  }
+
+  private void answerSasl(Request request, SaslStep step) {
+    Consumer<ServerMessage.Response> answered =
+        response -> {
+          busy = false;
+          send(
+              ReplyCodec.encode(
+                  new ReplyCodec.Header(request.xid(), 0, step.error()),
+                  new ZooKeeperReply.Token(step.token())));
+          if (step.error() != 0) {
+            end();
+          }
+        };
+    if (step.identity() == null) {
+      takePlace(request, answered);
+    } else {
+      // This lets the node take the new identity from the connection.
+      ask(request, new ClientMessage.Auth(nextXid(), Identity.SASL, new byte[0]), answered);
+    }
   }
 
   private void authenticated(Request request, int error) {

@@ -6,12 +6,15 @@ import io.quorate.server.codec.PeerMessageTarget;
 import io.quorate.server.codec.SnapshotTarget;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.node.HostileClientTarget;
+import io.quorate.server.security.CertificateFileTarget;
+import io.quorate.server.security.HandshakeTarget;
 import io.quorate.server.storage.file.DirectoryTarget;
 import io.quorate.server.storage.file.ReceivedSnapshotTarget;
 import io.quorate.server.transport.client.ClientPortTarget;
 import io.quorate.server.transport.client.ClientProtocol;
 import io.quorate.server.transport.client.ServerInfo;
 import io.quorate.server.transport.peer.PeerPortTarget;
+import io.quorate.server.zookeeper.SaslTarget;
 import io.quorate.server.zookeeper.ZooKeeperPortTarget;
 import io.quorate.server.zookeeper.ZooKeeperProtocol;
 import java.util.List;
@@ -38,6 +41,9 @@ final class FuzzTargets {
         NativeMessageTarget.ofServers(),
         new ClientPortTarget(zooKeeper()),
         new ZooKeeperPortTarget(),
-        new HostileClientTarget());
+        new HostileClientTarget(),
+        new HandshakeTarget(),
+        new CertificateFileTarget(),
+        new SaslTarget());
   }
 }

@@ -14,6 +14,7 @@ import io.quorate.server.metrics.ServerMeters;
 import io.quorate.server.request.ClientConnection;
 import io.quorate.server.request.ClientInbox;
 import io.quorate.server.request.ServerView;
+import io.quorate.server.security.Security;
 import io.quorate.server.transport.client.Admission;
 import io.quorate.server.transport.client.ClientPort;
 import io.quorate.server.transport.client.PortMeters;
@@ -37,7 +38,7 @@ final class FakeNode implements ClientInbox {
     port =
         new ClientPort(
             this,
-            ServerConfig.defaults().client(),
+            new Security(ServerConfig.defaults()),
             new PortMeters(new ServerMeters(new SimpleMeterRegistry(), 1)),
             faults);
   }
@@ -46,7 +47,7 @@ final class FakeNode implements ClientInbox {
   EmbeddedChannel connect(EmbeddedChannel channel) {
     heard.clear();
     unanswered.clear();
-    channel.pipeline().addLast(new ZooKeeperConnection(port, channel, Admission.ADMITTED));
+    channel.pipeline().addLast(new ZooKeeperConnection(port, channel, Admission.ADMITTED, null));
     return channel;
   }
 

@@ -18,6 +18,7 @@ import io.quorate.server.metrics.ServerMeters;
 import io.quorate.server.request.ClientConnection;
 import io.quorate.server.request.ClientInbox;
 import io.quorate.server.request.ServerView;
+import io.quorate.server.security.Security;
 import io.quorate.server.transport.client.Admission;
 import io.quorate.server.transport.client.ClientPort;
 import io.quorate.server.transport.client.PortMeters;
@@ -68,10 +69,10 @@ class ZooKeeperConnectionTest implements ClientInbox {
     ClientPort port =
         new ClientPort(
             this,
-            ServerConfig.defaults().client(),
+            new Security(ServerConfig.defaults()),
             new PortMeters(new ServerMeters(new SimpleMeterRegistry(), 1)),
             (where, cause) -> fatal.add(cause));
-    channel.pipeline().addLast(new ZooKeeperConnection(port, channel, Admission.ADMITTED));
+    channel.pipeline().addLast(new ZooKeeperConnection(port, channel, Admission.ADMITTED, null));
     send(ClientFrames.encode(new Handshake.Hello(0, 4_000, 0, new byte[16], false)));
     assertThat(messages.remove()).isInstanceOf(ClientMessage.OpenSession.class);
     answer(new ServerMessage.SessionOpened(1, new byte[16], 4_000, 1, 1, 1));

@@ -11,6 +11,7 @@ import io.quorate.server.zookeeper.protocol.ZooKeeperRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +35,9 @@ class ZooKeeperSessionTest {
             public void later(Runnable task) {
               task.run();
             }
+
+            @Override
+            public void sasl(byte[] token, Consumer<ZooKeeperSession.SaslStep> done) {}
 
             @Override
             public void end() {}

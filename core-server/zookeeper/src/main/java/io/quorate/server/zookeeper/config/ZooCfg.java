@@ -7,6 +7,7 @@ import io.quorate.server.config.ConfigParser;
 import io.quorate.server.config.ConfigProblem;
 import io.quorate.server.config.FourLetterWord;
 import io.quorate.server.config.HostPort;
+import io.quorate.server.config.Need;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.Settings;
@@ -59,7 +60,8 @@ public final class ZooCfg {
           "znode.container.maxPerMinute",
           "jute.maxbuffer",
           "leader.nodelay",
-          "follower.nodelay");
+          "follower.nodelay",
+          ZooCfgSecurity.JAAS_FILE);
 
   private static final String ALL_ADDRESSES = "0.0.0.0";
   private static final ServerConfig DEFAULTS = ServerConfig.defaults();
@@ -185,6 +187,7 @@ public final class ZooCfg {
     readPlaces();
     readTimes();
     readTheRest();
+    new ZooCfgSecurity(this).translate();
     readOurs();
     giveSecret();
     ServerConfig config = ConfigParser.of(cfg.file(), List.copyOf(given.values()), problems);
@@ -195,18 +198,18 @@ public final class ZooCfg {
   // --- finding and giving ------------------------------------------------------------------------
 
   /** Returns a value from the file, or from the system properties. */
-  private @Nullable String take(String key) {
+  @Nullable String take(String key) {
     used.add(key);
     String value = cfg.get(key) == null ? cfg.get(PROPERTY + key) : cfg.get(key);
     return value == null ? properties.get(key) : value;
   }
 
   /** Sets a setting of Quorate, and replaces an earlier value. */
-  private void give(String setting, String text, String writtenAs) {
+  void give(String setting, String text, String writtenAs) {
     given.put(setting, new ConfigParser.Given(setting, text, cfg.lineOf(writtenAs), writtenAs));
   }
 
-  private void map(String name, String setting, UnaryOperator<String> conversion) {
+  void map(String name, String setting, UnaryOperator<String> conversion) {
     String value = take(name);
     if (value != null) {
       give(setting, conversion.apply(value), name);
@@ -230,6 +233,26 @@ public final class ZooCfg {
     }
     give(setting, taken + unit, writtenAs);
     return taken;
+  }
+
+  /** Reports that a setting has another effect than in ZooKeeper. */
+  void note(String name, String effect) {
+    notes.add(placeOf(name) + " " + effect);
+  }
+
+  /** Returns the names of all settings, without the prefix of system properties. */
+  Set<String> names() {
+    Set<String> names = new TreeSet<>(properties.keySet());
+    for (String key : cfg.values().keySet()) {
+      names.add(key.startsWith(PROPERTY) ? key.substring(PROPERTY.length()) : key);
+    }
+    return names;
+  }
+
+  /** Returns the text of a setting of Quorate; null if it has none yet. */
+  @Nullable String given(String setting) {
+    ConfigParser.Given value = given.get(setting);
+    return value == null ? null : value.text();
   }
 
   /** Returns the file, line and name of a setting. */
@@ -404,10 +427,10 @@ public final class ZooCfg {
       port = String.valueOf(self.clientPort());
       host = self.clientHost();
     }
-    if (port == null) {
-      wrong("clientPort", "a port for clients, here or in the line of this server", "none");
-    } else {
+    if (port != null) {
       give("client.port", port, "clientPort");
+    } else if (take("secureClientPort") == null) {
+      wrong("clientPort", "a port for clients, here or in the line of this server", "none");
     }
     give("client.bind", host == null ? ALL_ADDRESSES : host, "clientPortAddress");
     if ("false".equalsIgnoreCase(take("admin.enableServer"))) {
@@ -458,7 +481,6 @@ public final class ZooCfg {
     mapNumber("maxCnxns", "client.connections.max", "", orNoLimit);
     mapNumber("snapCount", "snapshot.every.commands", "", same);
     mapNumber("autopurge.snapRetainCount", "snapshots.kept", "", same);
-    map("DigestAuthenticationProvider.superDigest", "auth.super.digest", value -> value);
     readLifetimes();
     map("4lw.commands.whitelist", "zookeeper.words", ZooCfg::words);
     map(
@@ -527,7 +549,8 @@ public final class ZooCfg {
       return;
     }
     give("peer.secret", NO_SECRET, "server.*");
-    if (servers.stream().anyMatch(server -> !server.peer().address().isLoopback())) {
+    boolean usesTls = Need.REQUIRED.toString().equals(given("peer.tls"));
+    if (!usesTls && servers.stream().anyMatch(server -> !server.peer().address().isLoopback())) {
       notes.add(
           "NO SECRET between the servers, as with ZooKeeper: a program that can connect to their"
               + " ports can replace all data. Set "
@@ -537,12 +560,9 @@ public final class ZooCfg {
   }
 
   private void noteUnused() {
-    TreeMap<String, String> all = new TreeMap<>(properties);
-    all.putAll(cfg.values());
-    for (String key : all.keySet()) {
-      String name = key.startsWith(PROPERTY) ? key.substring(PROPERTY.length()) : key;
+    for (String name : names()) {
       if (!used.contains(name)) {
-        notes.add(placeOf(name) + " " + ZooCfgUnused.why(name));
+        note(name, ZooCfgUnused.why(name));
       }
     }
   }

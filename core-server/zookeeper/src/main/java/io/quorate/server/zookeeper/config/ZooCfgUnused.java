@@ -21,41 +21,70 @@ final class ZooCfgUnused {
       List.of(
           // Security.
           new Group(
-              NOT_IN_FORCE + "there is no TLS yet, so connections are not encrypted",
-              "secureClientPort",
-              "ssl",
-              "client.portUnification",
+              NOT_IN_FORCE + "certificates are not checked for revocation; let them expire soon",
+              "ssl.crl",
+              "ssl.ocsp",
+              "ssl.quorum.crl",
+              "ssl.quorum.ocsp"),
+          unused(
+              "a server always needs a certificate for the host in its line server.N",
+              "ssl.quorum.hostnameVerification",
+              "ssl.quorum.clientHostnameVerification",
+              "ssl.quorum.clientAuth"),
+          new Group(
+              NOT_IN_FORCE + "a client's certificate may come from any host",
+              "ssl.hostnameVerification",
+              "ssl.clientHostnameVerification"),
+          unused(
+              "changed certificates are always reloaded",
               "client.certReload",
-              "portUnification",
+              "sslQuorumReloadCertFiles"),
+          unused(
+              "tls.protocols selects the versions of TLS", "ssl.protocol", "ssl.quorum.protocol"),
+          unused("it needs sslQuorum=true", "ssl.quorum.keyStore.", "ssl.quorum.trustStore."),
+          unused(
+              "it needs secureClientPort or client.portUnification=true",
+              "ssl.keyStore.",
+              "ssl.trustStore.",
+              "ssl.clientAuth",
+              "secureClientPortAddress"),
+          new Group(
+              NOT_IN_FORCE + "TLS comes from the JDK; see docs/security.md",
+              "ssl",
               "fips-mode",
               "netty.server."),
-          new Group(
-              NOT_IN_FORCE + "there is no audit log yet", //
-              "audit"),
+          unused("the audit log always has lines of JSON", "audit."),
+          unused(
+              "a server needs its keytab but no Kerberos ticket",
+              "jaasLoginRenew",
+              "kinit",
+              "kerberos.",
+              "requireKerberosConfig"),
+          unused(
+              "ZooKeeper ignores it too; sessionRequireClientSASLAuth=true requires SASL",
+              "requireClientAuthScheme"),
           new Group(
               NOT_IN_FORCE
-                  + "clients prove who they are by digest credentials with SHA-1 or by their"
-                  + " address, and the servers by quorate.peer.secret.file",
-              "quorum.",
+                  + "servers authenticate each other by sslQuorum=true or by"
+                  + " quorate.peer.secret.file",
+              "quorum."),
+          new Group(
+              NOT_IN_FORCE
+                  + "only kerberos.removeHostFromPrincipal and kerberos.removeRealmFromPrincipal"
+                  + " change a principal",
+              "security.auth_to_local"),
+          new Group(
+              NOT_IN_FORCE + "docs/security.md lists how clients can prove their identities",
               "authProvider",
               "DigestAuthenticationProvider.",
               "SASLAuthenticationProvider.",
               "X509AuthenticationProvider.",
-              "requireClientAuthScheme",
-              "sessionRequireClientSASLAuth",
-              "allowSaslFailedClients",
               "letAnySaslUserDoX",
-              "enforce.auth",
               "ensembleAuthName",
               "sasl",
               "superUser",
-              "kerberos",
-              "kinit",
-              "requireKerberosConfig",
-              "security.auth_to_local",
               "server.principal",
-              "server.realm",
-              "jaasLoginRenew"),
+              "server.realm"),
           // Other answers to clients.
           unused(
               "access control lists always apply, so a client that relied on this gets NoAuth",
@@ -131,8 +160,7 @@ final class ZooCfgUnused {
           unused("the metric quorate.server.log.sync shows how slow the disk is", "fsync."),
           // Operations.
           unused(
-              "the admin port serves /live, /ready, /metrics and /status without a login, and"
-                  + " nothing can be changed through it",
+              "the admin port serves /live, /ready, /metrics and /status; see docs/security.md",
               "admin.",
               "IPAuthenticationProvider.usexforwardedfor"),
           unused(

@@ -11,6 +11,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.quorate.server.config.FourLetterWord;
 import io.quorate.server.request.ServerView;
+import io.quorate.server.security.Remote;
 import io.quorate.server.transport.Unwatched;
 import io.quorate.server.transport.client.ClientPort;
 import io.quorate.server.transport.client.PortMeters;
@@ -97,12 +98,21 @@ public final class FourLetterConnection extends ByteToMessageDecoder {
     long argument = hasArgument ? in.getLong(start + WORD_BYTES) : 0;
     if (!allowed) {
       send(channel, Answers.notAllowed(word));
+    } else if (!isProbe(word)
+        && !port.security().config().showsStatusTo(Remote.identities(channel))) {
+      send(
+          channel, Answer.of(word.text() + " is not executed because it needs the role viewer.\n"));
     } else if (Answers.isSlow(word)) {
       // The event loop must not wait for a disk.
       elsewhere(channel, word);
     } else {
       send(channel, answers.of(word, argument));
     }
+  }
+
+  /** Probes and read-only clients send these words, which show no more than /live and /ready. */
+  private static boolean isProbe(FourLetterWord word) {
+    return word == FourLetterWord.RUOK || word == FourLetterWord.ISRO;
   }
 
   private void elsewhere(Channel channel, FourLetterWord word) {
@@ -161,7 +171,7 @@ public final class FourLetterConnection extends ByteToMessageDecoder {
     answered = true;
     closeAfter(channel, port.config().lingerTimeout().toMillis());
     if (channel instanceof DuplexChannel duplex && !duplex.isInputShutdown()) {
-      duplex.shutdownOutput().addListener(shut -> {});
+      Unwatched.closeOutput(duplex);
     } else {
       Unwatched.close(channel);
     }

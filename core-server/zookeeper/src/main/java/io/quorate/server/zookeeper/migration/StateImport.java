@@ -40,7 +40,7 @@ public final class StateImport {
 
   /** Schemes of identities that clients can have here. */
   private static final Set<String> KNOWN_SCHEMES =
-      Set.of(Identity.WORLD, Identity.DIGEST, Identity.IP);
+      Set.of(Identity.WORLD, Identity.DIGEST, Identity.IP, Identity.X509, Identity.SASL);
 
   private final SourceTree tree;
   private final long zxid;

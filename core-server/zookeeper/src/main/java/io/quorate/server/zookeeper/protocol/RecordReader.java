@@ -117,7 +117,10 @@ final class RecordReader {
   /** Reads an identity. Only {@code auth} needs no id. */
   private Identity aclIdentity() {
     String scheme = string();
-    return new Identity(
-        scheme, scheme.isEmpty() || scheme.equals(Identity.AUTH) ? string() : presentString());
+    if (scheme.equals(Identity.AUTH)) {
+      string(); // has no effect, and often contains a password, which must not reach the log
+      return new Identity(scheme, "");
+    }
+    return new Identity(scheme, scheme.isEmpty() ? string() : presentString());
   }
 }

@@ -6,11 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ConfigParser;
 import io.quorate.server.config.EnsembleConfig;
+import io.quorate.server.config.Need;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.config.TlsConfig;
+import io.quorate.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +38,8 @@ class ZooCfgTest {
   /** What we would write for the same: both ways must come to one configuration. */
   private ServerConfig ours(String text) {
     return ConfigParser.parse(
-        directory.resolve("quorate.conf"), text + "zookeeper.enforce.quota = off\n");
+        directory.resolve("quorate.conf"),
+        text + "zookeeper.enforce.quota = off\ninsecure = yes\n");
   }
 
   @Test
@@ -152,11 +157,100 @@ class ZooCfgTest {
         .hasSize(7)
         .anyMatch(note -> note.startsWith("NO SECRET between the servers"))
         .anyMatch(note -> note.contains("the first of its two ports for other servers: zoo2:2888"))
-        .anyMatch(note -> note.contains(":15: ssl.keyStore.location IS NOT IN FORCE"))
+        .anyMatch(note -> note.contains(":15: ssl.keyStore.location is not used: it needs secure"))
         .anyMatch(note -> note.contains(":16: some.thing is not used: neither"))
         .anyMatch(note -> note.startsWith("-Dzookeeper.jmx.log4j.disable is not used"))
         .anyMatch(note -> note.contains("dataLogDir is not used"))
         .anyMatch(note -> note.contains("autopurge.purgeInterval is not used"));
+  }
+
+  @Test
+  void securedEnsemble_isTranslated() throws IOException {
+    Files.writeString(directory.resolve("myid"), "1");
+    Path password = Files.writeString(directory.resolve("password"), "from a file\n");
+    ZooCfg.Translated translated =
+        read(
+            """
+            dataDir=%s
+            clientPort=2181
+            secureClientPort=2281
+            server.1=zoo1:2888:3888
+            server.2=zoo2:2888:3888
+            ssl.keyStore.location=/tls/server.jks
+            ssl.keyStore.type=JKS
+            ssl.keyStore.passwordPath=%s
+            ssl.trustStore.location=/tls/trust.jks
+            ssl.enabledProtocols=TLSv1.2,TLSv1.1
+            ssl.crl=true
+            sslQuorum=true
+            ssl.quorum.keyStore.location=/tls/peer.p12
+            ssl.quorum.keyStore.password=of the peers
+            ssl.quorum.trustStore.location=/tls/peers.pem
+            authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider
+            sessionRequireClientSASLAuth=true
+            kerberos.removeRealmFromPrincipal=true
+            X509AuthenticationProvider.superUser=CN=ops, O=Shop
+            audit.enable=true
+            """
+                .formatted(directory, password),
+            Map.of(
+                "java.security.auth.login.config",
+                "/etc/jaas.conf",
+                "zookeeper.superUser.1",
+                "ann"));
+
+    assertThat(translated.config().toText().lines())
+        .contains(
+            "client.tls = off",
+            "client.tls.port = 2281",
+            "client.tls.auth = required",
+            "tls.protocols = TLSv1.2",
+            "peer.tls = required",
+            "auth.required = on",
+            "auth.required.schemes = sasl",
+            "auth.admins = x509:CN=ops,O=Shop; sasl:ann",
+            "zookeeper.sasl.jaas = /etc/jaas.conf",
+            "zookeeper.kerberos.remove.realm = on",
+            "audit.file = " + directory.resolve("audit.log"));
+    TlsConfig tls = translated.config().tls();
+    assertThat(tls.files())
+        .isEqualTo(
+            new TlsFiles(
+                Path.of("/tls/server.jks"), null, "from a file", Path.of("/tls/trust.jks"), ""));
+    assertThat(tls.peerFiles())
+        .isEqualTo(
+            new TlsFiles(
+                Path.of("/tls/peer.p12"), null, "of the peers", Path.of("/tls/peers.pem"), ""));
+    assertThat(String.join("\n", translated.notes()))
+        .contains("ssl.crl IS NOT IN FORCE", "is reduced to [TLSv1.2]")
+        .doesNotContain("NO SECRET", "is not used", "of the peers");
+  }
+
+  @Test
+  void adminPort_canUseTheCertificateOfTheServers() throws IOException {
+    TlsConfig tls =
+        read("dataDir="
+                + directory
+                + "\nclientPort=1\nadmin.forceHttps=true\nssl.quorum.keyStore.location=/q.p12\n")
+            .config()
+            .tls();
+
+    assertThat(List.of(tls.adminMode(), tls.clientMode(), tls.peerMode()))
+        .containsExactly(Need.REQUIRED, Need.OFF, Need.OFF);
+    assertThat(tls.certificate()).isEqualTo(Path.of("/q.p12"));
+  }
+
+  @Test
+  void secureClientPortAlone_isTheOnlyPort() throws IOException {
+    ServerConfig config =
+        read("dataDir="
+                + directory
+                + "\nsecureClientPort=2281\nssl.keyStore.location=/k.p12\nssl.clientAuth=none\n")
+            .config();
+
+    assertThat(config.client().port()).isEqualTo(2281);
+    assertThat(config.tls().clientMode()).isEqualTo(Need.REQUIRED);
+    assertThat(config.unencryptedPorts()).isEmpty();
   }
 
   @Test

@@ -8,12 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.config.FourLetterWord;
 import io.quorate.server.config.PeerAddress;
+import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.ZooKeeperConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -45,8 +45,14 @@ class ZooCfgWordsTest {
     assertThat(words("")).isEqualTo(EnumSet.of(SRVR));
     assertThat(read("", Map.of()))
         .isEqualTo(
-            new ZooKeeperConfig(
-                EnumSet.of(SRVR, ISRO), false, false, List.of(PeerAddress.parse("1@n1:2181"))));
+            ServerConfig.of(
+                    "zookeeper.words",
+                    EnumSet.of(SRVR, ISRO),
+                    "zookeeper.enforce.quota",
+                    "off",
+                    "zookeeper.client.addresses",
+                    "1@n1:2181")
+                .zooKeeper());
   }
 
   @ParameterizedTest

@@ -1,4 +1,4 @@
-package io.quorate.client.dispatch;
+package io.quorate.protocol;
 
 /** Limits how often one kind of message appears in the log. Thread-safe. */
 public final class LogLimit {

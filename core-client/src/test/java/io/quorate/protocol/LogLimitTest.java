@@ -1,4 +1,4 @@
-package io.quorate.client.dispatch;
+package io.quorate.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

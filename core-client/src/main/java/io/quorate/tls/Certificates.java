@@ -1,0 +1,177 @@
+package io.quorate.tls;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.UnrecoverableKeyException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+
+/** The contents of {@link TlsFiles}, ready for handshakes. Immutable. */
+public final class Certificates {
+  private final List<X509Certificate> chain;
+  private final TrustedAuthorities authorities;
+  private final SSLContext context;
+
+  private Certificates(@Nullable OwnCertificate own, TrustedAuthorities authorities) {
+    this.chain = own == null ? List.of() : own.chain();
+    this.authorities = authorities;
+    try {
+      context = SSLContext.getInstance("TLS");
+      context.init(
+          own == null ? null : new KeyManager[] {own}, new TrustManager[] {authorities}, null);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("Every Java platform has TLS.", e);
+    }
+  }
+
+  /**
+   * Reads the files.
+   *
+   * @throws IllegalArgumentException if one is unreadable or invalid; the message names it
+   */
+  public static Certificates read(TlsFiles files) {
+    Path certificate = files.certificate();
+    Path trust = files.trust();
+    return new Certificates(
+        certificate == null
+            ? null
+            : ownKey(certificate, files.key(), files.password().toCharArray()),
+        new TrustedAuthorities(trust == null ? null : trusted(trust, files.trustPassword())));
+  }
+
+  private static OwnCertificate ownKey(Path certificate, @Nullable Path key, char[] password) {
+    if (!Pem.isPem(Reloadable.read(certificate))) {
+      return parse(
+          certificate,
+          "a certificate with its key",
+          bytes -> firstKey(keyStore(bytes, password), password));
+    }
+    List<X509Certificate> chain =
+        parse(certificate, "a certificate", bytes -> requireAny(new Pem(bytes).certificates()));
+    return parse(
+        key == null ? certificate : key,
+        "the private key of " + certificate,
+        bytes ->
+            new OwnCertificate(new Pem(bytes).key(chain.get(0).getPublicKey(), password), chain));
+  }
+
+  private static OwnCertificate firstKey(KeyStore store, char[] password)
+      throws GeneralSecurityException {
+    for (String alias : new TreeSet<>(Collections.list(store.aliases()))) {
+      if (store.entryInstanceOf(alias, KeyStore.PrivateKeyEntry.class)) {
+        return new OwnCertificate(
+            (PrivateKey) store.getKey(alias, password),
+            Stream.of(store.getCertificateChain(alias)).map(X509Certificate.class::cast).toList());
+      }
+    }
+    throw new GeneralSecurityException("it contains no private key");
+  }
+
+  private static List<X509Certificate> trusted(Path file, String password) {
+    return parse(
+        file,
+        "trusted certificates",
+        bytes -> {
+          if (Pem.isPem(bytes)) {
+            return requireAny(new Pem(bytes).certificates());
+          }
+          // JKS can be read without its password.
+          KeyStore store = keyStore(bytes, password.isEmpty() ? null : password.toCharArray());
+          List<X509Certificate> all = new ArrayList<>();
+          for (String alias : Collections.list(store.aliases())) {
+            if (store.getCertificate(alias) instanceof X509Certificate certificate) {
+              all.add(certificate);
+            }
+          }
+          return requireAny(all);
+        });
+  }
+
+  private static KeyStore keyStore(byte[] bytes, char @Nullable [] password)
+      throws GeneralSecurityException {
+    KeyStore store = KeyStore.getInstance("PKCS12"); // reads JKS as well
+    try {
+      store.load(new ByteArrayInputStream(bytes), password);
+    } catch (IOException e) {
+      throw new GeneralSecurityException(
+          e.getCause() instanceof UnrecoverableKeyException
+              ? "the password is wrong"
+              : "it is neither PEM, PKCS12 nor JKS",
+          e);
+    }
+    return store;
+  }
+
+  private static List<X509Certificate> requireAny(List<X509Certificate> certificates)
+      throws GeneralSecurityException {
+    if (certificates.isEmpty()) {
+      throw new GeneralSecurityException("it contains no certificate, or it needs a password");
+    }
+    return certificates;
+  }
+
+  private interface Parser<T> {
+    T parse(byte[] bytes) throws GeneralSecurityException, IOException;
+  }
+
+  private static <T> T parse(Path file, String expected, Parser<T> parser) {
+    byte[] bytes = Reloadable.read(file);
+    try {
+      return parser.parse(bytes);
+    } catch (GeneralSecurityException | IOException | RuntimeException e) {
+      // The JDK's parsers throw unchecked exceptions for some damaged files.
+      throw new IllegalArgumentException(
+          "%s: expected %s, but %s".formatted(file, expected, e.getMessage()), e);
+    }
+  }
+
+  public SSLContext context() {
+    return context;
+  }
+
+  /**
+   * Returns the certificate that expires first, of this side's chain and its trusted root.
+   *
+   * @throws java.util.NoSuchElementException if this side has no certificate
+   */
+  public X509Certificate firstToExpire() {
+    Comparator<X509Certificate> byExpiry = Comparator.comparing(X509Certificate::getNotAfter);
+    // While an authority is renewed, the trust file has several certificates with its name.
+    Optional<X509Certificate> root =
+        Stream.of(authorities.getAcceptedIssuers())
+            .filter(
+                each ->
+                    chain.stream()
+                        .anyMatch(
+                            own ->
+                                own.getIssuerX500Principal()
+                                    .equals(each.getSubjectX500Principal())))
+            .max(byExpiry);
+    return Stream.concat(chain.stream(), root.stream()).min(byExpiry).orElseThrow();
+  }
+
+  /**
+   * Checks that a client's certificate is trusted and valid now. Call this after each handshake,
+   * because the JDK skips the check when it resumes a session.
+   */
+  public void checkClient(List<X509Certificate> clientChain) throws CertificateException {
+    authorities.checkClientTrusted(
+        clientChain.toArray(X509Certificate[]::new),
+        clientChain.get(0).getPublicKey().getAlgorithm());
+  }
+}

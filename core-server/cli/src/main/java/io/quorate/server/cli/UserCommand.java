@@ -1,0 +1,88 @@
+package io.quorate.server.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.server.security.Users;
+import java.io.BufferedReader;
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate user}. It works without a server. */
+@Command(
+    name = "user",
+    description = {
+      "Prints a line for auth.users.file, with the hash of a password or a token.",
+      "Asks for the password, or reads it from standard input."
+    })
+final class UserCommand implements Callable<Integer> {
+  private static final int TOKEN_BYTES = 32;
+  private static final int PASSWORD_CHARS_MIN = 8;
+
+  private final CliContext context;
+
+  @Parameters(paramLabel = "NAME", description = "The user gets the identity user:NAME.")
+  private String name = "";
+
+  @Option(
+      names = "--new-token",
+      paramLabel = "FILE",
+      description = "Use a token instead of a password: write a random token to this new file.")
+  private @Nullable Path tokenFile;
+
+  UserCommand(CliContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    context
+        .out()
+        .println(
+            tokenFile == null
+                ? Users.passwordLine(name, readPassword(), Users.ITERATIONS)
+                : newToken(tokenFile));
+    return ExitCodes.OK;
+  }
+
+  private String readPassword() throws IOException {
+    // Java has no console if the output is redirected.
+    Console console = System.console();
+    char[] typed = console == null ? null : console.readPassword("Password for %s: ", name);
+    String password =
+        typed != null
+            ? new String(typed)
+            : new BufferedReader(new InputStreamReader(context.in(), UTF_8)).readLine();
+    if (password == null || password.length() < PASSWORD_CHARS_MIN) {
+      throw new IllegalArgumentException(
+          "expected a password of at least "
+              + PASSWORD_CHARS_MIN
+              + " characters, found a shorter one");
+    }
+    return password;
+  }
+
+  private String newToken(Path file) throws IOException {
+    byte[] random = new byte[TOKEN_BYTES];
+    new SecureRandom().nextBytes(random);
+    String token = HexFormat.of().formatHex(random);
+    String line = Users.tokenLine(name, token);
+    if (Files.exists(file)) {
+      throw new IllegalArgumentException(file + ": expected a new file, found an existing one");
+    }
+    Files.createFile(
+        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    Files.writeString(file, token + "\n");
+    return line;
+  }
+}

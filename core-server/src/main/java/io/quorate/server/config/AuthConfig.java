@@ -1,0 +1,120 @@
+package io.quorate.server.config;
+
+import io.quorate.data.Identity;
+import java.nio.file.Path;
+import java.util.List;
+import javax.security.auth.x500.X500Principal;
+import org.jspecify.annotations.Nullable;
+
+/** How clients prove their identities, and what each identity may do. */
+public record AuthConfig(
+    @Setting(
+            name = "auth.required",
+            value = "off",
+            doc = "Whether the server rejects clients without an identity.")
+        boolean required,
+    @Setting(
+            name = "auth.required.schemes",
+            value = "x509, sasl, user",
+            doc =
+                "Schemes that count for auth.required. Any client can invent an identity of"
+                    + " the scheme digest.")
+        List<String> requiredSchemes,
+    @Setting(
+            name = "auth.users.file",
+            doc =
+                "Users with the hashes of their passwords and tokens, as quorate user"
+                    + " prints them. Changes take effect at the next login.")
+        @Nullable Path usersFile,
+    @Setting(
+            name = "auth.jwt.keys",
+            doc =
+                "Public keys (JWKS) of signed tokens, such as those of Kubernetes service"
+                    + " accounts. Changes take effect at the next login.")
+        @Nullable Path jwtKeys,
+    @Setting(name = "auth.jwt.issuer", doc = "Issuer that a signed token must name.")
+        @Nullable String jwtIssuer,
+    @Setting(
+            name = "auth.jwt.audience",
+            value = "quorate",
+            doc = "Audience that a signed token must name.")
+        String jwtAudience,
+    @Setting(
+            name = "auth.viewers",
+            doc =
+                "Identities that may read metrics and status. Clients on loopback always" + " may.")
+        List<Identity> viewers,
+    @Setting(name = "auth.operators", doc = "Viewers that may also set every quota.")
+        List<Identity> operators,
+    @Setting(name = "auth.admins", doc = "Operators that also have all permissions on every znode.")
+        List<Identity> admins,
+    @Setting(
+            name = "auth.super.digest",
+            min = "30",
+            doc =
+                "A digest identity with all permissions on every znode, as user:hash. The"
+                    + " hash is the Base64 of the SHA-1 of user:password, as in ZooKeeper's"
+                    + " superDigest.")
+        @Nullable Secret superDigest,
+    @Setting(
+            name = "limits.identity.sessions",
+            value = "off",
+            doc =
+                "Maximum number of sessions that one identity has at this server, such as"
+                    + " 100; user:batch 10. Clients without a verified identity count by address.")
+        IdentityLimit sessions,
+    @Setting(
+            name = "limits.identity.requests",
+            value = "off",
+            doc = "Requests per second of one identity at this server. Further requests wait.")
+        IdentityLimit requests,
+    @Setting(
+            name = "limits.identity.bytes",
+            value = "off",
+            doc =
+                "Bytes per second in the requests and replies of one identity at this"
+                    + " server, such as 1MiB. Further requests wait.")
+        IdentityLimit bytes) {
+
+  /** Returns whether the server requires an identity that is not among these. */
+  public boolean lacksIdentity(List<Identity> identities) {
+    if (!required) {
+      return false;
+    }
+    for (Identity identity : identities) {
+      if (requiredSchemes.contains(identity.scheme())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Returns the highest role of a client with these identities. */
+  public UserRole roleOf(List<Identity> identities) {
+    if (identities.stream().anyMatch(admins::contains)) {
+      return UserRole.ADMIN;
+    }
+    if (identities.stream().anyMatch(operators::contains)) {
+      return UserRole.OPERATOR;
+    }
+    boolean views =
+        identities.stream().anyMatch(each -> viewers.contains(each) || isLoopback(each));
+    return views ? UserRole.VIEWER : UserRole.NONE;
+  }
+
+  private static boolean isLoopback(Identity identity) {
+    return identity.scheme().equals(Identity.IP) && HostPort.isLoopback(identity.id());
+  }
+
+  /** Parses {@code scheme:id} of a verified scheme; {@link IllegalArgumentException} otherwise. */
+  static Identity parseIdentity(String text) {
+    String[] parts = text.strip().split(":", 2);
+    if (parts.length < 2 || !Identity.VERIFIED_SCHEMES.contains(parts[0]) || parts[1].isEmpty()) {
+      throw new IllegalArgumentException("not a verified identity");
+    }
+    // A subject can be written in several ways, for example with blanks after its commas.
+    return new Identity(
+        parts[0],
+        parts[0].equals(Identity.X509) ? new X500Principal(parts[1]).getName() : parts[1]);
+  }
+}

@@ -1,0 +1,101 @@
+package io.quorate.server.security;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs expensive tasks for clients that are not authenticated yet. The tasks of one address run one
+ * at a time, and addresses take turns. An address with many tasks therefore delays mostly itself.
+ *
+ * <p>Its threads start when they are needed and end when they are idle. Thread-safe.
+ */
+final class AddressQueues {
+  private final ScheduledThreadPoolExecutor threads;
+
+  /** The waiting tasks of each address that is being served or pauses. Guarded by this. */
+  private final Map<String, Set<Task>> queues = new HashMap<>();
+
+  /** Leaves its queue when its connection closes, so the limit on connections bounds the queues. */
+  private final class Task implements ChannelFutureListener {
+    private final Channel channel;
+    private final String address;
+    private final Supplier<Duration> work;
+
+    Task(Channel channel, Supplier<Duration> work) {
+      this.channel = channel;
+      this.address = Remote.address(channel);
+      this.work = work;
+    }
+
+    @Override
+    public void operationComplete(ChannelFuture closed) {
+      remove(this);
+    }
+  }
+
+  AddressQueues(String threadName, int threadCount) {
+    threads =
+        new ScheduledThreadPoolExecutor(threadCount, new DefaultThreadFactory(threadName, true));
+    threads.setKeepAliveTime(5, TimeUnit.SECONDS);
+    threads.allowCoreThreadTimeOut(true);
+  }
+
+  /**
+   * Adds a task for a connection. It is dropped if the connection closes before its turn.
+   *
+   * @param work returns the pause before the next task of this address
+   */
+  synchronized void add(Channel channel, Supplier<Duration> work) {
+    Task task = new Task(channel, work);
+    if (!queues.containsKey(task.address)) {
+      serveAfter(Duration.ZERO, task.address);
+    }
+    queues.computeIfAbsent(task.address, any -> new LinkedHashSet<>()).add(task);
+    channel.closeFuture().addListener(task);
+  }
+
+  private synchronized void remove(Task task) {
+    Set<Task> queue = queues.get(task.address);
+    if (queue != null) {
+      queue.remove(task);
+    }
+  }
+
+  private void serveAfter(Duration pause, String address) {
+    var unused = threads.schedule(() -> serve(address), pause.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  private void serve(String address) {
+    Task task = next(address);
+    if (task != null) {
+      Duration pause = Duration.ZERO;
+      try {
+        pause = task.work.get();
+      } finally {
+        serveAfter(pause, address);
+      }
+    }
+  }
+
+  private synchronized @Nullable Task next(String address) {
+    Task task = queues.getOrDefault(address, Set.of()).stream().findFirst().orElse(null);
+    if (task == null) {
+      queues.remove(address);
+    } else {
+      remove(task);
+      task.channel.closeFuture().removeListener(task);
+    }
+    return task;
+  }
+}

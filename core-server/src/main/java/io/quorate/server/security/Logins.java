@@ -1,0 +1,191 @@
+package io.quorate.server.security;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.channel.Channel;
+import io.quorate.data.Credential;
+import io.quorate.data.Identity;
+import io.quorate.protocol.LogLimit;
+import io.quorate.server.config.AuthConfig;
+import io.quorate.tls.Reloadable;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks the logins of all ports. After a failed login, the next login from the same address waits:
+ * 50 ms for each recent failure, up to a second. Other addresses and valid tokens do not wait.
+ *
+ * <p>Thread-safe.
+ */
+public final class Logins {
+  private static final Logger LOG = LoggerFactory.getLogger(Logins.class);
+
+  private static final Duration PAUSE_PER_FAILURE = Duration.ofMillis(50);
+  private static final int FAILURES_COUNTED_MAX = 20;
+  private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final int ADDRESSES_MAX = 1 << 16;
+
+  /** One step of a login. It may block. */
+  public interface Check<T> {
+    T run() throws LoginRefusedException;
+  }
+
+  private record Failures(int count, long lastNanos) {}
+
+  private final @Nullable Reloadable<Users> users;
+  private final @Nullable Reloadable<SignedTokens> signedTokens;
+  private final BiConsumer<List<Identity>, String> audit;
+  private final AddressQueues queues;
+  private final AddressQueues tokenQueues;
+  private final LogLimit logLimit = new LogLimit(10, MINUTE_NANOS);
+
+  /** Failures by address, least recently failed first. Guarded by this. */
+  private final Map<String, Failures> failures = new LinkedHashMap<>();
+
+  Logins(AuthConfig config, String threadName, BiConsumer<List<Identity>, String> audit) {
+    Path file = config.usersFile();
+    Path keys = config.jwtKeys();
+    users = file == null ? null : new Reloadable<>(List.of(file), () -> new Users(file));
+    signedTokens =
+        keys == null
+            ? null
+            : new Reloadable<>(
+                List.of(keys),
+                () -> new SignedTokens(keys, config.jwtIssuer(), config.jwtAudience()));
+    this.audit = audit;
+    queues = new AddressQueues(threadName, 2);
+    tokenQueues = new AddressQueues(threadName + "-token", 1);
+  }
+
+  /**
+   * Checks a password or a token, like {@link #check(Channel, Check, Consumer, Consumer)}.
+   *
+   * @param scheme {@link Credential#PASSWORD} or {@link Credential#TOKEN}
+   */
+  public void check(
+      Channel channel,
+      String scheme,
+      byte[] credential,
+      Consumer<Identity> accepted,
+      Consumer<String> refused) {
+    Check<Identity> check = () -> identify(scheme, new String(credential, UTF_8));
+    if (!scheme.equals(Credential.TOKEN)) {
+      check(channel, check, accepted, refused);
+      return;
+    }
+    // Nobody can guess a token, so a valid one need not wait for the failures of its neighbours.
+    tokenQueues.add(
+        channel,
+        () -> {
+          try {
+            Identity identity = run(check);
+            reply(channel, () -> accepted.accept(identity));
+          } catch (LoginRefusedException e) {
+            check(channel, check, accepted, refused);
+          }
+          return Duration.ZERO;
+        });
+  }
+
+  /**
+   * Runs a step of a login on another thread, and then one of the callbacks on the event loop of
+   * the connection. Calls none if the connection closes first.
+   *
+   * @param refused gets the reason for the client
+   */
+  public <T> void check(
+      Channel channel, Check<T> check, Consumer<T> accepted, Consumer<String> refused) {
+    String address = Remote.address(channel);
+    queues.add(
+        channel,
+        () -> {
+          try {
+            T result = run(check);
+            reply(channel, () -> accepted.accept(result));
+            return Duration.ZERO;
+          } catch (LoginRefusedException e) {
+            String reason = String.valueOf(e.getMessage()).replaceAll("\\p{Cc}", "?");
+            report(address, e.claimed(), reason);
+            reply(channel, () -> refused.accept(reason));
+            return recordFailure(address);
+          }
+        });
+  }
+
+  private static <T> T run(Check<T> check) throws LoginRefusedException {
+    try {
+      return check.run();
+    } catch (RuntimeException e) {
+      // Libraries throw these for damaged input, which their messages could quote.
+      throw new LoginRefusedException(
+          "the login is malformed (" + e.getClass().getSimpleName() + ")");
+    }
+  }
+
+  private static void reply(Channel channel, Runnable callback) {
+    if (channel.isActive()) {
+      channel
+          .eventLoop()
+          .execute(
+              () -> {
+                if (channel.isActive()) {
+                  callback.run();
+                }
+              });
+    }
+  }
+
+  private Identity identify(String scheme, String credential) throws LoginRefusedException {
+    if (scheme.equals(Credential.PASSWORD)) {
+      if (users == null) {
+        throw new LoginRefusedException("this server knows no passwords; set auth.users.file");
+      }
+      String[] parts = credential.split(":", 2);
+      return users.refresh().byPassword(parts[0], parts.length < 2 ? "" : parts[1]);
+    }
+    if (!scheme.equals(Credential.TOKEN)) {
+      throw new LoginRefusedException("expected a password or a token, found another scheme");
+    }
+    Identity known = users == null ? null : users.refresh().byToken(credential);
+    if (known != null) {
+      return known;
+    }
+    if (signedTokens == null) {
+      throw new LoginRefusedException("the token is not in auth.users.file");
+    }
+    return signedTokens.refresh().verify(credential);
+  }
+
+  private void report(String address, @Nullable Identity claimed, String reason) {
+    Identity from = new Identity(Identity.IP, address);
+    audit.accept(claimed == null ? List.of(from) : List.of(from, claimed), reason);
+    if (logLimit.permits(System.nanoTime())) {
+      LOG.warn("A login from {} failed: {}.{}", address, reason, logLimit.suppressed());
+    }
+  }
+
+  /**
+   * Records a failed login, and returns the pause before the next login from this address. A minute
+   * without a failure resets the count.
+   */
+  synchronized Duration recordFailure(String address) {
+    long now = System.nanoTime();
+    Failures before = failures.remove(address);
+    boolean recent = before != null && now - before.lastNanos() < MINUTE_NANOS;
+    int count = before != null && recent ? Math.min(FAILURES_COUNTED_MAX, before.count() + 1) : 1;
+    failures.put(address, new Failures(count, now));
+    if (failures.size() > ADDRESSES_MAX) {
+      failures.remove(failures.keySet().iterator().next());
+    }
+    return PAUSE_PER_FAILURE.multipliedBy(count);
+  }
+}

@@ -1,0 +1,139 @@
+package io.quorate.server.security;
+
+import io.netty.channel.Channel;
+import io.quorate.server.base.Invariant;
+import io.quorate.server.config.Need;
+import io.quorate.server.config.TlsConfig;
+import io.quorate.tls.Certificates;
+import io.quorate.tls.Reloadable;
+import io.quorate.tls.TlsHandshake;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
+
+/** Starts TLS on the connections of one port, with the newest certificates. Thread-safe. */
+public final class TlsPort {
+  private final Need mode;
+  private final @Nullable Reloadable<Certificates> certificates;
+  private final Need remoteCertificate;
+  private final TlsConfig config;
+
+  /** A handshake takes milliseconds, which the event loop of the node does not have. */
+  private final AddressQueues cryptography;
+
+  /**
+   * @param certificates null if the server has none
+   * @param remoteCertificate whether the side that connects must current a certificate
+   * @throws IllegalArgumentException if the JVM supports none of the configured cipher suites
+   */
+  TlsPort(
+      Need mode,
+      @Nullable Reloadable<Certificates> certificates,
+      Need remoteCertificate,
+      TlsConfig config,
+      String threadName) {
+    this.mode = mode;
+    this.certificates = certificates;
+    this.remoteCertificate = remoteCertificate;
+    this.config = config;
+    cryptography = new AddressQueues(threadName, 1);
+    if (certificates != null && engine(certificates.get()).getEnabledCipherSuites().length == 0) {
+      throw new IllegalArgumentException(
+          "tls.ciphers: expected cipher suites that this JVM enables, found " + config.ciphers());
+    }
+  }
+
+  /** Returns the TLS mode of this port: off, optional or required. */
+  public Need mode() {
+    return mode;
+  }
+
+  /**
+   * Appends the handlers for the handshake of an accepted connection. Of the two callbacks, one is
+   * called on the event loop.
+   *
+   * @param failed gets the reason; the connection then closes
+   */
+  public void accept(Channel channel, Runnable succeeded, Consumer<String> failed) {
+    begin(channel, false, succeeded, failed);
+  }
+
+  /** As {@link #accept}, for a connection to another server. The caller checks its host name. */
+  public void connect(Channel channel, Runnable succeeded, Consumer<String> failed) {
+    begin(channel, true, succeeded, failed);
+  }
+
+  private void begin(
+      Channel channel, boolean clientMode, Runnable succeeded, Consumer<String> failed) {
+    Certificates current =
+        Invariant.present(certificates, "a port with TLS has a certificate").get();
+    SSLEngine engine = engine(current);
+    engine.setUseClientMode(clientMode);
+    if (remoteCertificate == Need.REQUIRED) {
+      engine.setNeedClientAuth(true);
+    } else {
+      engine.setWantClientAuth(remoteCertificate == Need.OPTIONAL);
+    }
+    AtomicBoolean finished = new AtomicBoolean();
+    Executor steps =
+        step -> {
+          if (finished.get() && engine.getSession().getProtocol().equals("TLSv1.2")) {
+            var unused =
+                channel.close(); // a renegotiation, which has neither a deadline nor a limit
+          } else {
+            runLater(channel, step);
+          }
+        };
+    TlsHandshake.Outcome outcome =
+        new TlsHandshake.Outcome() {
+          @Override
+          public void succeeded() throws CertificateException {
+            List<X509Certificate> chain = TlsHandshake.remoteChain(channel);
+            if (!clientMode && !chain.isEmpty()) {
+              current.checkClient(chain);
+            }
+            finished.set(true);
+            succeeded.run();
+          }
+
+          @Override
+          public void failed(String reason) {
+            failed.accept(reason);
+          }
+        };
+    channel.pipeline().addLast(TlsHandshake.handlers(engine, steps, outcome));
+  }
+
+  private void runLater(Channel channel, Runnable step) {
+    cryptography.add(
+        channel,
+        () -> {
+          step.run();
+          return Duration.ZERO;
+        });
+  }
+
+  private SSLEngine engine(Certificates current) {
+    SSLEngine engine = current.context().createSSLEngine();
+    engine.setEnabledProtocols(config.protocols().toArray(String[]::new));
+    engine.setEnabledCipherSuites(
+        Stream.of(engine.getEnabledCipherSuites()).filter(this::allows).toArray(String[]::new));
+    return engine;
+  }
+
+  private boolean allows(String cipher) {
+    if (!config.ciphers().isEmpty()) {
+      return config.ciphers().contains(cipher);
+    }
+    boolean forwardSecrecy =
+        cipher.startsWith("TLS_ECDHE_") || !cipher.contains("_WITH_"); // TLS 1.3
+    return forwardSecrecy && (cipher.contains("_GCM_") || cipher.contains("_CHACHA20_"));
+  }
+}

@@ -1,0 +1,162 @@
+package io.quorate.server.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.CreateOptions;
+import io.quorate.client.QuorateClient;
+import io.quorate.data.CreateMode;
+import io.quorate.server.transport.Await;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Mutual TLS between the servers, and the steps of {@code docs/operations/tls.md}. */
+class PeerTlsTest extends SecurityFixture {
+  private Path files(int id) {
+    return directory.resolve("server-" + id);
+  }
+
+  private void startThree() {
+    for (int id = 1; id <= 3; id++) {
+      settings.put(id, tls(authority.issue(files(id), "CN=server " + id, HOST)));
+    }
+    start(3);
+  }
+
+  /** Restarts a server, and checks that the other two serve without it. */
+  private void assertStaysOut(int id, String reason) throws Exception {
+    ensemble.restart(id);
+    log.await(reason);
+    ensemble.client(builder().tls(trustOnly())).create("/a", null);
+    assertThat(ensemble.server(id).serves()).isFalse();
+  }
+
+  /** Server 3 dials and server 1 accepts. The reverse lookup of the address gives localhost. */
+  @ParameterizedTest
+  @CsvSource({"1, localhost", "3, localhost", "1, 127.0.0.2", "3, ''"})
+  void certificateForAnotherHost_isRefused(int id, String host) throws Exception {
+    startThree();
+    authority.issue(
+        files(id), "CN=127.0.0.1", host.isEmpty() ? new String[0] : new String[] {host});
+    assertStaysOut(
+        id, "server %d needs a certificate for 127.0.0.1, found one for [%s]".formatted(id, host));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void certificateOfAnotherAuthority_isRefused(int id) throws Exception {
+    startThree();
+    new CertificateAuthority("CN=Other CA").issue(files(id), "CN=intruder", HOST);
+    Files.writeString(files(id).resolve("ca.crt"), authority.certificate());
+    assertStaysOut(id, "the certificate CN=intruder comes from the authority CN=Other CA");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "3, 'requires TLS, but server 3 sends plain text'",
+    "1, 'it uses TLS, but peer.tls is off here'"
+  })
+  void serverWithoutTls_isRefused(int id, String reason) throws Exception {
+    startThree();
+    settings.remove(id);
+    assertStaysOut(id, reason);
+  }
+
+  @Test
+  void runningEnsemble_switchesToTls_andToANewAuthority() throws Exception {
+    start(3);
+    for (int id : ensemble.ids()) {
+      authority.issue(files(id), "CN=server " + id, HOST);
+    }
+    try (Writer plain = new Writer(ensemble.client(builder()), "/plain")) {
+      restartEach(plain, "client.tls", "optional", "peer.tls", "optional");
+    }
+
+    Path client = certificate("app");
+    try (Writer encrypted = new Writer(ensemble.client(builder().tls(client)), "/encrypted")) {
+      restartEach(encrypted);
+      assertRefused(builder(), "this port requires TLS");
+
+      CertificateAuthority next = new CertificateAuthority("CN=Next CA");
+      List<Path> all = List.of(files(1), files(2), files(3), client);
+      for (Path each : all) {
+        replace(each, "ca.crt", authority.certificate() + next.certificate());
+      }
+      for (Path each : all) {
+        Path fresh = next.issue(directory.resolve("fresh"), "CN=renewed", HOST);
+        replace(each, "tls.key", Files.readString(fresh.resolve("tls.key")));
+        replace(each, "tls.crt", Files.readString(fresh.resolve("tls.crt")));
+      }
+      for (Path each : all) {
+        replace(each, "ca.crt", next.certificate());
+      }
+      // Only new connections show that the servers have loaded the files.
+      for (int id : ensemble.ids()) {
+        ensemble
+            .client(ensemble.clientBuilder(ensemble.connectString(id), "new").tls(client))
+            .sync();
+      }
+      ensemble.restart(ensemble.killLeader());
+      ensemble.awaitServing();
+      encrypted.awaitProgress();
+    }
+  }
+
+  private static void replace(Path files, String name, String text) throws IOException {
+    Files.writeString(files.resolve(name), text);
+  }
+
+  private void restartEach(Writer writer, Object... more) {
+    for (int id : ensemble.ids()) {
+      settings.put(id, tls(files(id), more));
+      ensemble.restart(id);
+      ensemble.awaitServing();
+      writer.awaitProgress();
+    }
+  }
+
+  /** Writes all the time. At its end, no write has failed, none is lost, and its session lives. */
+  private static final class Writer implements AutoCloseable {
+    private final QuorateClient client;
+    private final String path;
+    private final AtomicInteger written = new AtomicInteger();
+    private final FutureTask<Void> work = new FutureTask<>(this::write);
+    private volatile boolean stopped;
+
+    Writer(QuorateClient client, String path) throws InterruptedException {
+      this.client = client;
+      this.path = path;
+      client.create(path, null, CreateOptions.of(CreateMode.EPHEMERAL));
+      new Thread(work, "writer").start();
+    }
+
+    private Void write() throws InterruptedException {
+      while (!stopped) {
+        client.set(path, new byte[1]);
+        written.incrementAndGet();
+      }
+      return null;
+    }
+
+    void awaitProgress() {
+      int before = written.get();
+      Await.until("further writes", () -> written.get() > before + 1 || work.isDone());
+    }
+
+    @Override
+    public void close() throws ExecutionException, InterruptedException {
+      stopped = true;
+      work.get();
+      assertThat(client.get(path).stat().version()).isEqualTo(written.get());
+      client.close();
+    }
+  }
+}
