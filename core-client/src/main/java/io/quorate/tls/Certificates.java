@@ -98,7 +98,11 @@ public final class Certificates {
               all.add(certificate);
             }
           }
-          return requireAny(all);
+          if (all.isEmpty()) {
+            throw new GeneralSecurityException(
+                "it needs a password, or has no certificate from keytool -importcert");
+          }
+          return all;
         });
   }
 
@@ -120,7 +124,7 @@ public final class Certificates {
   private static List<X509Certificate> requireAny(List<X509Certificate> certificates)
       throws GeneralSecurityException {
     if (certificates.isEmpty()) {
-      throw new GeneralSecurityException("it contains no certificate, or it needs a password");
+      throw new GeneralSecurityException("it contains no certificate");
     }
     return certificates;
   }

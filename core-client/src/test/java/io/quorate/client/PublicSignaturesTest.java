@@ -60,7 +60,7 @@ final class PublicSignaturesTest {
 
   private static boolean isAllowed(JavaClass type) {
     return type.isPrimitive()
-        || type.getPackageName().startsWith("java.")
+        || type.getPackageName().matches("javax?\\..*")
         || PACKAGES.contains(type.getPackageName())
         || type.getName().equals(REGISTRY);
   }

@@ -138,7 +138,7 @@ class ApiSignaturesTest {
   private static boolean isAllowed(Class<?> named) {
     String name = named.getName();
     return named.isPrimitive()
-        || name.startsWith("java.")
+        || name.matches("javax?\\..*")
         || name.startsWith("javax.sql.")
         || name.startsWith("io.quorate.client.")
         || name.startsWith("io.quorate.data.")

@@ -44,6 +44,33 @@ record AuditLine(
   private static final int DIGESTS_MAX = 4;
   private static final int DIGEST_CHARS_MAX = 64;
 
+  // A request may have a megabyte of path or list, even if it fails.
+  private static final int TEXT_CHARS_MAX = 1 << 10;
+  private static final int ACL_ENTRIES_MAX = 16;
+
+  AuditLine {
+    if (path.length() > TEXT_CHARS_MAX || acl.size() > ACL_ENTRIES_MAX) {
+      detail =
+          "shortened from %d characters of path and %d entries of acl"
+              .formatted(path.length(), acl.size());
+    }
+    path = shortened(path);
+    acl =
+        acl.isEmpty()
+            ? acl
+            : acl.stream().limit(ACL_ENTRIES_MAX).map(AuditLine::shortened).toList();
+  }
+
+  private static String shortened(String text) {
+    return text.substring(0, Math.min(text.length(), TEXT_CHARS_MAX));
+  }
+
+  private static Acl shortened(Acl entry) {
+    String text = entry.identity().toString();
+    String[] parts = text.substring(0, Math.min(text.length(), TEXT_CHARS_MAX / 4)).split(":", 2);
+    return new Acl(entry.permissions(), new Identity(parts[0], parts.length < 2 ? "" : parts[1]));
+  }
+
   /** A place in the log of the ensemble. */
   record Position(long timeMillis, long zxid) {
     static final Position START = new Position(0, 0);

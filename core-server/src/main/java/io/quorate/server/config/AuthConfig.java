@@ -109,7 +109,10 @@ public record AuthConfig(
   /** Parses {@code scheme:id} of a verified scheme; {@link IllegalArgumentException} otherwise. */
   static Identity parseIdentity(String text) {
     String[] parts = text.strip().split(":", 2);
-    if (parts.length < 2 || !Identity.VERIFIED_SCHEMES.contains(parts[0]) || parts[1].isEmpty()) {
+    if (parts.length < 2
+        || !Identity.VERIFIED_SCHEMES.contains(parts[0])
+        || parts[1].isEmpty()
+        || parts[1].matches(".*,\\s*(x509|sasl|user):.*")) { // a comma in place of a semicolon
       throw new IllegalArgumentException("not a verified identity");
     }
     // A subject can be written in several ways, for example with blanks after its commas.

@@ -94,7 +94,7 @@ final class Authenticator {
 
   /** Explains the refusal of a client that lacks an identity. */
   String requirement() {
-    return "this server requires an identity (%s), but the client has none. Give it a certificate, a password or a token"
+    return "this server requires an identity (%s), but the client has none"
         .formatted(String.join(" or ", config.requiredSchemes()));
   }
 }

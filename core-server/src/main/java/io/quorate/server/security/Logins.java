@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +47,10 @@ public final class Logins {
   private final @Nullable Reloadable<SignedTokens> signedTokens;
   private final BiConsumer<List<Identity>, String> audit;
   private final AddressQueues queues;
-  private final AddressQueues tokenQueues;
+
+  /** For addresses with recent failures. Their password hashes delay no other address. */
+  private final AddressQueues slowedQueues;
+
   private final LogLimit logLimit = new LogLimit(10, MINUTE_NANOS);
 
   /** Failures by address, least recently failed first. Guarded by this. */
@@ -63,7 +68,7 @@ public final class Logins {
                 () -> new SignedTokens(keys, config.jwtIssuer(), config.jwtAudience()));
     this.audit = audit;
     queues = new AddressQueues(threadName, 2);
-    tokenQueues = new AddressQueues(threadName + "-token", 1);
+    slowedQueues = new AddressQueues(threadName + "-slowed", 1);
   }
 
   /**
@@ -78,22 +83,9 @@ public final class Logins {
       Consumer<Identity> accepted,
       Consumer<String> refused) {
     Check<Identity> check = () -> identify(scheme, new String(credential, UTF_8));
-    if (!scheme.equals(Credential.TOKEN)) {
-      check(channel, check, accepted, refused);
-      return;
-    }
     // Nobody can guess a token, so a valid one need not wait for the failures of its neighbours.
-    tokenQueues.add(
-        channel,
-        () -> {
-          try {
-            Identity identity = run(check);
-            reply(channel, () -> accepted.accept(identity));
-          } catch (LoginRefusedException e) {
-            check(channel, check, accepted, refused);
-          }
-          return Duration.ZERO;
-        });
+    BooleanSupplier exempt = () -> scheme.equals(Credential.TOKEN) && passes(check);
+    enqueue(channel, exempt, () -> attempt(channel, check, accepted, refused));
   }
 
   /**
@@ -104,21 +96,46 @@ public final class Logins {
    */
   public <T> void check(
       Channel channel, Check<T> check, Consumer<T> accepted, Consumer<String> refused) {
-    String address = Remote.address(channel);
+    enqueue(channel, () -> false, () -> attempt(channel, check, accepted, refused));
+  }
+
+  private void enqueue(Channel channel, BooleanSupplier exempt, Supplier<Duration> attempt) {
     queues.add(
         channel,
         () -> {
-          try {
-            T result = run(check);
-            reply(channel, () -> accepted.accept(result));
-            return Duration.ZERO;
-          } catch (LoginRefusedException e) {
-            String reason = String.valueOf(e.getMessage()).replaceAll("\\p{Cc}", "?");
-            report(address, e.claimed(), reason);
-            reply(channel, () -> refused.accept(reason));
-            return recordFailure(address);
+          if (hasFailedRecently(Remote.address(channel)) && !exempt.getAsBoolean()) {
+            slowedQueues.add(channel, attempt);
+          } else {
+            var unused = attempt.get(); // a first failure causes no pause
           }
+          return Duration.ZERO;
         });
+  }
+
+  /** Returns the pause before the next attempt from the same address. */
+  private <T> Duration attempt(
+      Channel channel, Check<T> check, Consumer<T> accepted, Consumer<String> refused) {
+    try {
+      T result = run(check);
+      reply(channel, () -> accepted.accept(result));
+      return Duration.ZERO;
+    } catch (LoginRefusedException e) {
+      String address = Remote.address(channel);
+      String reason = String.valueOf(e.getMessage()).replaceAll("\\p{Cc}", "?");
+      Duration pause = recordFailure(address);
+      report(address, e.claimed(), reason);
+      reply(channel, () -> refused.accept(reason));
+      return pause;
+    }
+  }
+
+  private static boolean passes(Check<?> check) {
+    try {
+      run(check);
+      return true;
+    } catch (LoginRefusedException e) {
+      return false;
+    }
   }
 
   private static <T> T run(Check<T> check) throws LoginRefusedException {
@@ -178,14 +195,18 @@ public final class Logins {
    * without a failure resets the count.
    */
   synchronized Duration recordFailure(String address) {
-    long now = System.nanoTime();
+    boolean recent = hasFailedRecently(address);
     Failures before = failures.remove(address);
-    boolean recent = before != null && now - before.lastNanos() < MINUTE_NANOS;
     int count = before != null && recent ? Math.min(FAILURES_COUNTED_MAX, before.count() + 1) : 1;
-    failures.put(address, new Failures(count, now));
+    failures.put(address, new Failures(count, System.nanoTime()));
     if (failures.size() > ADDRESSES_MAX) {
       failures.remove(failures.keySet().iterator().next());
     }
     return PAUSE_PER_FAILURE.multipliedBy(count);
+  }
+
+  private synchronized boolean hasFailedRecently(String address) {
+    Failures known = failures.get(address);
+    return known != null && System.nanoTime() - known.lastNanos() < MINUTE_NANOS;
   }
 }

@@ -150,6 +150,7 @@ class ConfigParserTest {
           client.tls = required       | tls.certificate    | a value, because client.tls needs it
           tls.protocols = TLSv1.1     | tls.protocols      | TLSv1.3, TLSv1.2 or both
           auth.jwt.keys = keys        | auth.jwt.issuer    | a value, because auth.jwt.keys needs it
+          auth.admins = user:a, user:b| auth.admins        | identities of x509, sasl or user
           auth.admins = ip:10.0.0.1   | auth.admins        | identities of x509, sasl or user
           heartbeat.interval = 400ms  | heartbeat.interval | at most a third of election.timeout
           session.timeout.min = 1s    | session.timeout.min| at least three times election.timeout

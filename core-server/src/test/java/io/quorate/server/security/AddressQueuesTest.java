@@ -18,7 +18,7 @@ class AddressQueuesTest {
   private final AddressQueues queues = new AddressQueues("test", 1);
   private final BlockingQueue<String> ran = new LinkedBlockingQueue<>();
 
-  private static EmbeddedChannel from(String address) {
+  static EmbeddedChannel from(String address) {
     return new EmbeddedChannel() {
       @Override
       protected SocketAddress remoteAddress0() {

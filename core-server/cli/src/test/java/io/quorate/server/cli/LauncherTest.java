@@ -65,7 +65,7 @@ class LauncherTest {
 
     assertThat(said)
         .startsWith(
-            "-Dcom.sun.management.jmxremote.port=1099 is not used: QUORATE_OPTS holds the flags for"
+            "-Dcom.sun.management.jmxremote.port is not used: QUORATE_OPTS holds the flags for"
                 + " the JVM")
         .contains(
             "-Dzookeeper.snapCount=5000",

@@ -163,6 +163,11 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
     return 0;
   }
 
+  /** Whether the first message waits for the check of a login. */
+  protected boolean waitsForLogin() {
+    return false;
+  }
+
   /** The connection has ended. */
   protected void ended() {}
 
@@ -419,14 +424,20 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
     if (established || finishing) {
       return;
     }
+    if (waitsForLogin()) {
+      refuse(
+          Cause.LOGIN,
+          ErrorCode.OVERLOADED,
+          "the login was not checked in time, because other logins from this address have failed or"
+              + " are waiting");
+      return;
+    }
     if (messages == messagesAtDeadline && unanswered <= 0) {
       refuse(
           Cause.SILENT,
           ErrorCode.MALFORMED,
           messages == 0
-              ? "a first message, after any login, is expected within "
-                  + config.handshakeTimeout().toMillis()
-                  + " ms"
+              ? "a first message is expected within " + config.handshakeTimeout().toMillis() + " ms"
               : "a connection without a session may be silent for "
                   + config.idleTimeout().toMillis()
                   + " ms");

@@ -84,6 +84,11 @@ public final class NativeConnection extends ClientSocket {
     first = false;
   }
 
+  @Override
+  protected boolean waitsForLogin() {
+    return afterLogin != null;
+  }
+
   private void logIn(ClientMessage.Auth login) {
     List<Runnable> waiting = new ArrayList<>();
     afterLogin = waiting;

@@ -310,7 +310,7 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
       } else if (tls.mode() == Need.REQUIRED) {
         throw new LinkRefusedException(
             LinkRefusal.TLS,
-            "server %d requires TLS, but server %d sends plain text; set peer.tls"
+            "server %d requires TLS, but server %d sends plain text; check its peer.tls and its log"
                 .formatted(self, peer));
       }
     }

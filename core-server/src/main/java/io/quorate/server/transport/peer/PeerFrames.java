@@ -57,7 +57,8 @@ final class PeerFrames {
         throw new LinkRefusedException(
             LinkRefusal.VERSION, "peer protocol version " + VERSION + " expected, found " + found);
       } else if (found == TlsHandshake.FIRST_BYTE && i == 0) {
-        throw new LinkRefusedException(LinkRefusal.TLS, "it uses TLS, but peer.tls is off here");
+        throw new LinkRefusedException(
+            LinkRefusal.TLS, "plain text expected, because peer.tls is off here, found TLS");
       } else if (found != expected) {
         throw new LinkRefusedException(
             LinkRefusal.NOT_A_PEER,

@@ -22,6 +22,7 @@ final class PeerLink {
   private final NettyPeerTransport transport;
   private final boolean dials;
   private @Nullable PeerConnection connection;
+  private long dialledNanos;
   private long upSinceNanos;
   private int failures;
   private int attempts;
@@ -41,6 +42,7 @@ final class PeerLink {
   /** Begins to connect, if that is this side's part. */
   void dial() {
     if (dials && !closed && connection == null) {
+      dialledNanos = transport.clock.monotonicNanos();
       Need tls = transport.tls.mode();
       transport.dial(
           peer, attempts++, tls == Need.REQUIRED || (tls == Need.OPTIONAL && !tlsFailed), this);
@@ -55,7 +57,9 @@ final class PeerLink {
 
   /** The attempt has failed in a handshake. If TLS is optional, the next one does without it. */
   void handshakeFailed(boolean usedTls) {
-    tlsFailed = usedTls;
+    // A slow failure comes from a busy server, not from a server without TLS.
+    long nanos = transport.clock.monotonicNanos() - dialledNanos;
+    tlsFailed = usedTls && nanos < transport.config.handshakeTimeout().toNanos() / 2;
     dialLater();
   }
 

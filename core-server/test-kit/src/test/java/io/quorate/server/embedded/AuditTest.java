@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.CreateOptions;
 import io.quorate.client.NoAuthException;
+import io.quorate.client.NoNodeException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
@@ -158,12 +159,14 @@ class AuditTest extends SecurityFixture {
 
     client.multi(ops);
     client.setAcl("/hidden", List.of(new Acl(Acl.ALL, new Identity("auth", "ann:pl4nted"))));
+    assertThatThrownBy(() -> client.delete("/" + "x".repeat(4_000)))
+        .isInstanceOf(NoNodeException.class);
     client.create("/end", null);
 
     assertThat(operationsUpTo("/end", 1))
-        .hasSize(4_003)
+        .hasSize(4_004)
         .contains("create /hidden ok", "setAcl /hidden ok");
-    assertThat(lines(file(1))).allMatch(line -> line.length() < 500 && !line.contains("pl4nted"));
+    assertThat(lines(file(1))).allMatch(line -> line.length() < 1_600 && !line.contains("pl4nted"));
   }
 
   @Test

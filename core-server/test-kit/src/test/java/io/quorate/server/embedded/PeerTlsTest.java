@@ -62,7 +62,7 @@ class PeerTlsTest extends SecurityFixture {
   @ParameterizedTest
   @CsvSource({
     "3, 'requires TLS, but server 3 sends plain text'",
-    "1, 'it uses TLS, but peer.tls is off here'"
+    "1, 'because peer.tls is off here, found TLS'"
   })
   void serverWithoutTls_isRefused(int id, String reason) throws Exception {
     startThree();

@@ -178,6 +178,16 @@ class SecureClientsTest {
   }
 
   @Test
+  void javaClientWithoutAnyWayToAnIdentity_getsNoSession() throws Exception {
+    ensemble = EmbeddedEnsemble.builder().servers(1).setting("auth.required", "on").start();
+    try (ZooKeeper client = new ZooKeeper(ensemble.connectString(), TIMEOUT_MILLIS, event -> {})) {
+      assertThatThrownBy(() -> client.exists("/", false))
+          .isInstanceOf(KeeperException.ConnectionLossException.class);
+      assertThat(client.getSessionId()).isZero();
+    }
+  }
+
+  @Test
   void curator_keepsItsLock() throws Exception {
     start(DIGEST);
     try (CuratorFramework curator =

@@ -114,7 +114,7 @@ public final class ZooKeeperConnection extends ClientSocket {
 
   @Override
   public boolean logsInLate() {
-    return true;
+    return jaas != null;
   }
 
   @Override

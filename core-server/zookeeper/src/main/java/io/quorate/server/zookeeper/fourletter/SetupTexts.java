@@ -31,7 +31,7 @@ final class SetupTexts {
     ServerConfig config = info.config();
     StringBuilder text = new StringBuilder();
     line(text, "clientPort", config.client().port());
-    line(text, "secureClientPort", -1);
+    line(text, "secureClientPort", config.tls().clientPort());
     line(text, "dataDir", config.dataDir());
     line(text, "dataDirSize", info.snapshotBytes().getAsLong());
     line(text, "dataLogDir", config.dataDir());
