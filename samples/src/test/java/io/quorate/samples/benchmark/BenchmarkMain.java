@@ -107,7 +107,11 @@ final class BenchmarkMain {
     if (!stored.conditions().equals(results.conditions())) {
       stored = results; // older results can't be compared with the new ones
     }
-    List<Workload> chosen = all ? Workload.ALL : workloads;
+    // The workloads with TLS need longer rounds, so they run only on request.
+    List<Workload> chosen =
+        all
+            ? Workload.ALL.stream().filter(each -> each.group != Workload.Group.TLS).toList()
+            : workloads;
     try (Processes processes = processes(Ensemble.FLAGS)) {
       for (Workload workload : chosen) {
         progress("%d of %d: %s ", chosen.indexOf(workload) + 1, chosen.size(), workload.id);
