@@ -2,9 +2,11 @@ package io.quorate.samples.clients;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.server.config.HostPort;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.FreePorts;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -95,6 +97,7 @@ public final class KafkaMain {
       ensemble.restart(killed);
 
       broker.destroyForcibly().waitFor();
+      awaitNoSession(); // a broker does not start while its old ephemeral znode exists
       say("killed the broker, and started it again");
       broker = startBroker();
       List<String> topics = tool("org.apache.kafka.tools.TopicCommand", List.of(), "--list");
@@ -105,6 +108,14 @@ public final class KafkaMain {
     } finally {
       broker.destroyForcibly().waitFor();
     }
+  }
+
+  private void awaitNoSession() {
+    HostPort leader = HostPort.parse(ensemble.connectString(ensemble.leader()));
+    InetSocketAddress address = new InetSocketAddress(leader.host(), leader.port());
+    ensemble.await(
+        "the end of the broker's session",
+        () -> ensemble.clientBuilder("status").statusAsync(address).join().sessions() == 0);
   }
 
   private Process startBroker() throws IOException {
