@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param certificate this side's chain, with its own certificate first; null if it has none
  * @param key the private key as PEM; null if it is in {@code certificate}
- * @param password of the key store or the encrypted key; empty if there is none
+ * @param password of the key store or the encrypted key; empty without a password
  * @param trust the trusted authorities; null for those of the JVM
- * @param trustPassword of the trust store; empty if there is none
+ * @param trustPassword of the trust store; empty without a password
  */
 public record TlsFiles(
     @Nullable Path certificate,

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
+import io.quorate.server.access.AclText;
 import io.quorate.server.base.JsonText;
 import io.quorate.server.statemachine.Caller;
 import java.time.DateTimeException;
@@ -65,8 +66,9 @@ record AuditLine(
     return text.substring(0, Math.min(text.length(), TEXT_CHARS_MAX));
   }
 
+  /** Also removes the hash of a password. */
   private static Acl shortened(Acl entry) {
-    String text = entry.identity().toString();
+    String text = entry.identity().masked().text();
     String[] parts = text.substring(0, Math.min(text.length(), TEXT_CHARS_MAX / 4)).split(":", 2);
     return new Acl(entry.permissions(), new Identity(parts[0], parts.length < 2 ? "" : parts[1]));
   }
@@ -139,10 +141,7 @@ record AuditLine(
     add(json, "identities", names);
     add(json, "operation", operation);
     add(json, "path", path);
-    add(
-        json,
-        "acl",
-        acl.stream().map(entry -> entry.identity() + ":" + permissions(entry)).toList());
+    add(json, "acl", acl.stream().map(AclText::of).toList());
     add(json, "result", result);
     add(json, "detail", detail);
     return json.append("}\n").toString();
@@ -154,15 +153,6 @@ record AuditLine(
     boolean isCredential = Identity.digest(name.getBytes(UTF_8)).equals(identity);
     return "digest:"
         + (isCredential ? "?" : name.substring(0, Math.min(name.length(), DIGEST_CHARS_MAX)));
-  }
-
-  /** Uses the letters of ZooKeeper's shell. */
-  private static String permissions(Acl entry) {
-    return (entry.allows(Acl.CREATE) ? "c" : "")
-        + (entry.allows(Acl.DELETE) ? "d" : "")
-        + (entry.allows(Acl.READ) ? "r" : "")
-        + (entry.allows(Acl.WRITE) ? "w" : "")
-        + (entry.allows(Acl.ADMIN) ? "a" : "");
   }
 
   private static void add(StringBuilder json, String name, String value) {

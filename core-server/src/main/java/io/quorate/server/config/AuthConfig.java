@@ -41,8 +41,7 @@ public record AuthConfig(
         String jwtAudience,
     @Setting(
             name = "auth.viewers",
-            doc =
-                "Identities that may read metrics and status. Clients on loopback always" + " may.")
+            doc = "Identities that may read metrics and status. Clients on loopback always may.")
         List<Identity> viewers,
     @Setting(name = "auth.operators", doc = "Viewers that may also set every quota.")
         List<Identity> operators,

@@ -119,11 +119,10 @@ public final class ConfigParser {
   }
 
   private void add(Given setting) {
-    ConfigKey key = Settings.named(setting.name());
-    ConfigKey secretKey =
+    ConfigKey withoutFile =
         Settings.named(setting.name().replaceFirst(Pattern.quote(FILE) + "$", ""));
-    boolean inFile = key == null && secretKey != null && secretKey.isSecret();
-    key = inFile ? secretKey : key;
+    boolean inFile = setting.name().endsWith(FILE) && withoutFile != null && withoutFile.isSecret();
+    ConfigKey key = inFile ? withoutFile : Settings.named(setting.name());
     if (key == null) {
       String nearest = Settings.nearestName(setting.name());
       String prefix = setting.writtenAs().replace(setting.name(), "");

@@ -110,9 +110,9 @@ final class Contradictions {
 
   private void findInTls() {
     TlsConfig tls = config.tls();
-    for (String port : tls.insecure() ? List.<String>of() : config.unencryptedPorts()) {
+    for (String port : config.unencryptedPorts()) {
       refuse(
-          true,
+          !tls.insecure(),
           "loopback, unless %s.tls is required (set tls.certificate) or insecure = yes"
               .formatted(port),
           port + ".bind",

@@ -2,7 +2,10 @@ package io.quorate.server.config;
 
 import java.util.Locale;
 
-/** Whether something is refused, accepted or demanded. */
+/**
+ * Whether a port uses TLS, or asks for a certificate: never, if the other side offers it, or
+ * always.
+ */
 public enum Need {
   OFF,
   OPTIONAL,

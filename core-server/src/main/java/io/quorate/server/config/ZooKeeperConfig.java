@@ -50,20 +50,18 @@ public record ZooKeeperConfig(
             name = "zookeeper.sasl.super.password",
             min = "1",
             doc =
-                "Replaces the password of the DIGEST-MD5 user super, who matches every sasl"
-                    + " entry of an access control list.")
+                "Replaces the password of the DIGEST-MD5 user super. This user matches every"
+                    + " sasl entry of an access control list.")
         @Nullable Secret saslSuperPassword,
     @Setting(
             name = "zookeeper.sasl.allow.failed",
             value = "off",
-            doc =
-                "Whether a client may continue without an identity after a failed SASL" + " login.")
+            doc = "Whether a client may continue without an identity after a failed SASL login.")
         boolean allowsFailedSasl,
     @Setting(
             name = "zookeeper.kerberos.remove.host",
             value = "off",
-            doc =
-                "Whether the identity omits the host of a principal from this server's" + " realm.")
+            doc = "Whether the identity omits the host of a principal from this server's realm.")
         boolean removesKerberosHost,
     @Setting(
             name = "zookeeper.kerberos.remove.realm",

@@ -30,7 +30,7 @@ public final class TlsPort {
 
   /**
    * @param certificates null if the server has none
-   * @param remoteCertificate whether the side that connects must current a certificate
+   * @param remoteCertificate whether the side that connects must present a certificate
    * @throws IllegalArgumentException if the JVM supports none of the configured cipher suites
    */
   TlsPort(

@@ -17,6 +17,7 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.LockHolder;
 import io.quorate.server.QuorateServer;
+import io.quorate.server.access.AclText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
+import io.quorate.server.access.AclText;
 import io.quorate.server.statemachine.QuotaLimits;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

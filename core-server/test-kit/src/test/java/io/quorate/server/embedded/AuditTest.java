@@ -147,6 +147,17 @@ class AuditTest extends SecurityFixture {
   }
 
   @Test
+  void acl_appearsWithoutTheHashOfAPassword() throws Exception {
+    start(1, "audit.file", file(1));
+    List<Acl> acl = List.of(new Acl(Acl.READ, new Identity("digest", "ann:h4sh")));
+
+    ensemble.client(builder()).create("/a", null, CreateOptions.DEFAULT.withAcl(acl));
+
+    assertThat(operationsUpTo("/a", 1)).containsExactly("create /a ok");
+    assertThat(Files.readString(file(1))).contains("digest:ann:x:r").doesNotContain("h4sh");
+  }
+
+  @Test
   void inventedIdentities_neitherHideAWrite_norRevealAPassword() throws Exception {
     start(1, "audit.file", file(1));
     QuorateClientBuilder builder = builder().credential("digest", "pl4nted");

@@ -171,7 +171,7 @@ final class Jaas {
     private @Nullable Identity claimed;
     private @Nullable Identity authenticated;
 
-    /** Returns the answer to a token of the client; null if there is none. May read the keytab. */
+    /** Returns the answer to a client's token, or null if it needs none. May read the keytab. */
     byte @Nullable [] evaluate(byte[] token) throws LoginRefusedException {
       if (!isOn) {
         return null;

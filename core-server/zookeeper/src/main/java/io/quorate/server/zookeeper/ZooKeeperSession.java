@@ -52,7 +52,7 @@ final class ZooKeeperSession {
   /**
    * The result of a SASL token.
    *
-   * @param token for the client; null if there is none
+   * @param token for the client; null if this step needs no answer
    * @param identity null unless this step completes the login
    * @param error 0, or the error after which the connection closes
    */

@@ -130,7 +130,7 @@ final class ZooCfgSecurity {
     }
   }
 
-  /** All ports share these settings. Those for clients have priority. */
+  /** All ports share these settings. The values in ssl.* replace those in ssl.quorum.*. */
   private void translateProtocols() {
     for (String prefix : List.of("ssl.quorum.", "ssl.")) {
       map(prefix + "ciphersuites", "tls.ciphers");

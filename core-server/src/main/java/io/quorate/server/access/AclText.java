@@ -1,4 +1,4 @@
-package io.quorate.server.cli;
+package io.quorate.server.access;
 
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
@@ -10,13 +10,14 @@ import java.util.List;
  * of the letters {@code cdrwa} (create, delete, read, write, admin) or none, such as {@code
  * world:anyone:r,digest:ann:<hash>:cdrwa}. The id may contain colons and commas.
  */
-final class AclText {
+public final class AclText {
   private static final String LETTERS = "cdrwa";
   private static final int[] BITS = {Acl.CREATE, Acl.DELETE, Acl.READ, Acl.WRITE, Acl.ADMIN};
 
   private AclText() {}
 
-  static String of(Acl entry) {
+  /** Returns the text of one entry. It includes the hash of a digest identity. */
+  public static String of(Acl entry) {
     StringBuilder text = new StringBuilder(entry.identity().text()).append(':');
     for (int i = 0; i < BITS.length; i++) {
       if (entry.allows(BITS[i])) {
@@ -26,7 +27,8 @@ final class AclText {
     return text.toString();
   }
 
-  static List<Acl> parse(String text) {
+  /** Parses a list; {@link IllegalArgumentException} if the text is invalid. */
+  public static List<Acl> parse(String text) {
     List<Acl> entries = new ArrayList<>();
     for (String entry : text.split("(?<=:[a-z]{0,16}),", -1)) {
       int first = entry.indexOf(':');
