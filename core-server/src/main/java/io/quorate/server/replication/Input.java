@@ -42,6 +42,12 @@ public sealed interface Input {
    */
   record Confirm(long token, List<Long> sessionIds) implements Input {}
 
+  /**
+   * This server is about to stop. A leader commits its entries and steps down. The server still
+   * votes and follows, but does not stand for election again.
+   */
+  record HandOver() implements Input {}
+
   record HardStateSaved() implements Input {}
 
   record Appended(long lastZxid) implements Input {}

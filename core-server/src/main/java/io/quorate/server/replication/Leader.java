@@ -377,12 +377,19 @@ final class Leader implements Role {
       drain("changes the epoch: servers " + refusals.keySet() + " promised a higher one");
     }
     if (phase == Phase.ESTABLISHED && space.isBetterElsewhere()) {
-      handsOver = true;
-      drain("hands over, because another server has more disk space");
+      handOver("another server has more disk space");
     }
     if (node.now() - nextHeartbeatNanos >= 0) {
       beginRound();
       space.tell();
+    }
+  }
+
+  /** Steps down when all entries are committed. Does nothing unless this leader serves. */
+  void handOver(String reason) {
+    if (phase == Phase.ESTABLISHED) {
+      handsOver = true;
+      drain("hands over, because " + reason);
     }
   }
 
@@ -418,7 +425,7 @@ final class Leader implements Role {
     if (phase == Phase.DRAINING && drained && handsOver) {
       // So that the others need not wait until this server is silent.
       followers.broadcast(new Message.SteppingDown(epoch));
-      stepDown("leadership handed over: another server has more disk space");
+      stepDown("leadership handed over");
     } else if (phase == Phase.DRAINING && drained) {
       long greatest = epoch;
       for (Message.EpochRefused refused : refusals.values()) {

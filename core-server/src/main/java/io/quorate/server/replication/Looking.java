@@ -170,7 +170,8 @@ final class Looking implements Role {
   private void askAround() {
     restartShort();
     stage = Stage.WAIT;
-    if (!mayStand() || yieldsForSpace() || !node.atRest() || node.storage.hangs(node.now())) {
+    boolean yields = node.leaving || yieldsForSpace();
+    if (!mayStand() || yields || !node.atRest() || node.storage.hangs(node.now())) {
       return;
     }
     stage = Stage.PRE_VOTE;

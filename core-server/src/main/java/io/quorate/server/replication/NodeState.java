@@ -36,6 +36,9 @@ final class NodeState {
   /** Room of this server's disk, as measured last. */
   DiskSpace diskSpace = DiskSpace.UNKNOWN;
 
+  /** See {@link Input.HandOver}. */
+  boolean leaving;
+
   /** Null unless this node has stopped itself. */
   @Nullable String haltReason;
 

@@ -96,6 +96,11 @@ public final class Replica {
       onDiskMeasured(measured.space());
     } else if (input instanceof Input.Start start) {
       start(start.recovered());
+    } else if (input instanceof Input.HandOver) {
+      node.leaving = true;
+      if (node.role() instanceof Leader leader) {
+        leader.handOver("this server is shutting down");
+      }
     } else {
       handleCompletion(input);
     }

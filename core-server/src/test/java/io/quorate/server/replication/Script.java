@@ -16,6 +16,7 @@ import java.util.Map;
  *   found                               starts all and stabilizes; only the end is shown
  *   start 1 2 | restart 1 2             starts servers
  *   crash 1 2                           what is not stored is lost
+ *   handover 1                          it is about to stop
  *   wipe 1                              and its disk
  *   copy 1 | restore 1                  keeps a copy of its disk; puts it back
  *   damage 1 1,3 1,4                    entries (epoch, counter) that its disk can't read any more
@@ -68,6 +69,7 @@ final class Script {
           ensemble.crash(id);
         }
       }
+      case "handover" -> ensemble.step(number(words, 1, 0), new Input.HandOver());
       case "wipe" -> ensemble.wipe(number(words, 1, 0));
       case "copy" -> copies.put(number(words, 1, 0), disk(words).copy());
       case "restore" -> disk(words).restore(copies.get(number(words, 1, 0)));
