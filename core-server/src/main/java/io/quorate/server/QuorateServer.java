@@ -35,6 +35,7 @@ import io.quorate.server.transport.peer.NettyPeerTransport;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -51,6 +52,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class QuorateServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(QuorateServer.class);
+
+  /** A handover takes milliseconds unless a peer or a disk hangs. */
+  private static final Duration DEPARTURE_MAX = Duration.ofSeconds(2);
 
   private final ServerConfig config;
   private final ServerOptions options;
@@ -405,6 +409,26 @@ public final class QuorateServer implements AutoCloseable {
   }
 
   // ---- its end ---------------------------------------------------------------------------------
+
+  /**
+   * Hands over leadership, answers the accepted requests, moves the clients to other servers, and
+   * closes this server. After two seconds or an interrupt, it skips to {@link #close}. Must not be
+   * called on the node thread.
+   */
+  public void closeGracefully() {
+    try {
+      if (!running.node().depart(DEPARTURE_MAX)) {
+        LOG.warn(
+            "closes before the handover is complete: a server or a disk has not answered for {} s;"
+                + " server={}",
+            DEPARTURE_MAX.toSeconds(),
+            config.serverId());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    close();
+  }
 
   /** Refuses the clients, finishes the work on the log, and closes everything. */
   @Override

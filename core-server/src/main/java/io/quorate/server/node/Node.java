@@ -54,6 +54,7 @@ public final class Node {
   private final SnapshotCoordinator snapshots;
   private final ReplicaDriver driver;
   private final DigestExchange digests;
+  private final Departure departure;
 
   /** Whether the disks were too full for the log in the last turn. */
   private boolean wasFull;
@@ -97,6 +98,7 @@ public final class Node {
             disk,
             snapshots);
     digests = driver.digests();
+    departure = new Departure(replica, driver, server, requests);
     driver.publishStatus();
   }
 
@@ -264,6 +266,16 @@ public final class Node {
     return server.status();
   }
 
+  /** Begins a planned stop: hands over leadership, then moves the clients to other servers. */
+  public void depart() {
+    departure.begin();
+  }
+
+  /** Whether the work of {@link #depart} is done, so that {@link #closing} disturbs no client. */
+  public boolean hasDeparted() {
+    return departure.isDone();
+  }
+
   /** Refuses all clients, because this server closes. The caller ends the turn, then stops. */
   public void closing() {
     requests.close("server " + config.serverId() + " is closing");
@@ -296,6 +308,7 @@ public final class Node {
         }
       }
     }
+    departure.advance();
     more |= leave();
     // Before the answers leave, so that a client that has one finds its effect in the status.
     driver.publishStatus();

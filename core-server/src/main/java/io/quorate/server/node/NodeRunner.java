@@ -20,9 +20,11 @@ import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.status.NodeStatus;
 import io.quorate.server.storage.Storage;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -61,6 +63,8 @@ public final class NodeRunner implements PeerInbox, ClientInbox, AutoCloseable {
 
   /** Whether a thread gave up its work at the end, because the disk was full. */
   private volatile boolean gaveUp;
+
+  private final CountDownLatch departed = new CountDownLatch(1);
 
   // --- of the loop
   private @Nullable Thread loopThread;
@@ -243,6 +247,9 @@ public final class NodeRunner implements PeerInbox, ClientInbox, AutoCloseable {
           if (owned.endOfTurn()) {
             endTurnSoon();
           }
+          if (owned.hasDeparted()) {
+            departed.countDown();
+          }
         });
     runCalls();
     long turnNanos = clock.monotonicNanos() - turnStartNanos;
@@ -288,6 +295,17 @@ public final class NodeRunner implements PeerInbox, ClientInbox, AutoCloseable {
     if (!gaveUp) {
       faults.fatal(where, cause);
     }
+  }
+
+  /**
+   * Hands over leadership and moves the clients to other servers. Must not be called on the event
+   * loop.
+   *
+   * @return false if that took longer than {@code atMost}
+   */
+  public boolean depart(Duration atMost) throws InterruptedException {
+    post(Node::depart);
+    return closing || departed.await(atMost.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /**

@@ -76,6 +76,9 @@ public final class RequestRouter {
 
   private boolean lost;
 
+  /** See {@link #moveClients}. */
+  private boolean movesClients;
+
   /**
    * @param proposals where commands for the log are put
    * @param secrets secure in production: session secrets are drawn from it
@@ -207,7 +210,11 @@ public final class RequestRouter {
     connection.arrived(message, request.bytes(), request.arrivedNanos());
     switch (connection.phase()) {
       case NEW -> enter(connection, message);
-      case BOUND -> request(connection, message);
+      case BOUND -> {
+        if (!movesClients) {
+          request(connection, message);
+        }
+      }
       case ENTERING -> {
         if (message instanceof ClientMessage.CloseSession) {
           connections.end(connection); // the client does not need a session any more
@@ -587,6 +594,22 @@ public final class RequestRouter {
    */
   public void refuseSessions(ErrorCode code, String reason) {
     connections.refuseAll(RequestRouter::hasSession, code, reason);
+  }
+
+  /**
+   * Refuses each session that has all its answers, so that its client continues at another server.
+   * From the first call on, new requests are dropped. A client that cannot repeat a write therefore
+   * gets the result of each write that takes effect.
+   *
+   * @return whether no session is left
+   */
+  public boolean moveClients() {
+    movesClients = true;
+    connections.refuseAll(
+        connection -> connection.isBound() && connection.requestCount() == 0,
+        ErrorCode.CLOSING,
+        "server " + config.serverId() + " is shutting down");
+    return connections.all().stream().noneMatch(RequestRouter::hasSession);
   }
 
   /** Closes some of the refused connections; returns whether there are more. */

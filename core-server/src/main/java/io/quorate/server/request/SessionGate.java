@@ -106,7 +106,7 @@ final class SessionGate {
 
   /** Whether sessions are accepted. Otherwise the client should try another server. */
   private boolean takesSessions() {
-    return server.serves() && server.hearsLeader() && !server.holdsWrites();
+    return server.serves() && server.hearsLeader() && !server.holdsWrites() && !server.isLeaving();
   }
 
   void attach(ClientState connection, ClientMessage.AttachSession request) {

@@ -45,6 +45,7 @@ public final class ServerState {
   private boolean trusted = true;
   private long alarmZxid = Zxid.NONE;
   private String alarm = "";
+  private boolean leaving;
   private boolean stopped;
   private volatile @Nullable NodeStatus status;
 
@@ -208,6 +209,9 @@ public final class ServerState {
     if (stopped) {
       return "has stopped";
     }
+    if (leaving) {
+      return "is shutting down";
+    }
     String replicaWaits = replica.whyNotServing();
     if (replicaWaits != null) {
       return replicaWaits;
@@ -260,7 +264,7 @@ public final class ServerState {
     status =
         new NodeStatus(
             replica.status(),
-            serves() && hearsLeader(),
+            serves() && hearsLeader() && !leaving,
             shown == null ? 0 : shown.appliedZxid(),
             shown == null ? 0 : digest,
             shown == null ? 0 : shown.sessionCount(),
@@ -291,6 +295,15 @@ public final class ServerState {
   }
 
   // --- end ---------------------------------------------------------------------------------------
+
+  /** Whether this server is about to stop. It accepts no sessions, and probes find it not ready. */
+  public boolean isLeaving() {
+    return leaving;
+  }
+
+  public void leave() {
+    leaving = true;
+  }
 
   /** Whether this node has stopped for good. */
   public boolean hasStopped() {

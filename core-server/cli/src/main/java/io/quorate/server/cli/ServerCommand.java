@@ -105,6 +105,7 @@ final class ServerCommand implements Callable<Integer> {
         context.stop().await();
       }
       context.out().println("server " + server.id() + " closes");
+      server.closeGracefully();
     }
     return ExitCodes.OK;
   }
