@@ -130,6 +130,10 @@ final class Failures {
       case RESULT_TOO_LARGE ->
           new ResultTooLargeException(
               text + "the result is too large for one response", path, index);
+      case NEW_CONFIG_NO_QUORUM ->
+          new ServerRefusedException(
+              "%sthe change would leave too few voters that are up: expected at least %d, found %d"
+                  .formatted(text, expected, found));
       case MALFORMED, UNIMPLEMENTED, MULTI_ABORTED ->
           new ServerRefusedException(text + "the server answered " + failure.code());
     };

@@ -71,7 +71,9 @@ public enum ErrorCode {
   /** A majority of the servers has too little disk space left. */
   INSUFFICIENT_SPACE(-1011),
   /** The memory of the server is nearly full, and this client uses more than its share. */
-  SHARE_EXCEEDED(-1012);
+  SHARE_EXCEEDED(-1012),
+  /** A change of the members was refused, because too many of the remaining voters are down. */
+  NEW_CONFIG_NO_QUORUM(-13);
 
   private final int wireNumber;
 

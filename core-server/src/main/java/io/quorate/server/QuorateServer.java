@@ -1,5 +1,6 @@
 package io.quorate.server;
 
+import io.quorate.server.request.ConfigZnode;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorate.server.admin.AdminPages;
@@ -194,16 +195,15 @@ public final class QuorateServer implements AutoCloseable {
       PatientDisk patient = new PatientDisk(options.disk().apply(disk));
       Storage storage = new FileStorage(patient, at.serverId(), storageOptions(at), log::found);
       opened.add(storage);
-      Membership membership = membership(at.ensemble());
       NodeMeters meters =
-          new NodeMeters(options.meters(), options.clock(), at.serverId(), peerIds(at));
+          new NodeMeters(options.meters(), options.clock(), at.serverId());
       ServerInfo info = info(sockets);
       meters.registerFiles(info.logBytes(), info.snapshotBytes());
       NodeRunner node =
           new NodeRunner(
               sockets.loops().next(),
               at,
-              replicaConfig(at, membership),
+              replicaConfig(at),
               storage,
               options.clock(),
               new SecureRandom()::nextLong,
@@ -217,7 +217,7 @@ public final class QuorateServer implements AutoCloseable {
                   options.observer()));
       opened.add(node);
       node.start(sockets.peers(), rebuilt);
-      sockets.peers().start(membership, node);
+      sockets.peers().start(node);
       sockets.clients().start(node, options.protocol().apply(info), options.faults());
       if (at.storage().diskReserveBytes() > 0) {
         patient.waitForRoom(node::waitsForRoom);
@@ -229,13 +229,6 @@ public final class QuorateServer implements AutoCloseable {
         closeReversed(opened);
       }
     }
-  }
-
-  private static List<Integer> peerIds(ServerConfig config) {
-    return config.ensemble().servers().stream()
-        .map(PeerAddress::id)
-        .filter(peer -> peer != config.serverId())
-        .toList();
   }
 
   // ---- divergence ------------------------------------------------------------------------------
@@ -337,21 +330,8 @@ public final class QuorateServer implements AutoCloseable {
         config.ensemble().servers().size() == 1);
   }
 
-  private static Membership membership(EnsembleConfig ensemble) {
-    List<Member> members = new ArrayList<>();
-    for (PeerAddress server : ensemble.servers()) {
-      members.add(
-          new Member(
-              server.id(),
-              !server.observer(),
-              0,
-              server.address().host(),
-              server.address().port()));
-    }
-    return new Membership(0, members);
-  }
-
-  private static ReplicaConfig replicaConfig(ServerConfig config, Membership membership) {
+  private static ReplicaConfig replicaConfig(ServerConfig config) {
+    Membership membership = ConfigZnode.membershipOf(config.ensemble().servers());
     long electionNanos = config.ensemble().electionTimeout().toNanos();
     ReplicaConfig defaults = ReplicaConfig.defaults(config.serverId(), membership);
     long cacheBytes = config.withinBudget(defaults.limits().tailCacheBytesMax());

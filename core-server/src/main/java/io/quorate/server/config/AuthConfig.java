@@ -45,7 +45,7 @@ public record AuthConfig(
         List<Identity> viewers,
     @Setting(name = "auth.operators", doc = "Viewers that may also set every quota.")
         List<Identity> operators,
-    @Setting(name = "auth.admins", doc = "Operators that also have all permissions on every znode.")
+    @Setting(name = "auth.admins", doc = "Operators that also have all permissions on every znode, and may change the members.")
         List<Identity> admins,
     @Setting(
             name = "auth.super.digest",
@@ -86,6 +86,16 @@ public record AuthConfig(
       }
     }
     return true;
+  }
+
+  /**
+   * Returns whether a client may change the members without being an admin. This needs a client on
+   * loopback, and a server that neither requires identities nor gives roles to any.
+   */
+  public boolean trustsLocally(List<Identity> identities) {
+    boolean hasRoles =
+        superDigest != null || !admins.isEmpty() || !operators.isEmpty() || !viewers.isEmpty();
+    return !required && !hasRoles && identities.stream().anyMatch(AuthConfig::isLoopback);
   }
 
   /** Returns the highest role of a client with these identities. */

@@ -92,7 +92,7 @@ final class Contradictions {
   }
 
   private void findMissingSecret() {
-    if (ensemble.secret() != null || config.tls().peerMode() == Need.REQUIRED) {
+    if (config.authenticatesPeers()) {
       return;
     }
     String expected =

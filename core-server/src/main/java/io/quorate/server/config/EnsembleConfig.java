@@ -19,8 +19,8 @@ public record EnsembleConfig(
             example = "1@127.0.0.1:2888",
             doc =
                 "All servers of the ensemble, with the addresses at which this server reaches them."
-                    + " An :observer serves clients but does not vote. The first start records ids"
-                    + " and roles, which cannot be changed afterwards. Addresses can.")
+                    + " An :observer serves clients but does not vote. After the first start, only"
+                    + " quorate member changes ids and roles.")
         List<PeerAddress> servers,
     @Setting(
             name = "peer.bind",

@@ -62,6 +62,11 @@ public record HostPort(String host, int port) {
         || host.matches("127(\\.[0-9]{1,3}){3}");
   }
 
+  /** Whether the host stands for all addresses of a machine, so that nobody can connect to it. */
+  public boolean isWildcard() {
+    return host.equals("0.0.0.0") || host.equals("::");
+  }
+
   public boolean isLoopback() {
     return isLoopback(host);
   }

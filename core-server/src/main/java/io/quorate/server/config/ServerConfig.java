@@ -105,6 +105,11 @@ public record ServerConfig(
         .orElseThrow();
   }
 
+  /** Returns whether the servers prove to each other who they are. */
+  public boolean authenticatesPeers() {
+    return ensemble.secret() != null || tls.peerMode() == Need.REQUIRED;
+  }
+
   /** Returns whether the client port shows the status of this server to a client. */
   public boolean showsStatusTo(List<Identity> identities) {
     return tls.insecure() || auth.roleOf(identities).includes(UserRole.VIEWER);

@@ -38,6 +38,13 @@ public record ZooKeeperConfig(
                     + " use the same value on each server.")
         List<PeerAddress> clientAddresses,
     @Setting(
+            name = "zookeeper.reconfig",
+            value = "off",
+            doc =
+                "Whether ZooKeeper's clients may change the members with reconfig. They also need"
+                    + " the permission to write /zookeeper/config.")
+        boolean allowsReconfig,
+    @Setting(
             name = "zookeeper.sasl.jaas",
             doc =
                 "JAAS file that turns SASL on: Kerberos with a Krb5LoginModule, otherwise"

@@ -273,7 +273,7 @@ public final class DigestExchange {
     closeRounds(nowNanos);
     if (nowNanos - nextRoundNanos >= 0) {
       nextRoundNanos = nowNanos + ROUND_NANOS;
-      DigestRound round = new DigestRound(++rounds, present.zxid(), nowNanos);
+      DigestRound round = new DigestRound(++rounds, present.zxid(), nowNanos, port.membership().voterCount());
       open.add(round);
       answered(round, nodeId, ownAnswer(present), nowNanos);
       if (!over) {
@@ -321,7 +321,7 @@ public final class DigestExchange {
       if (age < PATIENCE_NANOS) {
         return; // all later ones are younger
       }
-      Verdict verdict = round.verdict(port.membership().voterCount());
+      Verdict verdict = round.verdict();
       if (verdict == Verdict.OPEN && age < ROUND_NANOS_MAX) {
         continue;
       }
@@ -336,7 +336,7 @@ public final class DigestExchange {
 
   private void endAlarm(DigestRound round) {
     StateDigest state =
-        Invariant.present(round.agreed(port.membership().voterCount()), "no majority");
+        Invariant.present(round.agreed(), "no majority");
     if (alarmZxid != Zxid.NONE
         && round.startedNanos() - alarmNanos > 0
         && round.differing(state).isEmpty()) {
@@ -361,13 +361,12 @@ public final class DigestExchange {
 
   private void answered(DigestRound round, int server, DigestRound.Answer answer, long nowNanos) {
     round.put(server, answer);
-    int voters = port.membership().voterCount();
-    if (round.verdict(voters) == Verdict.SPLIT) {
+    if (round.verdict() == Verdict.SPLIT) {
       alarm(round.zxid(), nowNanos, "no majority has the same state (digests " + round + ")");
       return;
     }
-    StateDigest state = round.agreed(voters);
-    if (state == null || isDisputedBefore(round, voters)) {
+    StateDigest state = round.agreed();
+    if (state == null || isDisputedBefore(round)) {
       return;
     }
     if (state.zxid() >= agreed.zxid()) {
@@ -392,9 +391,9 @@ public final class DigestExchange {
    * at a later zxid does not count: the difference may have been deleted in between, and a server
    * could trust a wrong snapshot from before.
    */
-  private boolean isDisputedBefore(DigestRound round, int voters) {
+  private boolean isDisputedBefore(DigestRound round) {
     for (DigestRound earlier : open) {
-      if (earlier.number() < round.number() && earlier.verdict(voters) == Verdict.DISPUTED) {
+      if (earlier.number() < round.number() && earlier.verdict() == Verdict.DISPUTED) {
         return true;
       }
     }
@@ -417,7 +416,8 @@ public final class DigestExchange {
       knownVersions.put(from, answer.supportedVersion());
       for (DigestRound round : open) {
         if (round.number() == answer.round() && round.zxid() == answer.state().zxid()) {
-          boolean counts = port.membership().counts(from, answer.incarnation());
+          boolean counts =
+              round.isAmong(port.membership()) && port.membership().counts(from, answer.incarnation());
           DigestRound.Answer given =
               new DigestRound.Answer(answer.state(), counts, answer.rebuilt());
           answered(round, from, given, nowNanos);

@@ -1,5 +1,6 @@
 package io.quorate.server.divergence;
 
+import io.quorate.server.replication.Membership;
 import io.quorate.data.Zxid;
 import io.quorate.server.replication.StateDigest;
 import java.util.List;
@@ -30,10 +31,15 @@ final class DigestRound {
   private final long number;
   private final long zxid;
   private final long startedNanos;
+  private final int voters;
   private final TreeMap<Integer, Answer> answers = new TreeMap<>();
   private boolean told;
 
-  DigestRound(long number, long zxid, long startedNanos) {
+  /**
+   * @param voters of the ensemble when the round began
+   */
+  DigestRound(long number, long zxid, long startedNanos, int voters) {
+    this.voters = voters;
     this.number = number;
     this.zxid = zxid;
     this.startedNanos = startedNanos;
@@ -61,13 +67,18 @@ final class DigestRound {
     return first;
   }
 
+  /** Whether the number of voters is still the same. Otherwise, later answers must not count. */
+  boolean isAmong(Membership membership) {
+    return membership.voterCount() == voters;
+  }
+
   void put(int server, Answer answer) {
     answers.put(server, answer);
   }
 
-  /** What the answers say, of so many voters in all. */
-  Verdict verdict(int voters) {
-    if (agreed(voters) != null) {
+  /** What the answers say. */
+  Verdict verdict() {
+    if (agreed() != null) {
       return Verdict.AGREED;
     }
     int counted = 0;
@@ -84,8 +95,8 @@ final class DigestRound {
     return most + voters - counted > voters / 2 ? Verdict.DISPUTED : Verdict.SPLIT;
   }
 
-  /** The state that a majority of so many voters has; null if there is none so far. */
-  @Nullable StateDigest agreed(int voters) {
+  /** The state that a majority of the voters has; null if there is none so far. */
+  @Nullable StateDigest agreed() {
     return answers.values().stream()
         .filter(answer -> answer.counts() && countOf(answer.state()) > voters / 2)
         .map(Answer::state)

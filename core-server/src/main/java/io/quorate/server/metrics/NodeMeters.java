@@ -69,10 +69,10 @@ public final class NodeMeters implements NodeObserver {
   private int lastLeader;
   private ReplicaStatus.Role lastRole = ReplicaStatus.Role.UNFOUNDED;
 
-  /**
-   * @param peers ids of the other servers
-   */
-  public NodeMeters(MeterRegistry registry, NodeClock clock, int serverId, List<Integer> peers) {
+  /** The servers that have meters of their own. */
+  private List<PeerStatus> peers = List.of();
+
+  public NodeMeters(MeterRegistry registry, NodeClock clock, int serverId) {
     this.clock = clock;
     meters = new ServerMeters(registry, serverId);
     requests = new RequestMeters(meters);
@@ -131,7 +131,6 @@ public final class NodeMeters implements NodeObserver {
     refusals(ErrorCode.NOT_SERVING);
     registerPosition();
     registerState();
-    peers.forEach(this::registerPeer);
   }
 
   private Counter sessionsEnded(String how) {
@@ -258,6 +257,18 @@ public final class NodeMeters implements NodeObserver {
     return stampedMillis == 0 ? 0 : Math.max(0, clock.wallMillis() - stampedMillis);
   }
 
+  private void updatePeers(List<PeerStatus> now) {
+    boolean same = now.size() == peers.size();
+    for (int i = 0; same && i < now.size(); i++) { // no stream, because each turn comes here
+      same = now.get(i).id() == peers.get(i).id();
+    }
+    if (!same) {
+      peers.forEach(peer -> meters.removeTagged("peer", String.valueOf(peer.id())));
+      peers = now;
+      peers.forEach(peer -> registerPeer(peer.id()));
+    }
+  }
+
   private void registerPeer(int peer) {
     String id = String.valueOf(peer);
     meters.gauge(
@@ -379,6 +390,7 @@ public final class NodeMeters implements NodeObserver {
   @Override
   public void turnEnded(NodeStatus now) {
     status = now;
+    updatePeers(now.more().peers());
     requests.turnEnded(now.more().atNanos());
     long commit = now.replica().committedZxid();
     if (commit > committedZxid) {

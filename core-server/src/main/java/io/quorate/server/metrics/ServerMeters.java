@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.search.Search;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -52,6 +53,11 @@ public final class ServerMeters {
         registry.remove(meter);
       }
     }
+  }
+
+  /** Removes the meters of this server that have a tag. */
+  void removeTagged(String tag, String value) {
+    Search.in(registry).tags(server.and(tag, value)).meters().forEach(registry::remove);
   }
 
   public Counter counter(String name, String description, String... tags) {

@@ -127,6 +127,7 @@ public final class Node {
     if (!server.hasStopped()) {
       digests.tick(now());
     }
+    reconfigure();
     noteShortage();
     requests.tick();
     if (!server.hearsLeader()) {
@@ -334,6 +335,19 @@ public final class Node {
     long startNanos = now();
     // One message may read a megabyte, so the clock is read after each.
     while (requests.handleNext() && now() - startNanos < REQUESTS_NANOS_MAX) {}
+  }
+
+  /**
+   * Lets the leader move towards the wanted members. It must have applied all that earlier leaders
+   * committed, or it could undo their steps.
+   */
+  private void reconfigure() {
+    if (duties.isLeading() && server.serves() && mayPropose()) {
+      Input.Reconfigure wanted = requests.configZnode().wanted();
+      if (wanted != null) {
+        driver.step(wanted);
+      }
+    }
   }
 
   /** Tells operators when this server begins and ends to refuse writes for lack of space. */

@@ -218,6 +218,10 @@ final class ReplicaDriver {
       ports.observers().forEach(each -> each.synced(synced.peer(), synced.plan()));
     } else if (effect instanceof Effect.Notice notice) {
       notice(notice.text(), notice.urgent());
+    } else if (effect instanceof Effect.Connect connect) {
+      ports.peers().connect(connect.peers());
+    } else if (effect instanceof Effect.Removed removed) {
+      stop(new RemovedException(removed.reason()));
     } else if (effect instanceof Effect.Halt halt) {
       stop(new NodeHaltedException(halt.reason()));
     } else {

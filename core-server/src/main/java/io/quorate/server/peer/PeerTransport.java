@@ -1,5 +1,8 @@
 package io.quorate.server.peer;
 
+import java.util.List;
+import io.quorate.server.replication.Member;
+
 /**
  * Links to the other servers, one to each. A link delivers messages in order and loses none while
  * it is up.
@@ -8,6 +11,12 @@ package io.quorate.server.peer;
  * Both sides hear that a link went down before they hear that it is up again.
  */
 public interface PeerTransport {
+  /**
+   * Keeps links with these servers and closes all others. If a server occurs with several addresses,
+   * they are tried in turn. An open connection stays, even if its address is gone.
+   */
+  void connect(List<Member> peers);
+
   /** Queues one message body for {@code peer}. The array must not change afterwards. */
   void send(int peer, byte[] body);
 

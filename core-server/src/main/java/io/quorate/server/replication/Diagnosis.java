@@ -64,7 +64,12 @@ final class Diagnosis {
     for (int peer : node.peers.up()) {
       Message.Hello hello = node.peers.hello(peer);
       if (hello != null && hello.founded()) {
-        return "joins an ensemble that exists; counts after it was synchronized";
+        return hello.membership().member(node.id()) == null
+            ? "is not a member of the ensemble of server " + peer + "; run quorate member add"
+            : "joins an ensemble that exists; counts after it was synchronized";
+      }
+      if (hello != null && !hello.membership().isConfiguredLike(node.config.configured())) {
+        return difference(peer, hello);
       }
     }
     List<Integer> missing = new ArrayList<>();
@@ -76,6 +81,12 @@ final class Diagnosis {
     return missing.isEmpty()
         ? "founds the ensemble"
         : "waits for voters " + missing + " to found the ensemble";
+  }
+
+  /** Explains why two servers without a history cannot found an ensemble together. */
+  String difference(int peer, Message.Hello hello) {
+    return "the configured servers differ: here %s, at server %d %s"
+        .formatted(node.config.configured().describe(), peer, hello.membership().describe());
   }
 
   private String electing(Looking looking) {

@@ -15,6 +15,9 @@ public sealed interface Effect {
   /** Hand to the peer's link: first in, first out, lost with the link, never blocks. */
   record Send(int peer, Message message) implements Effect {}
 
+  /** Keep links with these servers, and with no others. A server may occur with several addresses. */
+  record Connect(List<Member> peers) implements Effect {}
+
   /** Work for the log thread. */
   sealed interface Storage extends Effect {}
 
@@ -154,4 +157,7 @@ public sealed interface Effect {
    * Stop the process, because it could lose data or can never serve. The reason is for operators.
    */
   record Halt(String reason) implements Effect {}
+
+  /** Stop the process, because this server was removed from the ensemble. */
+  record Removed(String reason) implements Effect {}
 }

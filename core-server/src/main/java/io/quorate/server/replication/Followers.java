@@ -28,11 +28,22 @@ final class Followers {
   Followers(NodeState node, long epoch) {
     this.node = node;
     this.epoch = epoch;
-    for (Member member : node.config.configured().members()) {
-      if (member.id() != node.id()) {
+  }
+
+  /** Begins to serve the new members, and forgets the former ones. */
+  void updateMembers() {
+    Membership membership = node.membership();
+    progress.keySet().removeIf(peer -> membership.member(peer) == null);
+    for (Member member : membership.members()) {
+      if (member.id() != node.id() && !contains(member.id())) {
         progress.put(member.id(), new Progress(member.id(), node.now()));
+        ask(member.id());
       }
     }
+  }
+
+  boolean contains(int peer) {
+    return progress.containsKey(peer);
   }
 
   /** All other servers in the order of their ids, whether they have a link or not. */
@@ -53,7 +64,7 @@ final class Followers {
 
   /** Asks for the position: at first, and when the leader lost track of the peer. */
   void ask(int peer) {
-    if (node.sameCluster(peer)) {
+    if (contains(peer) && node.sameCluster(peer)) {
       get(peer).becomeAsked();
       node.send(peer, new Message.NewLeader(epoch));
     }

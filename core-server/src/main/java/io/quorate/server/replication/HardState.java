@@ -55,12 +55,13 @@ public record HardState(
   }
 
   /**
-   * The same with a newer committed membership. If it names none of this server's lives, the server
+   * The same with a newer committed membership. If it names none of a voter's lives, the voter
    * has lost something that it had promised or acknowledged, and continues nothing.
    */
   HardState withMembership(Membership committed, int id) {
     Member self = committed.member(id);
-    int named = self == null ? -1 : earlier.indexOf(self.incarnation());
+    // An observer keeps all its lives, because a promotion may already name any of them.
+    int named = self == null || !self.voter() ? 0 : earlier.indexOf(self.incarnation());
     List<Long> continued = named < 0 ? List.of() : earlier.subList(named, earlier.size());
     return new HardState(clusterId, incarnation, continued, epoch, votedFor, committed);
   }

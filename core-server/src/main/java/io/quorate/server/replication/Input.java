@@ -48,6 +48,15 @@ public sealed interface Input {
    */
   record HandOver() implements Input {}
 
+  /**
+   * The members that an operator wants. The leader takes the next step towards them if it can, so
+   * the driver repeats this input. Other roles ignore it.
+   *
+   * @param wanted from the newest applied state; the incarnations do not matter
+   * @param sinceMillis log time at which the operator asked for them
+   */
+  record Reconfigure(Membership wanted, long sinceMillis) implements Input {}
+
   record HardStateSaved() implements Input {}
 
   record Appended(long lastZxid) implements Input {}

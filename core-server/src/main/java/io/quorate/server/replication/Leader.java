@@ -29,6 +29,7 @@ final class Leader implements Role {
   private final Membership electorateAtStart;
   private final Followers followers;
   private final LeaderQuorum quorum;
+  private final Reconfiguration reconfiguration;
 
   /** Members that promised a higher epoch, and which. */
   private final TreeMap<Integer, Message.EpochRefused> refusals = new TreeMap<>();
@@ -47,8 +48,6 @@ final class Leader implements Role {
   private long nextHeartbeatNanos;
   private long refusedSinceNanos;
 
-  /** A membership entry that is appended and not delivered. */
-  private long pendingMembershipZxid = Zxid.NONE;
 
   Leader(NodeState node, long epoch, Membership electorate) {
     this.node = node;
@@ -58,6 +57,7 @@ final class Leader implements Role {
     rounds = new Rounds();
     followers = new Followers(node, epoch);
     quorum = new LeaderQuorum(node, followers);
+    reconfiguration = new Reconfiguration(node, followers);
     space = new LeaderSpace(node, followers, epoch);
     nextHeartbeatNanos = node.now() + node.config.heartbeatNanos();
   }
@@ -97,7 +97,7 @@ final class Leader implements Role {
 
   @Override
   public @Nullable Progress progressOf(int peer) {
-    return followers.get(peer);
+    return followers.contains(peer) ? followers.get(peer) : null;
   }
 
   @Override
@@ -116,9 +116,7 @@ final class Leader implements Role {
     Membership founding = node.log.isUnfounded() ? electorateAtStart : null;
     EpochRecord record = new EpochRecord(node.hardState.durable().clusterId(), node.id(), founding);
     append(EntryKind.EPOCH, epochZxid(), record.encode());
-    for (int peer : node.peers.up()) {
-      followers.ask(peer);
-    }
+    followers.updateMembers();
   }
 
   private void append(EntryKind kind, long zxid, byte[] payload) {
@@ -141,20 +139,23 @@ final class Leader implements Role {
 
   @Override
   public void onHello(int peer) {
-    if (followers.get(peer).mode == Sync.NONE) {
+    followers.updateMembers(); // a later leader may have changed them
+    if (followers.contains(peer) && followers.get(peer).mode == Sync.NONE) {
       ask(peer);
     }
   }
 
   @Override
   public void onPeerDown(int peer, String reason) {
-    followers.get(peer).becomeUnlinked();
+    if (followers.contains(peer)) {
+      followers.get(peer).becomeUnlinked();
+    }
     refusals.remove(peer);
   }
 
   @Override
   public void onMessage(int from, Message message) {
-    if (!(message instanceof Message.ToLeader toLeader) || toLeader.epoch() != epoch) {
+    if (!(message instanceof Message.ToLeader toLeader) || toLeader.epoch() != epoch || !followers.contains(from)) {
       return;
     }
     if (message instanceof Message.Ack ack) {
@@ -266,45 +267,65 @@ final class Leader implements Role {
     node.cause(why);
   }
 
+  // --- membership ------------------------------------------------------------------------------
+
+  /**
+   * Whether all memberships in the log are committed, and the record of this epoch as well. Without
+   * the second condition, two leaders could change different voters of one membership and have
+   * majorities that do not overlap (Ongaro, raft-dev, July 2015).
+   */
+  private boolean mayChangeMembership() {
+    return phase == Phase.ESTABLISHED
+        && hasRoom()
+        && node.log.deliveredZxid() >= Math.max(epochZxid(), node.membership().zxid());
+  }
+
+  private void append(Membership next) {
+    long zxid = node.log.lastZxid() + 1;
+    append(EntryKind.MEMBERSHIP, zxid, next.at(zxid).encode());
+    followers.updateMembers();
+  }
+
+  /** See {@link Input.Reconfigure}. */
+  void reconfigure(Input.Reconfigure wish) {
+    Membership next = mayChangeMembership() ? reconfiguration.nextStep(wish, logTimeMillis()) : null;
+    if (next != null) {
+      append(next);
+    }
+  }
+
   /**
    * Writes the incarnation of each synchronized voter into the membership. Votes of an older copy
    * of its data directory do not count from then on, and a server that lost data may vote again.
    */
-  private void proposeMembership() {
-    Membership inForce = node.membership();
-    boolean pending =
-        pendingMembershipZxid > node.log.deliveredZxid() || node.log.deliveredZxid() < epochZxid();
-    if (phase != Phase.ESTABLISHED || pending || !hasRoom()) {
+  private void recordIncarnations() {
+    if (!mayChangeMembership()) {
       return;
     }
-    long zxid = node.log.lastZxid() + 1;
+    Membership inForce = node.membership();
     for (Member member : inForce.members()) {
-      long incarnation = member.voter() ? incarnationFor(member) : member.incarnation();
+      long incarnation = incarnationFor(member);
       if (incarnation != member.incarnation()) {
         if (incarnation != 0 && !node.counts(inForce, member.id(), incarnation)) {
           node.notice(
               "server %d does not continue the life that the ensemble knows of it: its data directory was wiped, restored or copied, or lost files. It has been synchronized and may vote again"
                   .formatted(member.id()));
         }
-        pendingMembershipZxid = zxid;
-        append(
-            EntryKind.MEMBERSHIP,
-            zxid,
-            inForce.withIncarnation(member.id(), incarnation).at(zxid).encode());
+        append(inForce.withIncarnation(member.id(), incarnation));
         return;
       }
     }
   }
 
   /**
-   * The incarnation that the membership should contain for a voter; 0 if its votes do not count.
+   * The incarnation that the membership should contain for a server; 0 if its votes do not count.
    */
   private long incarnationFor(Member member) {
     if (member.id() == node.id()) {
-      return node.hardState.durable().incarnation();
+      return member.voter() ? node.hardState.durable().incarnation() : 0;
     }
     Progress follower = followers.get(member.id());
-    if (follower.lostData) {
+    if (follower.lostData || !member.voter()) {
       follower.lostData = false;
       return 0;
     }
@@ -413,7 +434,10 @@ final class Leader implements Role {
 
   @Override
   public void endStep() {
-    proposeMembership();
+    if (!node.isVoter() && !node.membership().isVoter(node.id())) {
+      handOver("this server no longer votes");
+    }
+    recordIncarnations();
     for (Progress follower : followers.all()) {
       followers.pump(follower);
     }

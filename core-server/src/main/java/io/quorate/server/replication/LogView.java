@@ -180,6 +180,14 @@ final class LogView {
     return memberships.isEmpty() ? null : memberships.get(memberships.size() - 1);
   }
 
+  /**
+   * The membership before the newest one. It is committed, because a leader appends a membership
+   * only after the previous one is committed.
+   */
+  @Nullable Membership previousMembership() {
+    return memberships.size() < 2 ? null : memberships.get(memberships.size() - 2);
+  }
+
   /** Adds entries that follow the last one; the caller hands them to storage. */
   void append(List<LogEntry> entries) {
     for (LogEntry entry : entries) {

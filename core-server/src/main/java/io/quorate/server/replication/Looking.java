@@ -42,6 +42,9 @@ final class Looking implements Role {
 
   private VoteTally tally = new VoteTally(1);
 
+  /** The servers whose answers the tally collects. */
+  private Membership asked;
+
   /** The epoch that it stands for, or in which it gave its vote. */
   private long epoch;
 
@@ -55,6 +58,7 @@ final class Looking implements Role {
   private Looking(NodeState node) {
     this.node = node;
     startedNanos = node.now();
+    asked = node.membership();
   }
 
   static Looking searching(NodeState node) {
@@ -118,12 +122,20 @@ final class Looking implements Role {
     nextAskNanos = node.now() + node.randomNanos(min / 4, min / 2);
   }
 
-  /** Whether it may stand for election: its vote counts, and it can send every entry of its log. */
+  /**
+   * Whether it may stand for election: its vote counts, and it can send every entry of its log. A
+   * voter also stands while its demotion is not committed, because it may have the longest log.
+   */
   boolean mayStand() {
-    Membership electorate = node.electorate();
-    return electorate != null
-        && node.log.isWhole()
-        && node.counts(electorate, node.id(), node.hardState.durable().incarnation());
+    long incarnation = node.hardState.durable().incarnation();
+    boolean isBeingDemoted =
+        !node.membership().isVoter(node.id())
+            && node.counts(node.committed(), node.id(), incarnation);
+    return node.log.isWhole() && (ownVoteCounts() || isBeingDemoted);
+  }
+
+  private boolean ownVoteCounts() {
+    return node.counts(node.membership(), node.id(), node.hardState.durable().incarnation());
   }
 
   @Override
@@ -158,7 +170,9 @@ final class Looking implements Role {
 
   @Override
   public void onHello(int peer) {
-    if (stage == Stage.PRE_VOTE) {
+    if (stage != Stage.WAIT && !electorate().isConfiguredLike(asked)) {
+      askAround(); // the peer has told of other members
+    } else if (stage == Stage.PRE_VOTE) {
       sendPreVote(peer);
     } else if (stage == Stage.VOTE && node.hardState.durable().epoch() == epoch) {
       sendVoteRequest(peer);
@@ -179,10 +193,11 @@ final class Looking implements Role {
     founding = null;
     roll = false;
     greatestEpochHeard = node.hardState.current().epoch();
-    Membership electorate = node.membership();
-    tally = new VoteTally(electorate.voterCount());
-    tally.note(node.id(), true);
-    for (Member member : electorate.members()) {
+    beginTally();
+    if (ownVoteCounts()) {
+      tally.note(node.id(), true);
+    }
+    for (Member member : asked.members()) {
       sendPreVote(member.id());
     }
     standIfWon();
@@ -254,9 +269,14 @@ final class Looking implements Role {
 
   private void stand() {
     restartLong();
-    tally = new VoteTally(electorate().voterCount());
+    beginTally();
     long candidacy = epoch;
     node.hardState.vote(epoch, node.id(), () -> askForVotes(candidacy));
+  }
+
+  private void beginTally() {
+    asked = electorate();
+    tally = new VoteTally(asked.voterCount());
   }
 
   private Membership electorate() {

@@ -27,6 +27,21 @@ public record Member(int id, boolean voter, long incarnation, String host, int p
     return "%d=%s:%d%s".formatted(id, host, peerPort, voter ? "" : " (observer)");
   }
 
+  /** Returns this server as a voter in that incarnation. */
+  Member promoted(long newIncarnation) {
+    return new Member(id, true, newIncarnation, host, peerPort);
+  }
+
+  /** Returns this server as an observer. */
+  Member demoted() {
+    return new Member(id, false, 0, host, peerPort);
+  }
+
+  /** Returns this server with the address of another one. */
+  Member withAddressOf(Member other) {
+    return new Member(id, voter, incarnation, other.host, other.peerPort);
+  }
+
   /** The same server with another incarnation. */
   public Member withIncarnation(long newIncarnation) {
     return new Member(id, voter, newIncarnation, host, peerPort);

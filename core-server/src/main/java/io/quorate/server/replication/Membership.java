@@ -1,5 +1,6 @@
 package io.quorate.server.replication;
 
+import io.quorate.server.base.Invariant;
 import io.quorate.server.base.ByteWriter;
 import io.quorate.server.replication.quorum.Majority;
 import java.nio.BufferUnderflowException;
@@ -18,11 +19,26 @@ import org.jspecify.annotations.Nullable;
  *
  * @param zxid the entry that says so; 0 for a membership that is only configured
  * @param members sorted by id, no id twice
+ * @param reconfigured whether an operator has changed the members since the founding. From then on,
+ *     servers connect to these addresses as well as to those in their configuration
+ * @param removed former members. The others still connect to them, so that a server that was down
+ *     learns of its removal
  */
-public record Membership(long zxid, List<Member> members) {
+public record Membership(
+    long zxid, List<Member> members, boolean reconfigured, List<Member> removed) {
   private static final int HOST_BYTES_MAX = 255;
 
   public Membership {
+    members = sortedById(members);
+    removed = sortedById(removed);
+  }
+
+  /** Creates a membership that no operator has changed. */
+  public Membership(long zxid, List<Member> members) {
+    this(zxid, members, false, List.of());
+  }
+
+  private static List<Member> sortedById(List<Member> members) {
     List<Member> sorted = new ArrayList<>(members);
     sorted.sort(Comparator.comparingInt(Member::id));
     for (int i = 1; i < sorted.size(); i++) {
@@ -30,7 +46,7 @@ public record Membership(long zxid, List<Member> members) {
         throw new IllegalArgumentException("server id " + sorted.get(i).id() + " is used twice");
       }
     }
-    members = List.copyOf(sorted);
+    return List.copyOf(sorted);
   }
 
   /** The member with that id, or null. */
@@ -82,9 +98,7 @@ public record Membership(long zxid, List<Member> members) {
   }
 
   /**
-   * Whether both name the same servers in the same roles. Addresses may differ: each server
-   * connects to the addresses in its own configuration, and the incarnation tells two servers with
-   * one id apart.
+   * Whether both name the same servers in the same roles. Their addresses may differ.
    */
   public boolean isConfiguredLike(Membership other) {
     return roles().equals(other.roles());
@@ -101,25 +115,37 @@ public record Membership(long zxid, List<Member> members) {
 
   /** The same members as of another entry. */
   public Membership at(long newZxid) {
-    return new Membership(newZxid, members);
+    return new Membership(newZxid, members, reconfigured, removed);
   }
 
   /** The same members with the incarnation of one changed. */
   public Membership withIncarnation(int id, long incarnation) {
-    List<Member> changed = new ArrayList<>(members.size());
-    for (Member member : members) {
-      changed.add(member.id() == id ? member.withIncarnation(incarnation) : member);
-    }
-    return new Membership(zxid, changed);
+    return with(Invariant.present(member(id), "not a member").withIncarnation(incarnation));
+  }
+
+  /** Returns a copy in which a server replaces the member with its id. */
+  Membership with(Member server) {
+    List<Member> changed =
+        members.stream().map(member -> member.id() == server.id() ? server : member).toList();
+    return new Membership(zxid, changed, reconfigured, removed);
   }
 
   /**
-   * Fixed layout: zxid 8, count 2, then per member id 1, voter 1, incarnation 8, port 2, host
-   * length 1, host (UTF-8).
+   * Fixed layout: zxid 8, reconfigured 1, the members and, if reconfigured, the removed servers. A
+   * list is its count 1, then per server id 1, voter 1, incarnation 8, port 2, host length 1, host
+   * (UTF-8).
    */
   public byte[] encode() {
-    ByteWriter out = new ByteWriter(64);
-    out.putLong(zxid).putByte(members.size() >>> 8).putByte(members.size());
+    ByteWriter out = new ByteWriter(64).putLong(zxid).putBoolean(reconfigured);
+    encode(members, out);
+    if (reconfigured) {
+      encode(removed, out);
+    }
+    return out.toBytes();
+  }
+
+  private static void encode(List<Member> members, ByteWriter out) {
+    out.putByte(members.size());
     for (Member member : members) {
       byte[] host = member.host().getBytes(StandardCharsets.UTF_8);
       if (host.length > HOST_BYTES_MAX) {
@@ -130,7 +156,6 @@ public record Membership(long zxid, List<Member> members) {
       out.putByte(member.peerPort() >>> 8).putByte(member.peerPort());
       out.putByte(host.length).putRaw(host);
     }
-    return out.toBytes();
   }
 
   /**
@@ -140,28 +165,40 @@ public record Membership(long zxid, List<Member> members) {
   public static Membership decode(ByteBuffer in) {
     try {
       long zxid = in.getLong();
-      int count = in.getShort() & 0xFFFF;
-      List<Member> members = new ArrayList<>();
-      for (int i = 0, previous = 0; i < count; i++) {
-        int id = in.get() & 0xFF;
-        if (id <= previous) {
-          throw new IllegalArgumentException("id above " + previous + " expected, found " + id);
-        }
-        previous = id;
-        int voter = in.get();
-        if (voter != 0 && voter != 1) {
-          throw new IllegalArgumentException("voter of 0 or 1 expected, found " + voter);
-        }
-        long incarnation = in.getLong();
-        int port = in.getShort() & 0xFFFF;
-        byte[] host = new byte[in.get() & 0xFF];
-        in.get(host);
-        members.add(new Member(id, voter == 1, incarnation, decodeHost(host), port));
-      }
-      return new Membership(zxid, members);
+      boolean reconfigured = decodeBoolean("reconfigured", in);
+      List<Member> members = decodeMembers(in);
+      List<Member> removed = reconfigured ? decodeMembers(in) : List.of();
+      return new Membership(zxid, members, reconfigured, removed);
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException("membership ends too early", e);
     }
+  }
+
+  private static List<Member> decodeMembers(ByteBuffer in) {
+    int count = in.get() & 0xFF;
+    List<Member> members = new ArrayList<>();
+    for (int i = 0, previous = 0; i < count; i++) {
+      int id = in.get() & 0xFF;
+      if (id <= previous) {
+        throw new IllegalArgumentException("id above " + previous + " expected, found " + id);
+      }
+      previous = id;
+      boolean voter = decodeBoolean("voter", in);
+      long incarnation = in.getLong();
+      int port = in.getShort() & 0xFFFF;
+      byte[] host = new byte[in.get() & 0xFF];
+      in.get(host);
+      members.add(new Member(id, voter, incarnation, decodeHost(host), port));
+    }
+    return members;
+  }
+
+  private static boolean decodeBoolean(String name, ByteBuffer in) {
+    int value = in.get();
+    if (value != 0 && value != 1) {
+      throw new IllegalArgumentException(name + " of 0 or 1 expected, found " + value);
+    }
+    return value == 1;
   }
 
   /** Strict: a host that is put right in silence is another one, and so is its membership. */

@@ -1,5 +1,6 @@
 package io.quorate.server.replication;
 
+import io.quorate.data.Zxid;
 import io.quorate.server.base.RandomSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -167,25 +168,39 @@ final class NodeState {
   }
 
   /**
-   * The membership by which votes and acks count: the newest that is known to be committed, or the
-   * one of the founding, before which nothing could be committed. Null if neither is known.
+   * The newest membership that is known to be committed. Before the first commit, it is the one of
+   * the founding or of the configuration.
    */
-  @Nullable Membership electorate() {
-    Membership committed = hardState.current().membership();
-    return committed == null ? log.founding() : committed;
+  Membership committed() {
+    Membership known = hardState.current().membership();
+    if (known != null) {
+      return known;
+    }
+    Membership founding = log.founding();
+    return founding == null ? config.configured() : founding;
+  }
+
+  /**
+   * The membership whose majority elects and commits: the newest one, committed or not. The
+   * committed one would not do, because a server may not know about the last commits.
+   */
+  Membership membership() {
+    Membership committed = committed();
+    Membership newest = log.newestMembership();
+    return newest != null && newest.zxid() > committed.zxid() ? newest : committed;
   }
 
   /**
    * Whether votes and acks of that life of a server count: the membership names it or a life that
-   * it continues. A newer membership in the log proves that a life existed, committed or not, so a
-   * server that does not continue that one has lost something.
+   * it continues. A voter that lost its data must not count for its own readmission, so the
+   * committed membership has to agree.
    */
   boolean counts(Membership membership, int id, long incarnation) {
     List<Long> lives = lives(id, incarnation);
-    Membership newest = log.newestMembership();
-    boolean countsInLog =
-        newest == null || newest.zxid() <= membership.zxid() || newest.counts(id, lives);
-    return countsInLog && membership.counts(id, lives);
+    Membership committed = committed();
+    boolean awaitsReadmission =
+        committed.zxid() != Zxid.NONE && committed.isVoter(id) && !committed.counts(id, lives);
+    return !awaitsReadmission && membership.counts(id, lives);
   }
 
   /** That life of a server and those that it continues, as far as the server said so. */
@@ -199,14 +214,8 @@ final class NodeState {
         : List.of(incarnation);
   }
 
-  /** In force, or as configured. */
-  Membership membership() {
-    Membership inForce = electorate();
-    return inForce == null ? config.configured() : inForce;
-  }
-
   boolean isVoter() {
-    return membership().isVoter(id());
+    return committed().isVoter(id());
   }
 
   /** Whether that server has introduced itself on its present link, or is this one. */

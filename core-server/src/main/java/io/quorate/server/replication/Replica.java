@@ -1,5 +1,6 @@
 package io.quorate.server.replication;
 
+import java.util.TreeMap;
 import io.quorate.data.Zxid;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.base.RandomSource;
@@ -24,6 +25,11 @@ public final class Replica {
   private @Nullable ReplicaStatus announced;
   private @Nullable Role announcedRole;
   private Message.@Nullable Hello said;
+
+  /** The memberships from which the last {@link Effect.Connect} was derived. */
+  private @Nullable Membership connectedCommitted;
+
+  private @Nullable Membership connectedNewest;
 
   public Replica(ReplicaConfig config, RandomSource random) {
     node = new NodeState(config, random);
@@ -63,7 +69,12 @@ public final class Replica {
     }
     node.repair.pump();
     node.delivery.pump();
+    learnFromLog();
+    connect();
     sayHello();
+    if (stopsAsRemoved()) {
+      return;
+    }
     ReplicaStatus status = status();
     if (announced == null || announcedRole != node.role() || differs(announced, status)) {
       announced = status;
@@ -94,6 +105,10 @@ public final class Replica {
       onPeerDown(down.peer(), down.reason());
     } else if (input instanceof Input.DiskMeasured measured) {
       onDiskMeasured(measured.space());
+    } else if (input instanceof Input.Reconfigure wish) {
+      if (node.role() instanceof Leader leader) {
+        leader.reconfigure(wish);
+      }
     } else if (input instanceof Input.Start start) {
       start(start.recovered());
     } else if (input instanceof Input.HandOver) {
@@ -156,6 +171,19 @@ public final class Replica {
     if (recovered.snapshot() != null) {
       loadSnapshot(recovered.snapshot());
     }
+    learnFromLog();
+    if (!recovered.holes().isEmpty() && node.membership().members().size() == 1) {
+      node.halt(
+          "the log has damaged entries, and there is no other server that could have them; restore"
+              + " the data directory: "
+              + recovered.holes());
+      return;
+    }
+    if (!node.committed().isConfiguredLike(node.config.configured())) {
+      node.notice(
+          "ensemble.servers lists %s, but the members are %s. The setting does not change the members; update it, or use quorate member"
+              .formatted(node.config.configured().describe(), node.committed().describe()));
+    }
     String damage = node.repair.describe();
     if (!damage.isEmpty()) {
       node.notice(damage);
@@ -163,17 +191,8 @@ public final class Replica {
     node.roles.becomeSearching("started");
   }
 
-  /**
-   * Whether the disk and the configuration do not fit together. Then this node has stopped itself.
-   */
+  /** Whether the disk cannot be used. Then this node has stopped itself. */
   private boolean refuses(Recovered recovered) {
-    if (!recovered.holes().isEmpty() && node.config.configured().members().size() == 1) {
-      node.halt(
-          "the log has damaged entries, and there is no other server that could have them; restore"
-              + " the data directory: "
-              + recovered.holes());
-      return true;
-    }
     if (recovered.hardState() == null && recovered.log().lastZxid() != Zxid.NONE) {
       node.halt(
           "the data directory has a log up to "
@@ -182,27 +201,60 @@ public final class Replica {
               + " the data directory to join anew");
       return true;
     }
-    Membership known = recovered.hardState() == null ? null : recovered.hardState().membership();
-    if (recovered.snapshot() != null && !recovered.snapshot().isImported()) {
-      Membership atSnapshot = recovered.snapshot().membership();
-      known = known == null || known.zxid() < atSnapshot.zxid() ? atSnapshot : known;
-    }
-    Membership configured = node.config.configured();
-    if (known != null && !known.isConfiguredLike(configured)) {
-      node.halt(
-          "the configured servers "
-              + configured.describe()
-              + " are not those of the ensemble "
-              + known.describe());
-      return true;
-    }
     return false;
+  }
+
+  // --- membership ----------------------------------------------------------------------------
+
+  private void learnFromLog() {
+    Membership previous = node.log.previousMembership();
+    if (previous != null) {
+      node.hardState.learn(previous);
+    }
+  }
+
+  /** Stops this server once its removal is on its disk, so that a restart stops it as well. */
+  private boolean stopsAsRemoved() {
+    Membership known = node.hardState.durable().membership();
+    if (known == null || known.member(node.id()) != null) {
+      return false;
+    }
+    node.haltReason =
+        "server %d was removed from the ensemble, whose members are %s. To use this machine again, delete its data directory and run quorate member add"
+            .formatted(node.id(), known.describe());
+    node.emit(new Effect.Removed(node.haltReason));
+    return true;
+  }
+
+  /**
+   * Asks for links with the configured servers, the members and the removed servers. The configured
+   * addresses always count, so that an operator can reconnect servers without a quorum.
+   */
+  private void connect() {
+    Membership committed = node.committed();
+    Membership newest = node.membership();
+    if (committed == connectedCommitted && newest == connectedNewest) {
+      return;
+    }
+    connectedCommitted = committed;
+    connectedNewest = newest;
+    Membership configured = node.config.configured();
+    List<Member> peers = new ArrayList<>(configured.members());
+    for (List<Member> known : List.of(newest.members(), committed.members(), committed.removed())) {
+      for (Member server : known) {
+        if (newest.reconfigured() || configured.member(server.id()) == null) {
+          peers.add(server);
+        }
+      }
+    }
+    peers.removeIf(server -> server.id() == node.id());
+    node.emit(new Effect.Connect(peers));
   }
 
   // --- links ---------------------------------------------------------------------------------
 
   private void onPeerUp(int peer) {
-    if (peer == node.id() || node.config.configured().member(peer) == null) {
+    if (peer == node.id()) {
       return;
     }
     if (node.peers.isUp(peer)) {
@@ -297,8 +349,10 @@ public final class Replica {
               + Long.toHexString(own)
               + "); it is ignored");
     }
-    if (node.founded() && !hello.membership().isConfiguredLike(node.config.configured())) {
-      node.notice(Unfounded.difference(node.config.configured(), from, hello));
+    if (!node.founded()
+        && !hello.founded()
+        && !hello.membership().isConfiguredLike(node.config.configured())) {
+      node.notice(diagnosis.difference(from, hello));
     }
     if (node.sameCluster(from) && hello.membership().zxid() != 0) {
       // What a peer knows to be committed is committed.
@@ -395,9 +449,14 @@ public final class Replica {
     return node.role().room();
   }
 
-  /** In force as far as this replica knows; as configured before the ensemble is founded. */
+  /** The newest membership known to be committed; as configured before the ensemble is founded. */
   public Membership membership() {
-    return node.membership();
+    return node.committed();
+  }
+
+  /** Identifies the ensemble; 0 before this server belongs to one. */
+  public long clusterId() {
+    return node.hardState.durable().clusterId();
   }
 
   /** Of this server's present life, as promised durably; 0 as long as it has none. */
@@ -433,7 +492,7 @@ public final class Replica {
 
   /** The other servers in the order of their ids. */
   public List<PeerStatus> peers() {
-    Membership membership = node.membership();
+    Membership membership = node.committed();
     List<PeerStatus> peers = new ArrayList<>();
     for (Member member : membership.members()) { // no stream, because each turn comes here
       if (member.id() != node.id()) {
@@ -468,7 +527,6 @@ public final class Replica {
    */
   public SnapshotMeta snapshotMetaAt(
       long zxid, long timeMillis, int stateMachineVersion, long digest) {
-    long clusterId = node.hardState.durable().clusterId();
-    return node.log.metaAt(zxid, timeMillis, clusterId, stateMachineVersion, digest);
+    return node.log.metaAt(zxid, timeMillis, clusterId(), stateMachineVersion, digest);
   }
 }

@@ -5,7 +5,7 @@ import java.util.TreeMap;
 
 /**
  * Has no history. If the ensemble does not exist yet, it is founded when all configured voters are
- * connected and none of them has a history. If it exists, this server takes its cluster id and
+ * connected and none of them has a history. If it exists and names this server as a member, the server takes its cluster id and
  * waits until a leader synchronizes it. Its votes do not count before that.
  *
  * <p>The founder is the voter with the lowest id. It draws and saves a cluster id and offers it to
@@ -71,39 +71,33 @@ final class Unfounded implements Role {
     if (node.founded() || !node.atRest()) {
       return;
     }
+    boolean exists = false;
     for (int peer : node.peers.up()) {
       Message.Hello hello = node.peers.hello(peer);
-      if (hello == null) {
-        continue;
-      }
-      if (!hello.membership().isConfiguredLike(configured())) {
-        node.halt(difference(configured(), peer, hello));
-        return;
-      }
-      if (hello.founded() && hello.clusterId() != 0) {
-        join(peer, hello.clusterId());
-        return;
+      if (!node.halted() && hello != null && hello.founded() && hello.clusterId() != 0) {
+        exists = true;
+        if (!refusesFor(hello.clusterId(), "server " + peer + " belongs to an ensemble that exists")
+            && hello.membership().member(node.id()) != null) {
+          join(hello);
+          return;
+        }
       }
     }
     boolean complete =
         configured().members().stream()
             .allMatch(member -> !member.voter() || node.isReachable(member.id()));
-    if (!founding && lowestVoter() == node.id() && complete) {
+    if (!exists && !founding && lowestVoter() == node.id() && complete) {
       found();
     }
   }
 
-  static String difference(Membership configured, int peer, Message.Hello hello) {
-    return "the configured servers differ: here %s, at server %d %s"
-        .formatted(configured.describe(), peer, hello.membership().describe());
-  }
-
-  private void join(int peer, long clusterId) {
-    if (refusesFor(clusterId, "server " + peer + " belongs to an ensemble that exists")) {
-      return;
+  private void join(Message.Hello member) {
+    if (node.hardState.current().clusterId() != member.clusterId()) {
+      node.hardState.save(identity(member.clusterId()), () -> {});
     }
-    if (node.hardState.current().clusterId() != clusterId) {
-      node.hardState.save(identity(clusterId), () -> {});
+    if (member.membership().reconfigured()) {
+      // The log begins with memberships that may not name this server.
+      node.hardState.learn(member.membership());
     }
   }
 

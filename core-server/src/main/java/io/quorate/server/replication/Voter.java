@@ -8,6 +8,8 @@ import io.quorate.server.base.Invariant;
  * <p>A candidate must have the last entry of this server. Damaged entries count, because they may
  * be committed. So do entries that are still being written: they are durable before the vote leaves
  * the server.
+ *
+ * <p>An observer answers, too. The candidate may know of a promotion that has not arrived here.
  */
 final class Voter {
   private final NodeState node;
@@ -17,9 +19,6 @@ final class Voter {
   }
 
   void onPreVote(int from, Message.PreVote question) {
-    if (!node.isVoter()) {
-      return;
-    }
     if (node.role() instanceof Leader leader) {
       leader.ask(from);
     }
@@ -39,9 +38,6 @@ final class Voter {
   }
 
   void onVoteRequest(int from, Message.VoteRequest request) {
-    if (!node.isVoter()) {
-      return;
-    }
     if (node.role() instanceof Leader leader) {
       leader.ask(from);
     }

@@ -21,7 +21,7 @@ final class Authenticator {
   /** Characters of all identities of a connection, which are written to the log with each write. */
   static final int IDENTITY_CHARS_MAX = 16 << 10;
 
-  private static final Identity SUPER = new Identity(Identity.SUPER, "");
+  static final Identity SUPER = new Identity(Identity.SUPER, "");
 
   private final AuthConfig config;
 

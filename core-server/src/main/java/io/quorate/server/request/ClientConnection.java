@@ -23,6 +23,15 @@ public interface ClientConnection {
     return List.of();
   }
 
+  /**
+   * Whether this client uses ZooKeeper's protocol. If so, all pages of a listing without a limit show
+   * the children at the time of the first page. The connection then has to request all pages, of one
+   * listing at a time.
+   */
+  default boolean speaksZooKeeper() {
+    return false;
+  }
+
   /** Whether this client logs in only after its session has begun, as ZooKeeper's clients do. */
   default boolean logsInLate() {
     return false;
@@ -42,14 +51,6 @@ public interface ClientConnection {
    */
   default long lastZxidBefore() {
     return 0;
-  }
-
-  /**
-   * Whether all pages of a listing without a limit show the children at the time of the first page.
-   * The connection then has to request all pages, of one listing at a time.
-   */
-  default boolean listsAsOfOneMoment() {
-    return false;
   }
 
   /**

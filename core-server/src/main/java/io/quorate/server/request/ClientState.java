@@ -84,7 +84,7 @@ final class ClientState {
     traffic = new Traffic(allTraffic);
     this.connection = connection;
     this.identities = Authenticator.atFirst(connection);
-    listing = connection.listsAsOfOneMoment() ? new Listing() : null;
+    listing = connection.speaksZooKeeper() ? new Listing() : null;
   }
 
   long connectionId() {

@@ -8,7 +8,6 @@ import io.quorate.data.WatchKind;
 import io.quorate.data.ZnodePath;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
-import io.quorate.server.config.EnsembleText;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.statemachine.Caller;
 import io.quorate.server.status.ServerState;
@@ -27,10 +26,10 @@ final class ReadPath {
   private final Connections connections;
   private final WatchRegistry watches;
   private final Resumptions resumptions;
-  private final EnsembleNode ensemble;
+  private final ConfigZnode configZnode;
 
   ReadPath(
-      ServerConfig config,
+      ConfigZnode configZnode,
       ServerState server,
       Resources resources,
       Connections connections,
@@ -41,7 +40,7 @@ final class ReadPath {
     this.connections = connections;
     this.watches = watches;
     this.resumptions = resumptions;
-    ensemble = new EnsembleNode(EnsembleText.of(config));
+    this.configZnode = configZnode;
   }
 
   /**
@@ -107,7 +106,7 @@ final class ReadPath {
         listing != null && read.op() instanceof ReadOp.Children children
             ? listing.page(server.state(), children, caller)
             : server.state().read(read.op(), caller);
-    OpResult result = ensemble.shown(read.op(), found);
+    OpResult result = configZnode.shown(connection.client(), read.op(), found);
     WatchKind kind = read.watchId() == 0 ? null : WatchKind.setBy(read.op(), result);
     return kind == null
         ? result

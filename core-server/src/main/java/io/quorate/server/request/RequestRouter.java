@@ -51,6 +51,7 @@ public final class RequestRouter {
   private final Confirmations confirmations;
   private final ReadOnlyMode readOnlyMode;
   private final SessionGate gate;
+  private final ConfigZnode configZnode;
   private final WritePath writes;
   private final ReadPath reads;
   private final Resumptions resumptions;
@@ -116,12 +117,13 @@ public final class RequestRouter {
             secrets,
             confirmations,
             readOnlyMode);
-    writes = new WritePath(config, server, resources, proposals, connections);
+    configZnode = new ConfigZnode(config, server);
+    writes = new WritePath(config, server, resources, proposals, connections, configZnode);
     authenticator = new Authenticator(config.auth());
     identityLimits = new IdentityLimits(config.auth(), server, clock);
     queue = new RequestQueue(identityLimits::holdsBack);
     resumptions = new Resumptions(server, connections, watches, history, this::mayRead);
-    reads = new ReadPath(config, server, resources, connections, watches, resumptions);
+    reads = new ReadPath(configZnode, server, resources, connections, watches, resumptions);
   }
 
   // --- clients -----------------------------------------------------------------------------------
@@ -635,7 +637,11 @@ public final class RequestRouter {
 
   /** Returns a view of this server, which is valid during this call of the node. */
   public ServerView view() {
-    return new ServerView(server, connections, watches, proposals, readOnlyMode.isOn(), clock);
+    return new ServerView(server, configZnode, connections, watches, proposals, readOnlyMode.isOn(), clock);
+  }
+
+  public ConfigZnode configZnode() {
+    return configZnode;
   }
 
   public int connectionCount() {

@@ -1,5 +1,6 @@
 package io.quorate.server.request;
 
+import io.quorate.server.config.ServerList;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.session.SessionInfo;
@@ -22,6 +23,7 @@ public final class ServerView {
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
   private final ServerState server;
+  private final ConfigZnode configZnode;
   private final Connections connections;
   private final WatchRegistry watches;
   private final Proposals proposals;
@@ -57,12 +59,14 @@ public final class ServerView {
 
   ServerView(
       ServerState server,
+      ConfigZnode configZnode,
       Connections connections,
       WatchRegistry watches,
       Proposals proposals,
       boolean readOnly,
       NodeClock clock) {
     this.server = server;
+    this.configZnode = configZnode;
     this.clock = clock;
     this.connections = connections;
     this.watches = watches;
@@ -84,6 +88,11 @@ public final class ServerView {
   /** The replicated state. Only if {@link #service} is not {@link Service#NONE}. */
   public StateMachine state() {
     return server.state();
+  }
+
+  /** The members as in {@code /zookeeper/config}. Only if {@link #state} is available. */
+  public ServerList members() {
+    return configZnode.list();
   }
 
   /** The watches of the clients of this server. */

@@ -1,5 +1,7 @@
 package io.quorate.server.request;
 
+import io.quorate.server.session.Refusal;
+import io.quorate.data.WriteOp;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
 import io.quorate.data.OpResult;
@@ -31,19 +33,22 @@ final class WritePath {
   private final boolean enforcesQuotas;
   private final int writesInFlightMax;
   private final Connections connections;
+  private final ConfigZnode configZnode;
 
   WritePath(
       ServerConfig config,
       ServerState server,
       Resources resources,
       Proposals proposals,
-      Connections connections) {
+      Connections connections,
+      ConfigZnode configZnode) {
     this.server = server;
     this.resources = resources;
     this.proposals = proposals;
     enforcesQuotas = config.zooKeeper().enforcesQuotas();
     writesInFlightMax = config.client().writesInFlightMax();
     this.connections = connections;
+    this.configZnode = configZnode;
   }
 
   void write(ClientState connection, ClientMessage.Write request) {
@@ -109,6 +114,28 @@ final class WritePath {
           shortage.expected(),
           shortage.found());
     }
+    int change = ConfigZnode.indexOfChange(request.op());
+    return change < 0
+        ? accepted(connection, request, identitiesOf(connection), request.op())
+        : changeOfMembers(connection, request, change);
+  }
+
+  private byte[] changeOfMembers(ClientState connection, ClientMessage.Write request, int opIndex) {
+    WriteOp op = request.op();
+    List<Identity> identities = new ArrayList<>(identitiesOf(connection));
+    if (configZnode.isTrusted(connection, op)) {
+      identities.add(Authenticator.SUPER);
+    }
+    try {
+      return accepted(connection, request, identities, configZnode.checked(connection, identities, op));
+    } catch (Refusal refusal) {
+      OpResult.Failure why = refusal.answer();
+      return refused(connection, request, why.code(), opIndex, why.expected(), why.found());
+    }
+  }
+
+  private byte[] accepted(
+      ClientState connection, ClientMessage.Write request, List<Identity> identities, WriteOp op) {
     byte[] payload =
         proposals.encode(
             new Command.Write(
@@ -116,8 +143,8 @@ final class WritePath {
                 connection.attachZxid(),
                 request.number(),
                 request.confirmedUpTo(),
-                identitiesOf(connection),
-                request.op()));
+                identities,
+                op));
     return payload != null
         ? payload
         : refused(connection, request, ErrorCode.REQUEST_TOO_LARGE, 0, 0, 0);

@@ -1,5 +1,6 @@
 package io.quorate.server.status;
 
+import io.quorate.server.replication.Membership;
 import io.quorate.data.Zxid;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.base.NodeClock;
@@ -113,6 +114,15 @@ public final class ServerState {
     if (role.serving() && !isLoading() && appliedZxid() >= replica.leaderCommitZxid()) {
       caughtUpNanos = clock.monotonicNanos();
     }
+  }
+
+  /** The newest membership that is known to be committed. */
+  public Membership membership() {
+    return replica.membership();
+  }
+
+  public long clusterId() {
+    return replica.clusterId();
   }
 
   /** Disk space for writes in the ensemble, as far as known here. */

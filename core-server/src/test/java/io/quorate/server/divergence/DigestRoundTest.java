@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DigestRoundTest {
   private static final long ZXID = 0x1_0000_0007L;
 
-  private static DigestRound round(String answers) {
-    DigestRound round = new DigestRound(1, ZXID, 0);
+  private static DigestRound round(String answers, int voters) {
+    DigestRound round = new DigestRound(1, ZXID, 0, voters);
     for (int i = 0; i < answers.length(); i++) {
       char letter = answers.charAt(i);
       if (letter != '.') {
@@ -60,9 +60,9 @@ class DigestRoundTest {
     "AAb,   3, AGREED, 3",
   })
   void answers_haveTheirVerdict(String answers, int voters, String verdict, String differing) {
-    DigestRound round = round(answers);
-    assertThat(round.verdict(voters)).isEqualTo(DigestRound.Verdict.valueOf(verdict));
-    StateDigest agreed = round.agreed(voters);
+    DigestRound round = round(answers, voters);
+    assertThat(round.verdict()).isEqualTo(DigestRound.Verdict.valueOf(verdict));
+    StateDigest agreed = round.agreed();
     if (verdict.equals("AGREED")) {
       assertThat(agreed).isNotNull();
       assertThat(round.differing(agreed)).isEqualTo(ids(differing));

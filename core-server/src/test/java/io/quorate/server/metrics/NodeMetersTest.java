@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Goal: meters that nobody can work out from others. Method: what a node says, by hand. */
 class NodeMetersTest {
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
-  private final NodeMeters meters = new NodeMeters(registry, new RealClock(), 1, List.of(2, 3));
+  private final NodeMeters meters = new NodeMeters(registry, new RealClock(), 1);
 
   private static ReplicaStatus status(Role role, int leader) {
     return new ReplicaStatus(1, role, leader, 7, false, 0, 0, 0);

@@ -1,5 +1,6 @@
 package io.quorate.server.node;
 
+import io.quorate.server.replication.Member;
 import io.quorate.protocol.NativeCodec;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.server.base.RandomSource;
@@ -237,6 +238,9 @@ final class TestServer {
     public void send(int peer, byte[] body) {
       ensemble.send(id, peer, body);
     }
+
+    @Override
+    public void connect(List<Member> peers) {}
 
     @Override
     public void flush() {}

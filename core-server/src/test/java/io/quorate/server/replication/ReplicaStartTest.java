@@ -43,6 +43,7 @@ class ReplicaStartTest {
     Replica replica = replica(1, THREE);
     assertThat(start(replica, empty()))
         .containsExactly(
+            new Effect.Connect(THREE.members().subList(1, 3)),
             new Effect.RoleChanged(
                 new ReplicaStatus(1, ReplicaStatus.Role.UNFOUNDED, 0, 0, false, 0, 0, 0),
                 "started"));
@@ -82,13 +83,6 @@ class ReplicaStartTest {
   }
 
   @Test
-  void unknownPeer_isIgnored() {
-    Replica replica = replica(2, THREE);
-    start(replica, empty());
-    assertThat(replica.step(new Input.PeerUp(9), 1, 0)).isEmpty();
-  }
-
-  @Test
   void foundingOffer_isGrantedOnlyAfterTheIdentityIsDurable() {
     Replica replica = replica(2, THREE);
     start(replica, empty());
@@ -107,31 +101,43 @@ class ReplicaStartTest {
   }
 
   @Test
-  void differentConfigurations_haltWithBothLists() {
+  void differentConfigurations_preventTheFoundingAndShowBothLists() {
     Replica replica = replica(1, THREE);
     start(replica, empty());
     replica.step(new Input.PeerUp(3), 1, 0);
     List<Effect> effects =
         replica.step(
             new Input.Receive(3, new Message.Hello(0, 0, List.of(), false, 0, OTHER)), 2, 0);
-    assertThat(effects).hasSize(1);
-    assertThat(((Effect.Halt) effects.get(0)).reason())
-        .isEqualTo(
-            "the configured servers differ: here [1=a:1, 2=b:2, 3=c:3], at server 3 [1=a:1, 2=b:2,"
-                + " 3=elsewhere:3 (observer)]");
-    assertThat(replica.step(new Input.Tick(), 3, 0)).isEmpty();
+    String difference =
+        "the configured servers differ: here [1=a:1, 2=b:2, 3=c:3], at server 3 [1=a:1, 2=b:2,"
+            + " 3=elsewhere:3 (observer)]";
+    assertThat(effects).containsExactly(new Effect.Notice(difference, true));
+    assertThat(replica.whyNotServing()).isEqualTo(difference);
   }
 
   @Test
-  void configurationUnlikeTheEnsemble_haltsWithBothLists() {
+  void configurationUnlikeTheEnsemble_warnsAndKeepsTheMembers() {
     Replica replica = replica(1, THREE);
     HardState hardState = new HardState(77, 5, 4, 1, OTHER.at(1L << 32));
     List<Effect> effects =
         start(
             replica,
             new Recovered(hardState, null, new LogIdentifiers(0, 0), List.of(), List.of(), 0));
-    assertThat(effects).hasSize(1);
-    assertThat(((Effect.Halt) effects.get(0)).reason()).contains("3=c:3").contains("elsewhere:3");
+    assertThat(((Effect.Notice) effects.get(0)).text()).contains("3=c:3").contains("elsewhere:3");
+    assertThat(replica.membership().isVoter(3)).isFalse();
+    assertThat(effects).as("the configured addresses").contains(new Effect.Connect(THREE.members().subList(1, 3)));
+  }
+
+  @Test
+  void changedMembers_addTheirAddressesToTheConfiguredOnes() {
+    Replica replica = replica(1, THREE);
+    Member removed = new Member(9, false, 0, "former", 9);
+    Membership changed = new Membership(1L << 32, OTHER.members(), true, List.of(removed));
+    List<Effect> effects =
+        start(
+            replica,
+            new Recovered(new HardState(77, 5, 4, 1, changed), null, new LogIdentifiers(0, 0), List.of(), List.of(), 0));
+    assertThat(((Effect.Connect) effects.get(1)).peers()).contains(THREE.member(3), OTHER.member(3), removed);
   }
 
   @Test

@@ -27,6 +27,8 @@ import java.util.Map;
  *   propose 1 TEXT...                   at that server, an entry for each word
  *   confirm 1 TOKEN
  *   snapshot 1
+ *   provide 4                           a further machine, down and with an empty disk
+ *   members 1 2,3,4 [5]                 asks that leader for one step towards these voters [observers]
  *   deliver 1-&gt;2 [N]                    messages
  *   drop 1-&gt;2                           loses one message of a link that stays up
  *   store 1 [N]                         executes storage effects, their completions wait
@@ -101,6 +103,8 @@ final class Script {
           ensemble.disk(
               number(words, 1, 0), DiskSpace.Level.valueOf(words[2].toUpperCase(Locale.ROOT)));
       case "snapshot" -> ensemble.snapshot(number(words, 1, 0));
+      case "provide" -> ensemble.provide(number(words, 1, 0));
+      case "members" -> members(words);
       case "status" -> status(picture);
       case "logs" -> logs(picture);
       case "reasons" -> reasons(picture);
@@ -109,6 +113,16 @@ final class Script {
     }
     picture.addAll(0, ensemble.takeTrace());
     return picture;
+  }
+
+  private void members(String[] words) {
+    List<Member> wanted = new ArrayList<>();
+    for (int list = 2; list < words.length; list++) {
+      for (String id : words[list].split(",")) {
+        wanted.add(TestEnsemble.member(Integer.parseInt(id), list == 2));
+      }
+    }
+    ensemble.reconfigure(number(words, 1, 0), wanted);
   }
 
   private FakeDisk disk(String[] words) {

@@ -72,7 +72,7 @@ final class TestEnsemble {
     random = new SeededRandom(seed);
     List<Member> members = new ArrayList<>();
     for (int id = 1; id <= servers; id++) {
-      members.add(new Member(id, id <= voters, 0, "host" + id, 2888));
+      members.add(member(id, id <= voters));
     }
     configured = new Membership(0, members);
     for (int id = 1; id <= servers; id++) {
@@ -109,6 +109,20 @@ final class TestEnsemble {
 
   Collection<TestNode> nodes() {
     return nodes.values();
+  }
+
+  /** Asks a leader for one step towards these members. */
+  void reconfigure(int id, List<Member> wanted) {
+    step(id, new Input.Reconfigure(new Membership(0, wanted), wallMillis));
+  }
+
+  /** Adds a machine that is down. Its configuration lists the founders and itself. */
+  void provide(int id) {
+    nodes.put(id, new TestNode(id, vault));
+  }
+
+  static Member member(int id, boolean voter) {
+    return new Member(id, voter, 0, "host" + id, 2888);
   }
 
   TestNode node(int id) {
@@ -155,7 +169,12 @@ final class TestEnsemble {
 
   void start(int id) {
     TestNode node = node(id);
-    node.up(new Replica(configuration.apply(ReplicaConfig.defaults(id, configured)), random));
+    List<Member> listed = new ArrayList<>(configured.members());
+    if (configured.member(id) == null) {
+      listed.add(member(id, true));
+    }
+    ReplicaConfig config = ReplicaConfig.defaults(id, new Membership(0, listed));
+    node.up(new Replica(configuration.apply(config), random));
     step(id, new Input.Start(node.disk().start(random)));
     connect();
   }
@@ -467,6 +486,10 @@ final class TestEnsemble {
       note(node.id() + " halts: " + halt.reason());
       node.halt(halt.reason());
       disconnect();
+    } else if (effect instanceof Effect.Removed removed) {
+      note(node.id() + " stops: " + removed.reason());
+      node.halt(removed.reason());
+      disconnect();
     }
   }
 
@@ -524,12 +547,14 @@ final class TestEnsemble {
             "leader " + leader.id() + " lacks committed " + describe(entry.getKey()));
       }
     }
+    Membership members = leader.replica().membership();
     int copies = 0;
     for (TestNode node : nodes.values()) {
       boolean has = node.disk().ids().contains(zxid, hash) || isBelow(node, zxid);
-      copies += configured.isVoter(node.id()) && has ? 1 : 0;
+      copies += members.isVoter(node.id()) && has ? 1 : 0;
     }
-    if (copies < configured.majority()) {
+    // Half of the voters suffices while one of them is promoted or demoted.
+    if (copies < (members.reconfigured() ? (members.voterCount() + 1) / 2 : members.majority())) {
       throw new AssertionError(describe(zxid) + " is committed with " + copies + " copies");
     }
     for (int i = 0; i < ids.size() && ids.zxidAt(i) <= zxid; i++) {

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class DiskRecord {
   private final int id;
-  private final boolean voter;
   private final Marks marks;
   private final DurableLog log = new DurableLog();
   private boolean kept = true;
@@ -36,9 +35,8 @@ final class DiskRecord {
   /** The last one that it made durable; null if it has none, or another disk since. */
   private @Nullable HardState hardState;
 
-  DiskRecord(int id, boolean voter, Marks marks) {
+  DiskRecord(int id, Marks marks) {
     this.id = id;
-    this.voter = voter;
     this.marks = marks;
   }
 
@@ -46,9 +44,9 @@ final class DiskRecord {
     return log;
   }
 
-  /** Never that of an observer, and not between a wipe and the readmission. */
-  boolean counts() {
-    return kept && voter;
+  /** False between a wipe and the readmission. */
+  boolean isKept() {
+    return kept;
   }
 
   /**
@@ -58,7 +56,7 @@ final class DiskRecord {
    */
   boolean disregards(DiskRecord other) {
     Membership membership = hardState == null ? null : hardState.membership();
-    return counts()
+    return kept
         && membership != null
         && other.hardState != null
         && !other.isNamedIn(membership);

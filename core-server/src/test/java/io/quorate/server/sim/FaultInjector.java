@@ -84,6 +84,7 @@ final class FaultInjector {
       case HUNG_DISK -> hungDisk();
       case ALTERATION -> alteration();
       case FULL_DISK -> fullDisk();
+      case CHANGE_OF_MEMBERS -> act(Verb.CHANGE_MEMBERS, any().id(), random.nextLong());
     }
   }
 
@@ -137,7 +138,8 @@ final class FaultInjector {
     if (leader != null && random.chance(1, 3)) {
       return leader;
     }
-    return simulation.machines().get(random.below(simulation.machines().size()));
+    List<Machine> members = simulation.members();
+    return members.get(random.below(members.size()));
   }
 
   private long downTime() {

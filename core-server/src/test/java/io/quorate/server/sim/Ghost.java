@@ -48,8 +48,14 @@ final class Ghost {
   private final List<Long> committedAt = new ArrayList<>();
   private final StateMachine shadow = StateMachine.supporting(Machine.VERSION_UPGRADED);
   private final ReferenceModel model = new ReferenceModel();
+  private final Operator operator;
 
-  Ghost(World world, List<Machine> machines, List<Checker> checkers) {
+  /** The newest committed membership. */
+  private Membership members;
+
+  Ghost(World world, List<Machine> machines, List<Checker> checkers, Operator operator) {
+    this.operator = operator;
+    members = operator.wanted();
     this.world = world;
     this.machines = machines;
     this.checkers = checkers;
@@ -60,6 +66,10 @@ final class Ghost {
     for (LogEntry entry : entries) {
       known.putIfAbsent(new Key(entry.zxid(), entry.chainHash()), entry);
     }
+  }
+
+  Membership members() {
+    return members;
   }
 
   ReferenceModel model() {
@@ -300,8 +310,12 @@ final class Ghost {
     return count;
   }
 
+  /**
+   * The fewest voters that overlap each majority. Half of an even number suffices, because a leader
+   * counts by its newest membership, which may have one voter more or less.
+   */
   private int majority() {
-    return voters(each -> true) / 2 + 1;
+    return (members.voterCount() + 1) / 2;
   }
 
   private void add(Machine leader, LogEntry entry) {
@@ -337,7 +351,10 @@ final class Ghost {
     } else {
       shadow.advance(entry.zxid(), entry.timeMillis());
       if (entry.kind() == EntryKind.MEMBERSHIP) {
-        readmit(Membership.decode(ByteBuffer.wrap(entry.payload())));
+        Membership previous = members;
+        members = Membership.decode(ByteBuffer.wrap(entry.payload()));
+        operator.changed(leader.id(), previous, members);
+        readmit(members);
       }
     }
     digests.add(shadow.digest());
@@ -365,7 +382,8 @@ final class Ghost {
       LogEntry entry = committed.get(i);
       if (entry.kind() == EntryKind.MEMBERSHIP) {
         Membership membership = Membership.decode(ByteBuffer.wrap(entry.payload()));
-        return DiskRecord.names(membership, server, hardState) ? null : entry;
+        boolean namesOther = membership.isVoter(server) && !DiskRecord.names(membership, server, hardState);
+        return namesOther ? entry : null;
       }
     }
     return null;

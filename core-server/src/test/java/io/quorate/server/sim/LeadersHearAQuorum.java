@@ -10,14 +10,17 @@ final class LeadersHearAQuorum extends Checker {
   /** Twice the longest silence that a leader bears. */
   private static final int TICKS_MAX = 150;
 
-  private final int majority;
+  private final Operator operator;
+
+  /** In the run so far, because a deposed leader counts by an old membership. */
+  private int fewestVoters = Integer.MAX_VALUE;
 
   /** By server and peer: ticks since it was heard. */
   private final int[][] silence;
 
-  LeadersHearAQuorum(int servers, int voters) {
+  LeadersHearAQuorum(int servers, Operator operator) {
     super("R22");
-    majority = voters / 2 + 1;
+    this.operator = operator;
     silence = new int[servers + 1][servers + 1];
   }
 
@@ -33,6 +36,7 @@ final class LeadersHearAQuorum extends Checker {
 
   @Override
   void ticked(Machine machine) {
+    fewestVoters = Math.min(fewestVoters, operator.fewestVoters());
     int[] mine = silence[machine.id()];
     int heard = 0;
     for (int peer = 1; peer < mine.length; peer++) {
@@ -40,7 +44,7 @@ final class LeadersHearAQuorum extends Checker {
     }
     ReplicaStatus status = machine.status();
     require(
-        heard >= majority || status == null || status.role() != ReplicaStatus.Role.LEADER,
+        heard >= fewestVoters / 2 + 1 || status == null || status.role() != ReplicaStatus.Role.LEADER,
         machine.id(),
         "leads on, although it has heard of %d servers only, itself included",
         heard);

@@ -1,5 +1,8 @@
 package io.quorate.server.sim;
 
+import java.util.BitSet;
+import io.quorate.server.replication.Member;
+import io.quorate.server.node.RemovedException;
 import io.quorate.data.OpResult;
 import io.quorate.data.Zxid;
 import io.quorate.protocol.message.ClientMessage;
@@ -97,6 +100,15 @@ final class Machine {
     }
   }
 
+  /** The process ends because it is no longer a member. */
+  private static final class Removed extends Error {
+    private static final long serialVersionUID = 1L;
+
+    Removed() {
+      super("removed", null, false, false);
+    }
+  }
+
   private final Simulation simulation;
   private final World world;
   private final SimConfig config;
@@ -147,6 +159,14 @@ final class Machine {
   private @Nullable Image image;
 
   private boolean staysDown;
+
+  /** Whether there is no machine with this id at the moment. */
+  private boolean spare;
+
+  /** What its configuration file lists; null if the next start gets a new file. */
+  private @Nullable Membership configured;
+
+  private final BitSet peers = new BitSet();
   private Simulation.Isolation isolation = Simulation.Isolation.NONE;
 
   private long refusedWritesAtStart;
@@ -179,7 +199,8 @@ final class Machine {
     random = world.random("machine/" + id);
     survivors = new Unsynced.Chooser(world.random("disk/" + id));
     disk = new SimDisk(survivors);
-    record = new DiskRecord(id, config.isVoter(id), world.marks());
+    record = new DiskRecord(id, world.marks());
+    spare = id > config.servers() - config.spares();
     long rate = config.clockRatePpm();
     clock =
         new SimClock(
@@ -213,12 +234,50 @@ final class Machine {
   }
 
   boolean isVoter() {
-    return config.isVoter(id);
+    return simulation.ghost().members().isVoter(id);
   }
 
   /** Whether its disk counts towards quorums. */
   boolean counts() {
-    return record.counts();
+    return record.isKept() && isVoter();
+  }
+
+  boolean isMember() {
+    return simulation.ghost().members().member(id) != null;
+  }
+
+  /** Whether its process accepts and dials that server. */
+  boolean knows(int peer) {
+    return peers.get(peer);
+  }
+
+  void setPeers(List<Member> known) {
+    peers.clear();
+    known.forEach(peer -> peers.set(peer.id()));
+  }
+
+  /** Whether its disk has a membership that names it. Only then can it notice a removal. */
+  boolean hasJoined() {
+    HardState hardState = record.hardState();
+    return hardState != null && hardState.membership() != null;
+  }
+
+  /** A new machine with an empty disk gets its id, and starts after a while. */
+  void replaceByNewOne(long delayNanos) {
+    spare = true;
+    world.after(0, () -> wipe(0));
+    world.after(
+        delayNanos,
+        () -> {
+          spare = false;
+          start();
+        });
+  }
+
+  /** An operator brings the configuration file up to date, and restarts the server. */
+  void reconfigure() {
+    configured = null;
+    dieAndRestart(false, MILLI);
   }
 
   /** Whether its disk has that committed entry, or a state after it. */
@@ -330,9 +389,13 @@ final class Machine {
   // --- life and death ----------------------------------------------------------------------------
 
   void start() {
-    if (alive) {
+    if (alive || spare) {
       return;
     }
+    if (configured == null) {
+      configured = simulation.operator().configuration(id);
+    }
+    peers.clear();
     alive = true;
     life++;
     if (life == 1 && config.faults().nearLimits()) {
@@ -386,7 +449,7 @@ final class Machine {
     }
     long now = life;
     ReplicaConfig replicaConfig =
-        ReplicaConfig.defaults(id, configured())
+        ReplicaConfig.defaults(id, configured)
             .withTimings(HEARTBEAT_NANOS, ELECTION_MIN_NANOS, ELECTION_MAX_NANOS)
             .withLimits(
                 new ReplicaConfig.Limits(config.tailBytes(), 600, 2_000, 700, 7, counterMax()));
@@ -406,12 +469,16 @@ final class Machine {
               if (cause instanceof DivergedException diverged) {
                 throw new SelfRebuild(diverged.divergence());
               }
+              if (cause instanceof RemovedException) {
+                throw new Removed();
+              }
               throw new SelfEnd(where + ": " + cause.getMessage());
             },
             List.of(new Observer()));
     ServerConfig nodeConfig =
         ServerConfig.of(
             "server.id", id,
+            "ensemble.servers", "%d@127.0.0.%d:2888".formatted(id, id),
             "limits.memory.budget", simulation.memoryBudgetBytes(),
             "session.timeout.min", config.sessionTimeoutMillis(),
             "snapshot.every.commands", config.snapshotEvery(),
@@ -445,10 +512,6 @@ final class Machine {
     fresh.recover();
     fresh.saveHardState(new HardState(0, 0, Zxid.EPOCH_LIMIT - EPOCHS_LEFT, 0, null));
     fresh.close();
-  }
-
-  private Membership configured() {
-    return simulation.configured();
   }
 
   private void tick(long inLife) {
@@ -616,6 +679,7 @@ final class Machine {
   /** Loses its disk, and gets an empty one. */
   void wipe(long downTimeNanos) {
     die(true);
+    configured = null; // an old list could let it found a second ensemble
     disk = new SimDisk(survivors);
     fillings++;
     reserveMustHold = false;
@@ -638,6 +702,7 @@ final class Machine {
     world.trace().add(world.now(), Trace.Kind.FAULT, id, 0, 0, damage + " in " + name);
     world.marks().hit(damage.mark());
     record.damaged();
+    configured = null; // it may lose its identity
     restartAfter(downTimeNanos);
   }
 
@@ -734,6 +799,9 @@ final class Machine {
     } catch (SelfEnd e) {
       ended(e.getMessage());
       return;
+    } catch (Removed e) {
+      removed();
+      return;
     } catch (SelfRebuild e) {
       rebuild(e.divergence);
       return;
@@ -754,6 +822,19 @@ final class Machine {
     }
     if (now == life) {
       observe();
+    }
+  }
+
+  private void removed() {
+    world.trace().add(world.now(), Trace.Kind.FAULT, id, 0, 0, "stops as removed");
+    if (isVoter() && record.isKept()) {
+      throw new Violation("R32 OnlyRemovedServersStop", id, "stops although it is a voter");
+    }
+    world.marks().hit(Mark.STOPPED_AS_REMOVED);
+    if (isMember()) { // its id is in use again, and a server that lags has told it of the removal
+      wipe(random.between(200, 2_000) * MILLI);
+    } else {
+      die(false);
     }
   }
 

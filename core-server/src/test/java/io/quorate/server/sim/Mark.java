@@ -69,6 +69,18 @@ enum Mark {
   WIPE,
   /** A wiped server counted again, under a new incarnation. */
   READMITTED,
+  /** A new server became a member. */
+  ADDED,
+  /** A learner or an observer became a voter. */
+  PROMOTED,
+  /** A follower lost its vote. */
+  DEMOTED,
+  /** A leader committed the loss of its own vote. */
+  LEADER_DEMOTED,
+  /** A server stopped because it was removed. */
+  STOPPED_AS_REMOVED,
+  /** A member had missed so many changes that it needed a new configuration file. */
+  CONFIGURATION_UPDATED,
   /** Bytes on a disk rotted. */
   ROT,
   /** A sector of a disk became zeros. */

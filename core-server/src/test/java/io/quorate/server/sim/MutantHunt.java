@@ -410,7 +410,63 @@ record MutantHunt(Mutant mutant, Preset preset) {
               REPLICATION + "Membership.java",
               "for (long life : lives) {",
               "for (long life : lives.subList(lives.size() - 1, lives.size())) {",
-              Preset.CRASH));
+              Preset.CRASH),
+          hunt(
+              "two-voters-in-one-step",
+              REPLICATION + "Reconfiguration.java",
+              "(member.voter() ? members : removed).add(member);",
+              "removed.add(member.demoted());",
+              Preset.CALM),
+          hunt(
+              "step-before-commit",
+              REPLICATION + "Leader.java",
+              "Math.max(epochZxid(), node.membership().zxid());",
+              "epochZxid();",
+              Preset.SLOW_DISK),
+          hunt(
+              "majority-of-committed-members",
+              REPLICATION + "NodeState.java",
+              "newest != null && newest.zxid() > committed.zxid() ? newest : committed;",
+              "newest != null && role() instanceof Leader && newest.zxid() > committed.zxid() ? newest : committed;",
+              Preset.CRASH),
+          new MutantHunt(
+              new Mutant(
+                      "learner-promoted-at-once",
+                      REPLICATION + "Reconfiguration.java",
+                      "        .filter(this::hasWorkingMajority)\n",
+                      "")
+                  .and("wanted.isVoter(member.id()) && hasCaughtUp(member)", "wanted.isVoter(member.id())"),
+              Preset.CALM),
+          hunt(
+              "demoted-leader-leads-on",
+              REPLICATION + "Leader.java",
+              "if (!node.isVoter() && ",
+              "if (false && ",
+              Preset.CALM),
+          hunt(
+              "removed-server-goes-on",
+              REPLICATION + "Replica.java",
+              "if (stopsAsRemoved()) {",
+              "if (false) {",
+              Preset.CALM),
+          hunt(
+              "removed-server-forgotten",
+              REPLICATION + "Replica.java",
+              "committed.members(), committed.removed())",
+              "committed.members())",
+              Preset.CRASH),
+          hunt(
+              "newcomer-trusts-old-members",
+              REPLICATION + "Unfounded.java",
+              "if (member.membership().reconfigured()) {",
+              "if (false) {",
+              Preset.CALM),
+          hunt(
+              "change-overwrites-change",
+              SERVER + "request/ConfigZnode.java",
+              "znode().stat().version());",
+              "WriteOp.ANY_VERSION);",
+              Preset.SLOW_DISK));
 
   private static MutantHunt hunt(
       String name, String file, String right, String wrong, Preset preset) {

@@ -9,23 +9,19 @@ import io.quorate.server.replication.ReplicaStatus;
  */
 final class ObserversOnlyFollow extends Checker {
   private final World world;
+  private final Operator operator;
 
-  ObserversOnlyFollow(World world) {
+  ObserversOnlyFollow(World world, Operator operator) {
     super("R21");
     this.world = world;
+    this.operator = operator;
   }
 
   @Override
   void statusChanged(Machine machine, ReplicaStatus before, ReplicaStatus after) {
-    if (machine.isVoter()) {
-      require(
-          after.role() != ReplicaStatus.Role.OBSERVER,
-          machine.id(),
-          "calls itself an observer though it is a voter");
-      return;
-    }
     require(
-        after.role() != ReplicaStatus.Role.LEADER && after.role() != ReplicaStatus.Role.FOLLOWER,
+        mayHaveVoted(machine)
+            || (after.role() != ReplicaStatus.Role.LEADER && after.role() != ReplicaStatus.Role.FOLLOWER),
         machine.id(),
         "is " + after.role() + " of epoch " + after.epoch() + " though it is an observer");
     if (after.role() == ReplicaStatus.Role.OBSERVER && after.serving()) {
@@ -33,10 +29,15 @@ final class ObserversOnlyFollow extends Checker {
     }
   }
 
+  /** A server that lags may still act as the voter that it was. */
+  private boolean mayHaveVoted(Machine machine) {
+    return operator.wasEverWantedAsVoter(machine.id());
+  }
+
   @Override
   void promised(Machine machine, HardState hardState) {
     require(
-        machine.isVoter() || hardState.votedFor() != machine.id(),
+        mayHaveVoted(machine) || hardState.votedFor() != machine.id(),
         machine.id(),
         "stands for election in epoch " + hardState.epoch() + " though it is an observer");
   }

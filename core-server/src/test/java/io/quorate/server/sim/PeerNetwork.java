@@ -1,5 +1,6 @@
 package io.quorate.server.sim;
 
+import io.quorate.server.replication.Member;
 import io.quorate.server.peer.PeerTransport;
 import io.quorate.server.transport.peer.DamagedStream;
 import java.util.ArrayList;
@@ -70,6 +71,8 @@ final class PeerNetwork {
     private boolean canConnect() {
       return machine(0).isUp()
           && machine(1).isUp()
+          && machine(0).knows(ids[1])
+          && machine(1).knows(ids[0])
           && !isBlocked()
           && world.now() >= refusesUntil[ids[0]];
     }
@@ -328,6 +331,16 @@ final class PeerNetwork {
   PeerTransport transportOf(Machine machine, long life) {
     int id = machine.id();
     return new PeerTransport() {
+      @Override
+      public void connect(List<Member> peers) {
+        machine.setPeers(peers);
+        for (Link link : links[id]) {
+          if (link != null && link.up[link.side(id)] && !machine.knows(link.ids[1 - link.side(id)])) {
+            world.after(0, () -> link.down(link.side(id), "no longer a member"));
+          }
+        }
+      }
+
       @Override
       public void send(int peer, byte[] body) {
         machine.beforeEffect(life);

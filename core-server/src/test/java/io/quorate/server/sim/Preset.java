@@ -5,7 +5,7 @@ import java.util.Locale;
 
 /** Which families of faults a run may have. */
 enum Preset {
-  /** No faults: must be perfect. */
+  /** No faults, only changes of the members: must be perfect. */
   CALM,
   /** Cuts, blackholes, partitions of the links between servers; cuts at clients. */
   NET,
@@ -167,7 +167,7 @@ enum Preset {
               .with(Fault.WIPE, 15);
       case SWARM -> {
         for (Fault fault : Fault.values()) {
-          if (random.chance(1, 2)) {
+          if (fault != Fault.CHANGE_OF_MEMBERS && random.chance(1, 2)) {
             draw.with(fault, fault.usualSeconds);
           }
         }
@@ -176,6 +176,8 @@ enum Preset {
     boolean syncPhaseOnly = this == SYNC_STORM || (this == SWARM && random.chance(1, 5));
     boolean upgrade = this == DIVERGENCE || (this == SWARM && random.chance(1, 4));
     boolean nearLimits = this == LIMITS || (this == SWARM && random.chance(1, 6));
+    draw.intervals.put(
+        Fault.CHANGE_OF_MEMBERS, Fault.CHANGE_OF_MEMBERS.usualSeconds * SimConfig.SECOND);
     return new SimConfig.Faults(draw.intervals, syncPhaseOnly, upgrade, nearLimits, this == LOSSES);
   }
 

@@ -152,7 +152,8 @@ final class ReferenceModel {
   ReferenceModel() {
     for (String builtIn :
         List.of(ZnodePath.ROOT, "/zookeeper", "/zookeeper/config", "/zookeeper/quota")) {
-      tree.put(builtIn, new Znode(null, 0, 0, 0, 0, 0, 0, 0, 0, 0, Terms.USUAL));
+      Terms terms = builtIn.endsWith("config") ? new Terms(Acl.READ_ONLY, 0, 0, 0, false) : Terms.USUAL;
+      tree.put(builtIn, new Znode(null, 0, 0, 0, 0, 0, 0, 0, 0, 0, terms));
     }
     remember(new TreeMap<>());
   }
@@ -334,6 +335,9 @@ final class ReferenceModel {
 
   /** Whether somebody who is called that may do one of these things. */
   static boolean may(List<Identity> identities, int permissions, List<Acl> acl) {
+    if (identities.contains(new Identity(Identity.SUPER, ""))) {
+      return true;
+    }
     for (Acl entry : acl) {
       boolean named =
           entry.identity().equals(Identity.ANYONE) || identities.contains(entry.identity());

@@ -9,13 +9,15 @@ import java.util.Locale;
  * What one run is like, drawn from its seed and preset. Times are nanoseconds; an interval of 0
  * means that this never happens. Limits are small on purpose: they make deep paths shallow.
  *
- * @param servers voters and observers together; their ids are 1 to {@code servers}
- * @param observerIds bit {@code 1 << id} for each server that is an observer
+ * @param servers voters, observers and spares together; their ids are 1 to {@code servers}
+ * @param observerIds bit {@code 1 << id} for each server that is an observer at the founding
+ * @param spares number of the last servers, which are not members at the founding
  */
 record SimConfig(
     Preset preset,
     int servers,
     int observerIds,
+    int spares,
     int clients,
     int calls,
     int pipeline,
@@ -62,6 +64,8 @@ record SimConfig(
 
   private static final int[] OBSERVERS = {0, 0, 0, 1, 1, 2};
 
+  private static final int SPARES_MAX = 2;
+
   static final long MILLI = 1_000_000L;
   static final long SECOND = 1_000_000_000L;
 
@@ -94,12 +98,14 @@ record SimConfig(
     int voters = VOTERS[shape.below(VOTERS.length)];
     int observers = OBSERVERS[shape.below(OBSERVERS.length)];
     int servers = voters + observers;
+    int spares = Xoshiro256.named(seed, "spares/" + preset.name()).below(SPARES_MAX + 1);
     Faults faults = preset.faults(random);
     long segmentBytes = sizes.between(SEGMENT_BYTES_MIN, SEGMENT_BYTES_MAX);
     return new SimConfig(
         preset,
-        servers,
+        servers + spares,
         observerIds(shape, servers, observers),
+        spares,
         (int) random.between(2, 5),
         (int) random.between(150, 450),
         (int) (random.chance(1, 3) ? 1 : random.between(2, 12)),
@@ -141,6 +147,7 @@ record SimConfig(
     return new SimConfig(
         Preset.CALM,
         3,
+        0,
         0,
         1,
         0,
@@ -186,7 +193,7 @@ record SimConfig(
   }
 
   int voters() {
-    return servers - Integer.bitCount(observerIds);
+    return servers - spares - Integer.bitCount(observerIds);
   }
 
   /**
@@ -204,12 +211,13 @@ record SimConfig(
   public String toString() {
     return String.format(
         Locale.ROOT,
-        "preset=%s voters=%d observers=%d clients=%d calls=%d pipeline=%d timeout=%dms segment=%dB"
+        "preset=%s voters=%d observers=%d spares=%d clients=%d calls=%d pipeline=%d timeout=%dms segment=%dB"
             + " snapshot-every=%d kept=%d tail=%dB history=%d slice=%dx%d sweeps=%d/%dms memory=%dB"
             + " reserve=%dB net=%dus disk=%dus clock=%dppm safety=%ds %s",
         preset.name().toLowerCase(Locale.ROOT).replace('_', '-'),
         voters(),
-        servers - voters(),
+        Integer.bitCount(observerIds),
+        spares,
         clients,
         calls,
         pipeline,

@@ -1,5 +1,6 @@
 package io.quorate.server.sim;
 
+import java.util.function.Predicate;
 import io.quorate.data.ReadOp;
 import io.quorate.server.node.Node;
 import io.quorate.server.replication.HardState;
@@ -30,7 +31,7 @@ final class Simulation {
   private static final long SWEPT_NANOS_MAX = 10 * SECOND;
   private static final long ALARM_NANOS_MAX = 10 * SECOND;
   private static final long ROOM_NANOS_MAX = 10 * SECOND;
-  private static final int PORT = 2888;
+  private static final long LOST_NANOS_MAX = 5 * SECOND;
 
   /**
    * What ends by log time is promised as far as the wall clocks of the servers agree; see {@code
@@ -54,6 +55,7 @@ final class Simulation {
   private final List<Machine> machines = new ArrayList<>();
   private final List<SimClient> clients = new ArrayList<>();
   private final List<Checker> checkers = new ArrayList<>();
+  private final Operator operator;
   private final Ghost ghost;
   private final PeerNetwork network;
   private final ClientNetwork clientNetwork;
@@ -66,6 +68,7 @@ final class Simulation {
   private int calls;
   private int callsMax;
   private long alarmSinceNanos;
+  private long lostSinceNanos;
   private long foundedAtNanos;
 
   /** When the last fault is over that ends by itself. */
@@ -86,13 +89,15 @@ final class Simulation {
     }
     network = new PeerNetwork(world, config, byId);
     clientNetwork = new ClientNetwork(world, config, byId, checkers);
-    ghost = new Ghost(world, machines, checkers);
+    operator = new Operator(this, config);
+    checkers.add(operator);
+    ghost = new Ghost(world, machines, checkers, operator);
     expiryNotTooLate = new ExpiryNotTooLate(this);
     checkers.add(new OneLeaderPerEpoch(world));
     checkers.add(new EntriesHaveOneAuthor());
     checkers.add(new LeadersAreWhole());
-    checkers.add(new ObserversOnlyFollow(world));
-    checkers.add(new LeadersHearAQuorum(config.servers(), config.voters()));
+    checkers.add(new ObserversOnlyFollow(world, operator));
+    checkers.add(new LeadersHearAQuorum(config.servers(), operator));
     checkers.add(new FollowersHoldAPrefix(machines));
     checkers.add(new OneServerAtATime());
     checkers.add(new LeaderCompleteness(ghost));
@@ -216,6 +221,7 @@ final class Simulation {
       step();
     }
     faults.stop();
+    lostSinceNanos = world.now();
   }
 
   /** Heals some, then all, and wants everything to be well again. */
@@ -225,6 +231,10 @@ final class Simulation {
     if (config.faults().overBudget() && isPastHelp()) {
       world.marks().hit(Mark.EXCUSED);
       return;
+    }
+    if (!operator.isDone()) {
+      machines.forEach(this::revive);
+      settle("R32 ChangeCompletes", SETTLE_NANOS_MAX, operator::isDone);
     }
     List<Machine> core = chooseCore();
     if (application != null) {
@@ -240,7 +250,14 @@ final class Simulation {
     settle(
         "L2 AllComeToRest",
         SETTLE_NANOS_MAX,
-        () -> isAtRest(machines) && world.now() > faultsEndNanos);
+        () -> isAtRest(members()) && operator.isDone() && world.now() > faultsEndNanos);
+    settle("R32 RemovedServersStop", SETTLE_NANOS_MAX, this::haveRemovedServersStopped);
+    for (Machine machine : machines) {
+      if (!machine.isMember()) {
+        machine.stayDown(true);
+        machine.die(false);
+      }
+    }
     long epoch = leader().status().epoch();
     settle("M4 WhatIsDueGoes", SWEPT_NANOS_MAX, this::isSwept);
     clients.get(random.below(clients.size())).fallSilent();
@@ -249,7 +266,7 @@ final class Simulation {
     settle("R16 ThereIsRoomAgain", ROOM_NANOS_MAX, this::hasRoom);
     healed = true;
     finalReads();
-    settle("L1 ReadsAreAnswered", SETTLE_NANOS_MAX, () -> isAtRest(machines));
+    settle("L1 ReadsAreAnswered", SETTLE_NANOS_MAX, () -> isAtRest(members()));
 
     requireSameEpoch(epoch);
 
@@ -258,10 +275,10 @@ final class Simulation {
       machine.die(random.chance(1, 2));
     }
     world.marks().hit(Mark.ALL_DEAD);
-    for (Machine machine : machines) {
+    for (Machine machine : members()) {
       world.after(random.between(1, 500) * SimConfig.MILLI, machine::start);
     }
-    settle("S5 SameAfterRestart", SETTLE_NANOS_MAX, () -> isAtRest(machines));
+    settle("S5 SameAfterRestart", SETTLE_NANOS_MAX, () -> isAtRest(members()));
     for (Checker checker : checkers) {
       checker.ended(this);
     }
@@ -270,6 +287,13 @@ final class Simulation {
     }
     clients.forEach(SimClient::fallSilent);
     settle("L4 NothingIsLeftOpen", LEFT_OPEN_NANOS_MAX, this::isNothingOpen);
+  }
+
+  /** A removed server cannot find out if it has no history, or if it knows none of the members. */
+  private boolean haveRemovedServersStopped() {
+    return machines.stream()
+        .filter(machine -> machine.isUp() && !machine.isMember() && machine.hasJoined())
+        .noneMatch(removed -> members().stream().anyMatch(member -> removed.knows(member.id())));
   }
 
   /** While nothing fails there is no reason for an election, but for counters and disk space. */
@@ -287,7 +311,7 @@ final class Simulation {
 
   /** No connection, no watch, and no more open files than there are files. */
   private boolean isNothingOpen() {
-    for (Machine machine : machines) {
+    for (Machine machine : members()) {
       NodeStatus status = machine.node() == null ? null : machine.node().status();
       if (status == null
           || status.connections() > 0
@@ -312,8 +336,9 @@ final class Simulation {
     while (world.now() < end) {
       step();
     }
-    return machines.stream().filter(each -> each.counts() && !each.hasRot()).count()
-        < config.voters() / 2 + 1;
+    long whole = machines.stream().filter(each -> each.counts() && !each.hasRot()).count();
+    // A step that is not committed may need a voter whose disk is lost.
+    return whole < ghost.members().majority() || (operator.hasChanged() && leader() == null);
   }
 
   private void phase(int number) {
@@ -376,6 +401,22 @@ final class Simulation {
     }
   }
 
+  /** A member that has missed too many changes needs the new members in its configuration. */
+  private void helpLostServers() {
+    List<Machine> members = members();
+    List<Machine> lost =
+        members.stream()
+            .filter(one -> one.isUp() && members.stream().anyMatch(other -> other != one && !one.knows(other.id())))
+            .toList();
+    if (lost.isEmpty()) {
+      lostSinceNanos = world.now();
+    } else if (world.now() - lostSinceNanos > LOST_NANOS_MAX) {
+      lostSinceNanos = world.now();
+      world.marks().hit(Mark.CONFIGURATION_UPDATED);
+      lost.forEach(Machine::reconfigure);
+    }
+  }
+
   /** Lets time pass until {@code condition}; a violation of {@code rule} if it takes too long. */
   private void settle(String rule, long nanosMax, BooleanSupplier condition) {
     long end = world.now() + nanosMax;
@@ -389,6 +430,7 @@ final class Simulation {
         step();
       }
       operate();
+      helpLostServers();
     }
   }
 
@@ -407,10 +449,10 @@ final class Simulation {
   private List<Machine> chooseCore() {
     List<Machine> counted = new ArrayList<>();
     List<Machine> others = new ArrayList<>();
-    for (Machine machine : machines) {
+    for (Machine machine : members()) {
       (machine.counts() && !machine.isAltered() ? counted : others).add(machine);
     }
-    int majority = config.voters() / 2 + 1;
+    int majority = ghost.members().majority();
     for (Machine machine : List.copyOf(counted)) {
       boolean disregarded =
           counted.stream().anyMatch(other -> other.record().disregards(machine.record()));
@@ -495,7 +537,7 @@ final class Simulation {
 
   /** Nobody refuses anything for want of disk space any more. */
   private boolean hasRoom() {
-    for (Machine machine : machines) {
+    for (Machine machine : members()) {
       Node node = machine.node();
       if (node == null || node.status().more().shortage().contains("disk")) {
         return false;
@@ -627,13 +669,13 @@ final class Simulation {
     return healed;
   }
 
-  /** The servers as every configuration names them. */
-  Membership configured() {
-    List<Member> members = new ArrayList<>();
-    for (Machine machine : machines) {
-      members.add(new Member(machine.id(), machine.isVoter(), 0, "server-" + machine.id(), PORT));
-    }
-    return new Membership(0, members);
+  Operator operator() {
+    return operator;
+  }
+
+  /** The machines that the newest committed membership names. */
+  List<Machine> members() {
+    return machines.stream().filter(Machine::isMember).toList();
   }
 
   /** A server that leads and serves; null if there is none. */
@@ -660,7 +702,8 @@ final class Simulation {
       return machines.stream()
           .anyMatch(each -> each != candidate && each.counts() && !each.hasRot());
     }
-    return candidate.isVoter() ? candidate.counts() && mayLoseOneMoreDisk() : true;
+    return !operator.mayVote(candidate.id())
+        || (candidate.record().isKept() && lostDisks(one -> operator.mayVote(one.id())) < (operator.fewestVoters() - 1) / 2);
   }
 
   /**
@@ -671,19 +714,25 @@ final class Simulation {
     LogEntry later = ghost.lastNamingOtherLife(server.id(), old);
     return later != null
         && machines.stream()
-            .filter(other -> other != server && other.isVoter())
+            .filter(other -> other != server && operator.mayVote(other.id()))
             .allMatch(other -> !other.hasRot() && other.holds(later));
   }
 
-  private boolean mayLoseOneMoreDisk() {
-    int lost = 1;
+  /** Whether an operator may ask for so many voters, given the disks that are lost now. */
+  boolean mayHaveVoters(int voters) {
+    return machines.stream().noneMatch(one -> one.isMember() && (one.isAltered() || one.hasRot()))
+        && lostDisks(Machine::isVoter) <= (voters - 1) / 2;
+  }
+
+  private int lostDisks(Predicate<Machine> among) {
+    int lost = 0;
     for (Machine machine : machines) {
-      boolean whole = machine.counts() && !machine.hasRot() && !machine.isAltered();
+      boolean whole = machine.record().isKept() && !machine.hasRot() && !machine.isAltered();
       boolean known =
-          machines.stream().noneMatch(other -> other.record().disregards(machine.record()));
-      lost += !machine.isVoter() || (whole && known) ? 0 : 1;
+          machines.stream().noneMatch(other -> other.isVoter() && other.record().disregards(machine.record()));
+      lost += !among.test(machine) || (whole && known) ? 0 : 1;
     }
-    return lost <= (config.voters() - 1) / 2;
+    return lost;
   }
 
   /** Does something to the run, and notes it. */
@@ -739,7 +788,7 @@ final class Simulation {
   }
 
   void synced(int follower, SyncPlan.Kind kind) {
-    if (kind == SyncPlan.Kind.SNAP && !config.isVoter(follower)) {
+    if (kind == SyncPlan.Kind.SNAP && !ghost.members().isVoter(follower)) {
       world.marks().hit(Mark.OBSERVER_SNAP);
     }
     world

@@ -25,6 +25,7 @@ class SimulatorTest {
   private static final Set<Mark> RARE =
       EnumSet.of(
           Mark.OPERATOR_RESTARTS,
+          Mark.CONFIGURATION_UPDATED,
           Mark.OVERLOADED,
           Mark.SNAPSHOT_POSTPONED,
           Mark.DIFFERENCE_VANISHED,

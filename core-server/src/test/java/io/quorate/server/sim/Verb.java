@@ -130,6 +130,11 @@ enum Verb {
               run.timeoutNanos() / SimConfig.MILLI,
               Xoshiro256.ofSeed(Long.parseLong(v.get(1))))),
 
+  /** An operator asks a server to change the members; the number says how. */
+  CHANGE_MEMBERS(
+      "server draw",
+      (run, v) -> run.operator().change(number(v, 0), Xoshiro256.ofSeed(Long.parseLong(v.get(1))))),
+
   /** A server's state is altered behind its back, unless too many are. */
   ALTER(
       "server",

@@ -1,5 +1,8 @@
 package io.quorate.server;
 
+import io.quorate.server.status.NodeStatus;
+import io.quorate.server.replication.PeerStatus;
+import io.quorate.server.replication.ReplicaStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.Meter;
@@ -42,8 +45,7 @@ class MetricsReferenceTest {
     String generated;
     NodeClock clock = new RealClock();
     MeterRegistry peers = new SimpleMeterRegistry();
-    NodeMeters ofThree = new NodeMeters(peers, clock, 1, List.of(2, 3));
-    assertThat(ofThree).isNotNull();
+    new NodeMeters(peers, clock, 1).turnEnded(statusWithAPeer());
     try (RecordedFaults faults = new RecordedFaults();
         QuorateServer server =
             QuorateServer.start(
@@ -103,5 +105,13 @@ class MetricsReferenceTest {
 
   private static String unit(@Nullable String unit) {
     return unit == null ? "" : unit;
+  }
+
+  private static NodeStatus statusWithAPeer() {
+    List<PeerStatus> peers = List.of(new PeerStatus(2, true, true, PeerStatus.Sync.NONE, true, 0, 0));
+    return new NodeStatus(
+        new ReplicaStatus(1, ReplicaStatus.Role.LOOKING, 0, 0, false, 0, 0, 0),
+        false, 0, 0, 0, 0, 0, 0,
+        new NodeStatus.Detail(0, 0, 0, 0, 0, 0, 0, 0, "", 0, "", "", 0, 0, peers));
   }
 }

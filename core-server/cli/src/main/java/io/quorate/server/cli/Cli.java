@@ -68,6 +68,7 @@ final class Cli {
     commands.addAll(
         List.of(
             new LockCommand(quorate),
+            new MemberCommand(quorate),
             new QuotaCommand(quorate),
             new StatusCommand(quorate),
             new UserCommand(context),

@@ -65,38 +65,39 @@ final class EnsembleLayout {
       servers.add(new PeerAddress(id, address(port + PEER_PORT_OFFSET, taken, err), id > voters));
       adminPorts.add(address(port + ADMIN_PORT_OFFSET, taken, err).port());
     }
-    write(directories, servers, clientAddresses, adminPorts);
+    for (int id = 1; id <= directories.size(); id++) {
+      write(directories.get(id - 1), id, servers, clientAddresses, adminPorts.get(id - 1));
+    }
   }
 
-  /** Writes the configuration of each server to its directory. */
+  /** Writes the configuration of one server to its directory. */
   static void write(
-      List<Path> directories,
-      List<PeerAddress> servers,
-      List<PeerAddress> clientAddresses,
-      List<Integer> adminPorts)
+      Path directory, int id, List<PeerAddress> servers, List<PeerAddress> clientAddresses, int adminPort)
       throws IOException {
-    for (int i = 0; i < directories.size(); i++) {
-      Files.createDirectories(directories.get(i));
-      Files.writeString(
-          directories.get(i).resolve(CONFIG_FILE),
-          """
-          # Written by quorate ensemble. Every server has the same list of servers.
-          server.id = %d
-          data.dir = data
-          client.port = %d
-          peer.port = %d
-          admin.port = %d
-          ensemble.servers = %s
-          zookeeper.client.addresses = %s
-          """
-              .formatted(
-                  i + 1,
-                  clientAddresses.get(i).address().port(),
-                  servers.get(i).address().port(),
-                  adminPorts.get(i),
-                  PeerAddress.print(servers),
-                  PeerAddress.print(clientAddresses)));
-    }
+    Files.createDirectories(directory);
+    Files.writeString(
+        directory.resolve(CONFIG_FILE),
+        """
+        # Written by quorate ensemble. Every server has the same list of servers.
+        server.id = %d
+        data.dir = data
+        client.port = %d
+        peer.port = %d
+        admin.port = %d
+        ensemble.servers = %s
+        zookeeper.client.addresses = %s
+        """
+            .formatted(
+                id,
+                portOf(id, clientAddresses),
+                portOf(id, servers),
+                adminPort,
+                PeerAddress.print(servers),
+                PeerAddress.print(clientAddresses)));
+  }
+
+  private static int portOf(int id, List<PeerAddress> servers) {
+    return servers.stream().filter(server -> server.id() == id).findFirst().orElseThrow().address().port();
   }
 
   /** Returns the wanted port or the next free one, and reports a busy port. */

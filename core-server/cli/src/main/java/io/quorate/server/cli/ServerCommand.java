@@ -1,5 +1,6 @@
 package io.quorate.server.cli;
 
+import io.quorate.server.node.RemovedException;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
@@ -37,7 +38,7 @@ import picocli.CommandLine.Option;
     name = "server",
     description = {
       "Runs a server until SIGTERM or Ctrl-C.",
-      "Exit codes: 0 after SIGTERM or Ctrl-C, 69 if a port or the data directory cannot be"
+      "Exit codes: 0 after SIGTERM, Ctrl-C or its removal from the ensemble, 69 if a port or the data directory cannot be"
           + " used,",
       "70 if the server stopped itself, 78 if the configuration is invalid."
     })
@@ -173,10 +174,20 @@ final class ServerCommand implements Callable<Integer> {
     try {
       return QuorateServer.start(
           settings,
-          ServerOptions.of(ZooKeeperProtocol::new, new TerminatingFaultHandler(), meters())
+          ServerOptions.of(ZooKeeperProtocol::new, this::stopped, meters())
               .withNeedOfAdminPort(needsAdminPort));
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(ExitCodes.CONFIG, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** A removal is no failure, so it must not make a supervisor restart the server. */
+  private void stopped(String where, Throwable cause) {
+    if (cause instanceof RemovedException) {
+      context.out().println(cause.getMessage());
+      context.stop().request();
+    } else {
+      new TerminatingFaultHandler().fatal(where, cause);
     }
   }
 

@@ -110,7 +110,7 @@ final class StatusCommand implements Callable<Integer> {
    * Returns the servers behind a name. A headless service of Kubernetes has one address for each.
    * IPv4 and IPv6 addresses belong to the same servers, so only addresses like the first one count.
    */
-  private static Map<String, InetSocketAddress> addressesOf(String server) {
+  static Map<String, InetSocketAddress> addressesOf(String server) {
     ServerAddress name = ServerAddress.parse(server);
     Map<String, InetSocketAddress> alike = new LinkedHashMap<>();
     try {

@@ -1,5 +1,7 @@
 package io.quorate.server.cli;
 
+import java.util.SortedSet;
+import java.util.TreeSet;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.ServerStatus;
 import io.quorate.server.config.HostPort;
@@ -36,6 +38,8 @@ public final class ServerProcesses implements AutoCloseable {
   private final List<Path> directories = new ArrayList<>();
   private final List<String> jvmOptions;
   private final Hosts hosts;
+  private final String configuration;
+  private final SortedSet<Integer> members = new TreeSet<>();
   private final List<PeerAddress> clientAddresses = new ArrayList<>();
   private final List<PeerAddress> peerAddresses = new ArrayList<>();
   private final List<Integer> adminPorts = new ArrayList<>();
@@ -47,6 +51,11 @@ public final class ServerProcesses implements AutoCloseable {
     /** Number of servers. */
     default int count() {
       return SERVERS;
+    }
+
+    /** Number of servers that found the ensemble. The others wait for {@link #prepare}. */
+    default int founders() {
+      return count();
     }
 
     /**
@@ -102,13 +111,45 @@ public final class ServerProcesses implements AutoCloseable {
       peerAddresses.add(new PeerAddress(id, new HostPort(hosts.ofPeer(id), ports.next())));
       adminPorts.add(ports.next());
     }
-    EnsembleLayout.write(directories, peerAddresses, clientAddresses, adminPorts);
-    for (int id = 1; id <= hosts.count(); id++) {
-      Files.writeString(
-          home(id).resolve(EnsembleLayout.CONFIG_FILE),
-          configuration + hosts.configuration(),
-          StandardOpenOption.APPEND);
+    this.configuration = configuration;
+    for (int id = 1; id <= hosts.founders(); id++) {
+      members.add(id);
+    }
+    for (int id : members) {
+      prepare(id);
       start(id);
+    }
+  }
+
+  /** Counts a server as a member, and writes its configuration with all members. */
+  public void prepare(int id) throws IOException {
+    members.add(id);
+    EnsembleLayout.write(
+        home(id),
+        id,
+        members.stream().map(this::peerAddress).toList(),
+        members.stream().map(member -> clientAddresses.get(member - 1)).toList(),
+        adminPort(id));
+    Files.writeString(
+        home(id).resolve(EnsembleLayout.CONFIG_FILE),
+        configuration + hosts.configuration(),
+        StandardOpenOption.APPEND);
+  }
+
+  /** The servers that are expected to serve. A test removes those that it takes out. */
+  public SortedSet<Integer> members() {
+    return members;
+  }
+
+  public PeerAddress peerAddress(int id) {
+    return peerAddresses.get(id - 1);
+  }
+
+  /** Runs a command of {@code quorate} in this JVM, and fails unless it succeeds. */
+  public void command(String... args) {
+    CommandRun run = CommandRun.of(connectString(), args);
+    if (run.exitCode() != ExitCodes.OK) {
+      throw new AssertionError("quorate " + String.join(" ", args) + " failed: " + run.err());
     }
   }
 
@@ -200,7 +241,7 @@ public final class ServerProcesses implements AutoCloseable {
     await(
         "a leader",
         () -> {
-          for (int id = 1; id <= hosts.count(); id++) {
+          for (int id : members) {
             ServerStatus status = isAlive(id) ? statusOrNull(id) : null;
             if (status != null && status.serving() && status.role().equals("leader")) {
               leader[0] = id;
@@ -217,7 +258,7 @@ public final class ServerProcesses implements AutoCloseable {
     await(
         "all servers to serve",
         () -> {
-          for (int id = 1; id <= hosts.count(); id++) {
+          for (int id : members) {
             ServerStatus status = statusOrNull(id);
             if (status == null || !status.serving()) {
               return false;
@@ -235,7 +276,7 @@ public final class ServerProcesses implements AutoCloseable {
         () -> {
           digests.clear();
           long zxid = -1;
-          for (int id = 1; id <= hosts.count(); id++) {
+          for (int id : members) {
             ServerStatus status = statusOrNull(id);
             if (status == null
                 || !status.serving()

@@ -62,11 +62,13 @@ public final class KillRounds {
       for (LoadClient client : clients) {
         client.settle();
       }
-      return problems(servers);
+      leaderGapsMillis.sort(null);
+      out.println("write gaps after the kill of a leader: " + leaderGapsMillis + " ms");
+      return problems(servers, clients, out);
     }
   }
 
-  private static void prepare(ServerProcesses servers) throws InterruptedException {
+  static void prepare(ServerProcesses servers) throws InterruptedException {
     try (QuorateClient client = client(servers)) {
       client.create(LoadClient.CREATES, null);
       client.create(LoadClient.SETS, null);
@@ -148,7 +150,8 @@ public final class KillRounds {
     }
   }
 
-  private List<String> problems(ServerProcesses servers) throws InterruptedException {
+  /** Compares what the clients were told with what the servers have. */
+  static List<String> problems(ServerProcesses servers, List<LoadClient> clients, PrintStream out) throws InterruptedException {
     List<String> problems = new ArrayList<>();
     int acknowledged = 0;
     int unknown = 0;
@@ -190,17 +193,14 @@ public final class KillRounds {
     }
     List<Long> digests = servers.equalDigests();
     if (digests.stream().distinct().count() != 1) {
-      problems.add("three equal digests expected, found " + digests);
+      problems.add("equal digests expected, found " + digests);
     }
-    leaderGapsMillis.sort(null);
     out.printf(
         Locale.ROOT,
-        "%d creates acknowledged, %d unknown; digests %s; write gaps after the kill of a leader: %s"
-            + " ms%n",
+        "%d creates acknowledged, %d unknown; digests %s%n",
         acknowledged,
         unknown,
-        digests.stream().map(Long::toHexString).toList(),
-        leaderGapsMillis);
+        digests.stream().map(Long::toHexString).toList());
     if (acknowledged == 0) {
       problems.add("nothing was acknowledged, so nothing was shown");
     }

@@ -12,7 +12,7 @@ enum LinkRefusal {
   FRAME_SIZE(4),
   /** A frame does not match its checksum. */
   CHECKSUM(5),
-  /** The id of the other server is not configured here. */
+  /** The id of the other server is not known here. */
   UNKNOWN_PEER(6),
   /** The dialler wanted another server. */
   WRONG_PEER(7),

@@ -1,5 +1,8 @@
 package io.quorate.server.transport.peer;
 
+import java.util.stream.Collectors;
+import java.util.Map;
+import java.util.List;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -66,7 +69,7 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
   private final PeerDialler dialler;
   private final Owner owner = new Owner();
 
-  /** The links by the id of the peer; the same since {@link #start}. */
+  /** The links by the id of the peer. */
   private final TreeMap<Integer, PeerLink> links = new TreeMap<>();
 
   /** Accepted connections that are in their handshake. */
@@ -135,25 +138,34 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     return (InetSocketAddress) opened.localAddress();
   }
 
-  /**
-   * Begins to accept and to dial.
-   *
-   * @param members the whole ensemble, including this server
-   */
-  public void start(Membership members, PeerInbox node) {
+  /** Begins to accept and to dial. */
+  public void start(PeerInbox node) {
     Channel listening = Invariant.present(listener, "bind() comes before start()");
     loop.submit(
             () -> {
               inbox = node;
-              for (Member member : members.members()) {
-                if (member.id() != self) {
-                  links.put(member.id(), new PeerLink(member, this));
-                }
-              }
               listening.config().setAutoRead(true);
-              links.values().forEach(PeerLink::dial);
+              links.values().forEach(PeerLink::dialNow);
             })
         .syncUninterruptibly();
+  }
+
+  @Override
+  public void connect(List<Member> peers) {
+    Map<Integer, List<Member>> byId = peers.stream().collect(Collectors.groupingBy(Member::id));
+    for (int id : List.copyOf(links.keySet())) {
+      if (!byId.containsKey(id)) {
+        links.remove(id).close("server " + id + " is no longer a member");
+      }
+    }
+    byId.forEach(
+        (id, addresses) -> {
+          PeerLink link = links.computeIfAbsent(id, added -> new PeerLink(added, this));
+          link.setAddresses(addresses);
+          if (inbox != null) {
+            link.dialNow(); // a server that has just joined must not wait for the backoff
+          }
+        });
   }
 
   @Override
@@ -164,7 +176,10 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
         "peer message of 1 to %d bytes expected, found %d",
         PeerFrames.BODY_BYTES_MAX,
         body.length);
-    link(peer).send(body);
+    PeerLink link = links.get(peer);
+    if (link != null) {
+      link.send(body);
+    }
   }
 
   @Override
@@ -174,11 +189,19 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
 
   @Override
   public void reset(int peer, String reason) {
-    link(peer).down(reason);
+    PeerLink link = links.get(peer);
+    if (link != null) {
+      link.down(reason);
+    }
   }
 
   private PeerLink link(int peer) {
-    return Invariant.present(links.get(peer), "server " + peer + " is no peer");
+    PeerLink link = links.get(peer);
+    if (link == null) { // it was removed during its handshake
+      throw new LinkRefusedException(
+          LinkRefusal.UNKNOWN_PEER, "server " + peer + " is no longer a member");
+    }
+    return link;
   }
 
   /**
@@ -197,7 +220,7 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
   @Override
   public void close() {
     if (!loop.isShuttingDown()) {
-      loop.submit(() -> links.values().forEach(PeerLink::close))
+      loop.submit(() -> links.values().forEach(link -> link.close("this server is closing")))
           .awaitUninterruptibly(CLOSE_MILLIS_MAX);
     }
     channels.close().awaitUninterruptibly(CLOSE_MILLIS_MAX);
@@ -299,13 +322,13 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     public void identified(PeerConnection connection) {
       int peer = connection.peer();
       if (connection.usesTls()) {
-        String host = link(peer).host();
+        List<String> hosts = link(peer).hosts();
         HostNames names = HostNames.of(TlsHandshake.remoteChain(connection.channel()).get(0));
-        if (!names.include(host)) {
+        if (hosts.stream().noneMatch(names::include)) {
           throw new LinkRefusedException(
               LinkRefusal.TLS,
               "server %d needs a certificate for %s, found one for %s"
-                  .formatted(peer, host, names));
+                  .formatted(peer, String.join(" or ", hosts), names));
         }
       } else if (tls.mode() == Need.REQUIRED) {
         throw new LinkRefusedException(

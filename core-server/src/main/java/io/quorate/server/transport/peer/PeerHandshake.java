@@ -85,7 +85,7 @@ final class PeerHandshake {
   /**
    * The side that accepts the connection.
    *
-   * @param isPeer whether a server with that id is configured
+   * @param isPeer whether a server with that id is known
    */
   static PeerHandshake acceptor(int self, byte[] secret, byte[] nonce, IntPredicate isPeer) {
     return new PeerHandshake(self, 0, secret, nonce, isPeer, Kind.HELLO);
@@ -159,7 +159,7 @@ final class PeerHandshake {
     }
     if (!isPeer.test(from)) {
       throw new LinkRefusedException(
-          LinkRefusal.UNKNOWN_PEER, "server " + from + " is not configured here");
+          LinkRefusal.UNKNOWN_PEER, "server %d is neither a known member nor in ensemble.servers of server %d; see quorate member add".formatted(from, self));
     }
     if (from < self) {
       throw new LinkRefusedException(

@@ -1,5 +1,7 @@
 package io.quorate.server.transport.peer;
 
+import java.util.List;
+import java.util.concurrent.Future;
 import io.quorate.server.config.Need;
 import io.quorate.server.replication.Member;
 import java.util.concurrent.TimeUnit;
@@ -18,10 +20,15 @@ final class PeerLink {
   private static final long BACKOFF_MILLIS_MIN = 20;
   private static final long BACKOFF_MILLIS_MAX = 1_000;
 
-  private final Member peer;
+  private final int peer;
   private final NettyPeerTransport transport;
   private final boolean dials;
+  private List<Member> addresses = List.of();
   private @Nullable PeerConnection connection;
+
+  /** Null or done unless this link waits for its next attempt. */
+  private @Nullable Future<?> nextAttempt;
+
   private long dialledNanos;
   private long upSinceNanos;
   private int failures;
@@ -33,26 +40,41 @@ final class PeerLink {
   private boolean mute;
   private boolean closed;
 
-  PeerLink(Member peer, NettyPeerTransport transport) {
+  PeerLink(int peer, NettyPeerTransport transport) {
     this.peer = peer;
     this.transport = transport;
-    dials = transport.self > peer.id();
+    dials = transport.self > peer;
+  }
+
+  void setAddresses(List<Member> known) {
+    addresses = known.stream().map(one -> new Member(peer, false, 0, one.host(), one.peerPort())).distinct().toList();
+  }
+
+  /** Begins to connect without a pause, unless an attempt is under way. */
+  void dialNow() {
+    if (attempts == 0 || (nextAttempt != null && nextAttempt.cancel(false))) {
+      nextAttempt = null;
+      failures = 0;
+      dial();
+    }
   }
 
   /** Begins to connect, if that is this side's part. */
-  void dial() {
+  private void dial() {
     if (dials && !closed && connection == null) {
       dialledNanos = transport.clock.monotonicNanos();
       Need tls = transport.tls.mode();
-      transport.dial(
-          peer, attempts++, tls == Need.REQUIRED || (tls == Need.OPTIONAL && !tlsFailed), this);
+      boolean fallsBack = tls == Need.OPTIONAL && tlsFailed;
+      int attempt = fallsBack ? attempts - 1 : attempts++; // the fallback keeps the address
+      Member address = addresses.get(Math.floorMod(attempt, addresses.size()));
+      transport.dial(address, attempt / addresses.size(), tls != Need.OFF && !fallsBack, this);
       tlsFailed = false;
     }
   }
 
-  /** The host in the membership. */
-  String host() {
-    return peer.host();
+  /** The certificate of the peer must be for one of these hosts. */
+  List<String> hosts() {
+    return addresses.stream().map(Member::host).distinct().toList();
   }
 
   /** The attempt has failed in a handshake. If TLS is optional, the next one does without it. */
@@ -65,7 +87,7 @@ final class PeerLink {
 
   /** The attempt has failed. */
   void unreachable(String reason) {
-    transport.log.unreachable(peer.id(), reason);
+    transport.log.unreachable(peer, reason);
     dialLater();
   }
 
@@ -77,7 +99,7 @@ final class PeerLink {
     long pauseMillis = Math.min(BACKOFF_MILLIS_MAX, BACKOFF_MILLIS_MIN << Math.min(failures, 20));
     long millis = pauseMillis - transport.random.nextBelow(pauseMillis / 2 + 1);
     failures++;
-    var unused = transport.loop.schedule(this::dial, millis, TimeUnit.MILLISECONDS);
+    nextAttempt = transport.loop.schedule(this::dial, millis, TimeUnit.MILLISECONDS);
   }
 
   /** A new authenticated connection. It replaces an older one. */
@@ -90,8 +112,8 @@ final class PeerLink {
     connection = fresh;
     upSinceNanos = transport.clock.monotonicNanos();
     transport.meters.linksUp.incrementAndGet();
-    transport.log.linkUp(peer.id(), fresh.remoteAddress(), fresh.usesTls());
-    transport.inbox().linkUp(peer.id());
+    transport.log.linkUp(peer, fresh.remoteAddress(), fresh.usesTls());
+    transport.inbox().linkUp(peer);
   }
 
   /** Closes the connection, if there is one, and dials again after a pause. */
@@ -106,8 +128,8 @@ final class PeerLink {
     }
     transport.meters.linksUp.decrementAndGet();
     transport.meters.linkLosses.increment();
-    transport.log.linkDown(peer.id(), reason);
-    transport.inbox().linkDown(peer.id(), reason);
+    transport.log.linkDown(peer, reason);
+    transport.inbox().linkDown(peer, reason);
     old.close(reason);
     dialLater();
   }
@@ -125,7 +147,7 @@ final class PeerLink {
   void received(PeerConnection from, byte[] body) {
     if (connection == from) {
       transport.meters.receivedBytes.increment(body.length);
-      transport.inbox().received(peer.id(), body);
+      transport.inbox().received(peer, body);
     }
   }
 
@@ -137,7 +159,7 @@ final class PeerLink {
     if (connection.isFull()) {
       transport.meters.refused(LinkRefusal.OUTBOUND_FULL);
       long bytesMax = transport.config.outboundBytesMax();
-      down("more than " + bytesMax + " bytes wait for server " + peer.id());
+      down("more than " + bytesMax + " bytes wait for server " + peer);
       return;
     }
     connection.send(body);
@@ -159,8 +181,8 @@ final class PeerLink {
   }
 
   /** Ends the link for good. */
-  void close() {
+  void close(String reason) {
     closed = true;
-    down("this server is closing");
+    down(reason);
   }
 }

@@ -35,8 +35,8 @@ class PeerPortFuzzTest {
                   TestPeer.member(1, one.address.getPort()),
                   TestPeer.member(2, two.address.getPort()),
                   TestPeer.member(3, 1))); // played by the noise
-      one.transport.start(membership, one);
-      two.transport.start(membership, two);
+      one.start(membership);
+      two.start(membership);
       one.skipTo("up 2");
       two.skipTo("up 1");
       for (Stage stage : Stage.values()) {

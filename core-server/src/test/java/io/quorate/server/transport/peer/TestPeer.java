@@ -89,9 +89,15 @@ final class TestPeer implements PeerInbox, AutoCloseable {
     }
     Membership membership = new Membership(0, members);
     for (TestPeer peer : peers) {
-      peer.transport.start(membership, peer);
+      peer.start(membership);
     }
     return membership;
+  }
+
+  void start(Membership membership) {
+    List<Member> others = membership.members().stream().filter(one -> one.id() != id).toList();
+    transport.loop.submit(() -> transport.connect(others)).syncUninterruptibly();
+    transport.start(this);
   }
 
   static Member member(int id, int port) {

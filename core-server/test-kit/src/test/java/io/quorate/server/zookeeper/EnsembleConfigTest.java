@@ -1,10 +1,10 @@
 package io.quorate.server.zookeeper;
 
+import io.quorate.server.config.ServerList;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.config.ConfigParser;
-import io.quorate.server.config.EnsembleText;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.transport.Await;
 import io.quorate.server.zookeeper.protocol.ClientFrames;
@@ -118,14 +118,7 @@ class EnsembleConfigTest {
   @Test
   void curator_keepsWhatItHas_ifItIsNotToldWhereClientsConnect() throws Exception {
     String text =
-        EnsembleText.of(
-            ConfigParser.parse(
-                Path.of("q.conf"),
-                """
-                server.id = 1
-                data.dir = data
-                ensemble.servers = 1@127.0.0.1:2888, 2@127.0.0.1:2889
-                """));
+        ServerList.parse("server.1=127.0.0.1:2888\nserver.2=127.0.0.1:2889\nversion=0").toString();
     Properties properties = new Properties();
     properties.load(new StringReader(text));
     assertThat(EnsembleTracker.configToConnectionString(new QuorumMaj(properties))).isEmpty();

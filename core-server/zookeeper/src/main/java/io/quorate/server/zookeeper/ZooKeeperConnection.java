@@ -33,7 +33,7 @@ public final class ZooKeeperConnection extends ClientSocket {
   private final Channel channel;
   private final Security security;
   private final @Nullable Reloadable<Jaas> jaas;
-  private final ZooKeeperSession session = new ZooKeeperSession(new Bridge());
+  private final ZooKeeperSession session;
   private @Nullable ByteBuf out;
   private @Nullable ScheduledFuture<?> keepAlive;
 
@@ -49,6 +49,7 @@ public final class ZooKeeperConnection extends ClientSocket {
     this.channel = channel;
     this.security = port.security();
     this.jaas = jaas;
+    session = new ZooKeeperSession(new Bridge(), security.config().zooKeeper().allowsReconfig());
   }
 
   private final class Bridge implements ZooKeeperSession.Connection {
@@ -113,6 +114,11 @@ public final class ZooKeeperConnection extends ClientSocket {
   }
 
   @Override
+  public boolean speaksZooKeeper() {
+    return true;
+  }
+
+  @Override
   public boolean logsInLate() {
     return jaas != null;
   }
@@ -141,12 +147,6 @@ public final class ZooKeeperConnection extends ClientSocket {
     if (session.wantsMore() != wanted) {
       updateReading();
     }
-  }
-
-  /** ZooKeeper's clients request all children at once. */
-  @Override
-  public boolean listsAsOfOneMoment() {
-    return true;
   }
 
   @Override

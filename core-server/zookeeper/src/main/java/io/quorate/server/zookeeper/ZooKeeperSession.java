@@ -106,14 +106,13 @@ final class ZooKeeperSession {
 
   private static final int NOT_READ_ONLY = -119;
 
-  private static final int RECONFIG_DISABLED = -123;
-
   /** ZooKeeper's SESSIONCLOSEDREQUIRESASLAUTH, which it uses for every required scheme. */
   static final int IDENTITY_REQUIRED = -124;
 
   private final Connection connection;
   private final WatchRequests watches = new WatchRequests(this);
   private final ReadRequests reads = new ReadRequests(this, watches);
+  private final ReconfigRequests reconfigs;
   private final ArrayDeque<Request> waiting = new ArrayDeque<>();
 
   /** Receivers of the answers of the node, in the order of the messages. */
@@ -154,8 +153,9 @@ final class ZooKeeperSession {
   /** Whether the node has got a message since then that keeps the session alive. */
   private boolean renewed;
 
-  ZooKeeperSession(Connection connection) {
+  ZooKeeperSession(Connection connection, boolean allowsReconfig) {
     this.connection = connection;
+    reconfigs = new ReconfigRequests(this, allowsReconfig);
   }
 
   /** Returns the session timeout; 0 while there is no session. */
@@ -403,10 +403,8 @@ final class ZooKeeperSession {
       refuse(request, request.error());
     } else if (body instanceof ZooKeeperRequest.Check) {
       refuse(request, ErrorCode.UNIMPLEMENTED.wireNumber());
-    } else if (body instanceof ZooKeeperRequest.Reconfig) {
-      // ZooKeeper writes it to the log, too.
-      write(
-          request, Writes.ALWAYS_REFUSED, response -> reply(request, response, RECONFIG_DISABLED));
+    } else if (body instanceof ZooKeeperRequest.Reconfig reconfig) {
+      reconfigs.begin(request, reconfig);
     } else if (body instanceof ZooKeeperRequest.Sasl sasl) {
       busy = true;
       connection.sasl(
@@ -440,6 +438,10 @@ final class ZooKeeperSession {
   void setBusy(boolean nowBusy) {
     busy = nowBusy;
     gatheredBytes = 0;
+  }
+
+  boolean isReadOnly() {
+    return readOnly;
   }
 
   long nextXid() {
@@ -577,8 +579,10 @@ final class ZooKeeperSession {
     }
   }
 
-  private void write(Request request, WriteOp op, Consumer<ServerMessage.Response> answered) {
+  /** Sends a write to the node, or refuses the request if this server is read-only. */
+  void write(Request request, WriteOp op, Consumer<ServerMessage.Response> answered) {
     if (readOnly) {
+      busy = false;
       refuse(request, NOT_READ_ONLY);
       return;
     }

@@ -41,7 +41,7 @@ class ZooKeeperSessionTest {
 
             @Override
             public void end() {}
-          });
+          }, false);
 
   private void receive(byte[] frame) {
     session.received(ByteBuffer.wrap(frame, Integer.BYTES, frame.length - Integer.BYTES).slice());

@@ -112,7 +112,7 @@ class NettyPeerTransportTest {
       }
       two.expect("down 1");
       try (TestPeer again = new TestPeer(config, faults)) {
-        again.transport.start(membership, again);
+        again.start(membership);
         two.expect("up 1");
         again.expect("up 2");
         two.send(1, "hello again");
@@ -135,8 +135,8 @@ class NettyPeerTransportTest {
   @Test
   void newerConnection_replacesTheOlderOne() throws IOException {
     try (TestPeer one = peer(1)) {
-      one.transport.start(
-          new Membership(0, List.of(TestPeer.member(1, 0), TestPeer.member(2, 1))), one);
+      one.start(
+          new Membership(0, List.of(TestPeer.member(1, 0), TestPeer.member(2, 1))));
       try (RawPeer older = new RawPeer(one.address);
           RawPeer newer = new RawPeer(one.address)) {
         older.authenticate(2, 1, TestPeer.SECRET);
@@ -203,10 +203,9 @@ class NettyPeerTransportTest {
   void serverThatIsNotTheRightOne_isRefusedAndTold(int from, int wanted, LinkRefusal why)
       throws IOException {
     try (TestPeer two = peer(2)) {
-      two.transport.start(
+      two.start(
           new Membership(
-              0, List.of(TestPeer.member(1, 1), TestPeer.member(2, 0), TestPeer.member(3, 1))),
-          two);
+              0, List.of(TestPeer.member(1, 1), TestPeer.member(2, 0), TestPeer.member(3, 1))));
       try (RawPeer raw = new RawPeer(two.address)) {
         PeerHandshake handshake = RawPeer.dialler(from, wanted, TestPeer.SECRET, 1);
         raw.write(RawPeer.preamble());
@@ -223,10 +222,9 @@ class NettyPeerTransportTest {
   @Test
   void addressThatLeadsBackToItself_isNamedSo() {
     try (TestPeer two = peer(2)) {
-      two.transport.start(
+      two.start(
           new Membership(
-              0, List.of(TestPeer.member(1, two.address.getPort()), TestPeer.member(2, 0))),
-          two);
+              0, List.of(TestPeer.member(1, two.address.getPort()), TestPeer.member(2, 0))));
       two.awaitRefusal(LinkRefusal.SELF);
       assertThat(two.isQuiet()).isTrue();
     }
@@ -236,8 +234,8 @@ class NettyPeerTransportTest {
   void silentStranger_isClosedAtTheDeadline() throws IOException {
     try (TestPeer one =
         new TestPeer(TestPeer.config(1, "peer.handshake.timeout", "50ms"), faults)) {
-      one.transport.start(
-          new Membership(0, List.of(TestPeer.member(1, 0), TestPeer.member(2, 1))), one);
+      one.start(
+          new Membership(0, List.of(TestPeer.member(1, 0), TestPeer.member(2, 1))));
       try (RawPeer silent = new RawPeer(one.address)) {
         silent.awaitClosed();
       }
@@ -249,10 +247,9 @@ class NettyPeerTransportTest {
   void acceptorThatIsSilent_isDialledAgain() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
         TestPeer two = new TestPeer(TestPeer.config(2, "peer.handshake.timeout", "50ms"), faults)) {
-      two.transport.start(
+      two.start(
           new Membership(
-              0, List.of(TestPeer.member(1, silent.getLocalPort()), TestPeer.member(2, 0))),
-          two);
+              0, List.of(TestPeer.member(1, silent.getLocalPort()), TestPeer.member(2, 0))));
       silent.accept().close();
       silent.accept().close();
       assertThat(silent.accept().isConnected()).isTrue();
@@ -271,7 +268,7 @@ class NettyPeerTransportTest {
               List.of(
                   TestPeer.member(1, one.address.getPort()),
                   TestPeer.member(2, two.address.getPort())));
-      one.transport.start(membership, one);
+      one.start(membership);
       List<RawPeer> crowd = new java.util.ArrayList<>();
       for (int i = 0; i < NettyPeerTransport.UNAUTHENTICATED_MAX; i++) {
         crowd.add(new RawPeer(one.address));
@@ -283,7 +280,7 @@ class NettyPeerTransportTest {
             crowd.add(stranger(one));
             return one.refusals(LinkRefusal.CROWDED) >= 5;
           });
-      two.transport.start(membership, two);
+      two.start(membership);
       two.expect("up 1");
       for (RawPeer stranger : crowd) {
         stranger.close();
@@ -303,8 +300,8 @@ class NettyPeerTransportTest {
   void peerThatDoesNotRead_losesItsLinkRatherThanAMessage() throws IOException {
     ServerConfig config = TestPeer.config(1, "peer.outbound.bytes.max", 4 << 20);
     try (TestPeer one = new TestPeer(config, faults)) {
-      one.transport.start(
-          new Membership(0, List.of(TestPeer.member(1, 0), TestPeer.member(2, 1))), one);
+      one.start(
+          new Membership(0, List.of(TestPeer.member(1, 0), TestPeer.member(2, 1))));
       try (RawPeer lazy = new RawPeer(one.address)) {
         lazy.authenticate(2, 1, TestPeer.SECRET);
         one.expect("up 2");
@@ -329,8 +326,8 @@ class NettyPeerTransportTest {
   @Test
   void damagedFrame_closesTheLinkAndIsCounted() throws IOException {
     try (TestPeer one = peer(1)) {
-      one.transport.start(
-          new Membership(0, List.of(TestPeer.member(1, 0), TestPeer.member(2, 1))), one);
+      one.start(
+          new Membership(0, List.of(TestPeer.member(1, 0), TestPeer.member(2, 1))));
       try (RawPeer raw = new RawPeer(one.address)) {
         raw.authenticate(2, 1, TestPeer.SECRET);
         byte[] frame = RawPeer.frames("fine".getBytes(StandardCharsets.ISO_8859_1));
@@ -352,8 +349,8 @@ class NettyPeerTransportTest {
   void lengthDamagedOnItsWay_doesNotDeafenTheLinkForGood() throws IOException {
     ServerConfig config = TestPeer.config(1, "peer.silence.timeout", "400ms");
     try (TestPeer one = new TestPeer(config, faults)) {
-      one.transport.start(
-          new Membership(0, List.of(TestPeer.member(1, 0), TestPeer.member(2, 1))), one);
+      one.start(
+          new Membership(0, List.of(TestPeer.member(1, 0), TestPeer.member(2, 1))));
       try (RawPeer raw = new RawPeer(one.address)) {
         raw.authenticate(2, 1, TestPeer.SECRET);
         byte[] damaged = RawPeer.frames("fine".getBytes(StandardCharsets.ISO_8859_1));
@@ -369,8 +366,8 @@ class NettyPeerTransportTest {
   @Test
   void frameAboveTheLimit_closesTheLink() throws IOException {
     try (TestPeer one = peer(1)) {
-      one.transport.start(
-          new Membership(0, List.of(TestPeer.member(1, 0), TestPeer.member(2, 1))), one);
+      one.start(
+          new Membership(0, List.of(TestPeer.member(1, 0), TestPeer.member(2, 1))));
       try (RawPeer raw = new RawPeer(one.address)) {
         raw.authenticate(2, 1, TestPeer.SECRET);
         raw.write(new byte[] {0x7F, -1, -1, -1, 0, 0, 0, 0});
@@ -447,8 +444,8 @@ class NettyPeerTransportTest {
               List.of(
                   new Member(1, true, 0, "localhost", one.address.getPort()),
                   new Member(2, true, 0, "localhost", two.address.getPort())));
-      one.transport.start(membership, one);
-      two.transport.start(membership, two);
+      one.start(membership);
+      two.start(membership);
       one.expect("up 2");
       two.expect("up 1");
     }
@@ -465,8 +462,8 @@ class NettyPeerTransportTest {
                   new Member(1, true, 0, "no-such-host.invalid", 1),
                   TestPeer.member(2, two.address.getPort()),
                   TestPeer.member(3, three.address.getPort())));
-      two.transport.start(membership, two);
-      three.transport.start(membership, three);
+      two.start(membership);
+      three.start(membership);
       two.expect("up 3");
       three.expect("up 2");
     }

@@ -1,5 +1,6 @@
 package io.quorate.server.zookeeper.config;
 
+import io.quorate.server.config.ServerLine;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ConfigKey;
@@ -91,7 +92,10 @@ public final class ZooCfg {
 
   private final List<ConfigProblem> problems = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
-  private List<ZooCfgServer> servers = List.of();
+  private List<ServerLine> servers = List.of();
+
+  /** The keys of the servers in the file, such as {@code server.1}, by their ids in Quorate. */
+  private final Map<Integer, String> serverKeys = new TreeMap<>();
 
   /** The ids of the servers in Quorate, by their ids in the file. */
   private final Map<Long, Integer> ids = new HashMap<>();
@@ -292,7 +296,7 @@ public final class ZooCfg {
 
   // --- who and where -----------------------------------------------------------------------------
 
-  private List<ZooCfgServer> readServers() {
+  private List<ServerLine> readServers() {
     TreeMap<String, String> lines = new TreeMap<>(cfg.values());
     String dynamic = take("dynamicConfigFile");
     if (dynamic != null) {
@@ -315,15 +319,16 @@ public final class ZooCfg {
       }
     }
     numberServers(keys);
-    List<ZooCfgServer> found = new ArrayList<>();
+    List<ServerLine> found = new ArrayList<>();
     keys.forEach(
         (id, key) -> {
           String line = Invariant.present(lines.get(key), "every key has a value");
           int number = Invariant.present(ids.get(id), "every id has a number");
           try {
-            found.add(ZooCfgServer.parse(key, number, line));
+            found.add(ServerLine.parse(number, line));
+            serverKeys.put(number, key);
           } catch (IllegalArgumentException e) {
-            wrong(key, ZooCfgServer.EXPECTED, "\"" + line + "\"");
+            wrong(key, ServerLine.EXPECTED, "\"" + line + "\"");
           }
         });
     found.sort(Comparator.comparingInt(server -> server.peer().id()));
@@ -362,7 +367,7 @@ public final class ZooCfg {
     if (servers.size() <= 1) {
       ours = servers.isEmpty() ? 1 : servers.get(0).peer().id();
     } else if (ours == null) {
-      String all = String.join(", ", servers.stream().map(ZooCfgServer::key).toList());
+      String all = String.join(", ", serverKeys.values());
       wrong("myid", "the number of this server in " + file + ", one of " + all, "\"" + id + "\"");
       ours = servers.get(0).peer().id();
     }
@@ -373,30 +378,36 @@ public final class ZooCfg {
    * Returns the server with an address that other servers can use. Many files contain 0.0.0.0 for
    * their own server.
    */
-  private ZooCfgServer withAddress(ZooCfgServer server, boolean isSelf) {
-    if (!server.isAnywhere()) {
+  private ServerLine withAddress(ServerLine server, boolean isSelf) {
+    PeerAddress peer = server.peer();
+    if (!peer.address().isWildcard()) {
       return server;
     }
     if (!isSelf && servers.size() > 1) {
       wrong(
-          server.key(),
+          keyOf(server),
           "a name or an address at which this server reaches the other one",
-          server.peer().address().host());
+          peer.address().host());
     }
     String name = servers.size() == 1 ? "" : hostName.get();
-    return server.at(name.isEmpty() ? LOOPBACK : name);
+    HostPort address = new HostPort(name.isEmpty() ? LOOPBACK : name, peer.address().port());
+    return server.with(new PeerAddress(peer.id(), address, peer.observer()));
+  }
+
+  private String keyOf(ServerLine server) {
+    return Invariant.present(serverKeys.get(server.id()), "every server has a key");
   }
 
   private void readPlaces() {
     String id = Invariant.present(given.get("server.id"), "readId gives it").text();
     boolean everywhere = "true".equalsIgnoreCase(take("quorumListenOnAllIPs"));
-    ZooCfgServer self = null;
-    List<ZooCfgServer> reachable = new ArrayList<>();
-    for (ZooCfgServer server : servers) {
+    ServerLine self = null;
+    List<ServerLine> reachable = new ArrayList<>();
+    for (ServerLine server : servers) {
       boolean isSelf = String.valueOf(server.peer().id()).equals(id);
-      ZooCfgServer named = withAddress(server, isSelf);
+      ServerLine named = withAddress(server, isSelf);
       self = isSelf ? named : self;
-      everywhere |= isSelf && server.isAnywhere();
+      everywhere |= isSelf && server.peer().address().isWildcard();
       reachable.add(named);
     }
     servers = reachable;
@@ -409,23 +420,23 @@ public final class ZooCfg {
       HostPort place = self.peer().address();
       everywhere &= servers.size() > 1; // a single server needs no remote connections
       give("ensemble.servers", all, "server.*");
-      give("peer.bind", everywhere ? ALL_ADDRESSES : place.host(), self.key());
-      give("peer.port", String.valueOf(place.port()), self.key());
+      give("peer.bind", everywhere ? ALL_ADDRESSES : place.host(), keyOf(self));
+      give("peer.port", String.valueOf(place.port()), keyOf(self));
       notes.add("each server uses only the first of its two ports for other servers: " + place);
     }
-    readClientPlace(self);
+    readClientPlace(self == null ? null : self.client());
   }
 
   private static String join(List<String> servers) {
     return String.join(", ", servers);
   }
 
-  private void readClientPlace(@Nullable ZooCfgServer self) {
+  private void readClientPlace(@Nullable HostPort inServerLine) {
     String port = take("clientPort");
     String host = take("clientPortAddress");
-    if (port == null && self != null && self.clientPort() != 0) {
-      port = String.valueOf(self.clientPort());
-      host = self.clientHost();
+    if (port == null && inServerLine != null && inServerLine.port() != 0) {
+      port = String.valueOf(inServerLine.port());
+      host = inServerLine.host();
     }
     if (port != null) {
       give("client.port", port, "clientPort");
@@ -487,6 +498,7 @@ public final class ZooCfg {
         READ_ONLY_MODE,
         "zookeeper.read.only",
         value -> value.equalsIgnoreCase("true") ? "on" : "off");
+    map("reconfigEnabled", "zookeeper.reconfig", value -> value.equalsIgnoreCase("true") ? "on" : "off");
     String enforceQuota = take("enforceQuota");
     give(
         "zookeeper.enforce.quota",
@@ -517,9 +529,9 @@ public final class ZooCfg {
    */
   private void giveClientAddresses() {
     long local = servers.stream().filter(one -> one.peer().address().isLoopback()).count();
-    boolean all = servers.stream().allMatch(server -> server.clientPort() != 0);
+    boolean all = servers.stream().allMatch(server -> server.client() != null && server.client().port() != 0);
     if (!servers.isEmpty() && all && (local == 0 || local == servers.size())) {
-      List<String> places = servers.stream().map(ZooCfgServer::clientAddress).toList();
+      List<String> places = servers.stream().map(one -> one.id() + "@" + one.reachableClient()).toList();
       give("zookeeper.client.addresses", join(places), "server.*");
     }
   }

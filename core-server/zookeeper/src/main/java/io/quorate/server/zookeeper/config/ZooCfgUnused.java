@@ -89,7 +89,6 @@ final class ZooCfgUnused {
           unused(
               "access control lists always apply, so a client that relied on this gets NoAuth",
               "skipACL"),
-          unused("the servers of an ensemble can't be changed yet", "reconfigEnabled"),
           unused("it only concerns how ZooKeeper works inside", "jute.maxbuffer.extrasize"),
           unused(
               "there is no such setting, data has at most 1 MiB; larger znodes must be split or"

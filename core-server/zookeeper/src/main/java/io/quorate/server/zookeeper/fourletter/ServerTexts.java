@@ -68,11 +68,11 @@ final class ServerTexts {
   }
 
   /** Returns the mode. ZooKeeper calls a server without peers standalone, not leader. */
-  private String mode(ServerView server, ServerMessage.Status status) {
+  private static String mode(ServerView server, ServerMessage.Status status) {
     if (server.service() == ServerView.Service.READ_ONLY) {
       return "read-only";
     }
-    return info.config().ensemble().servers().size() == 1 ? "standalone" : status.role();
+    return status.peers().isEmpty() ? "standalone" : status.role();
   }
 
   /** Counts the open files first, which can take long with many connections. */
@@ -109,7 +109,7 @@ final class ServerTexts {
     line(text, "watch_count", status.watches());
     line(text, "approximate_data_size", server.state().stateBytes());
     line(text, "uptime", status.uptimeMillis());
-    line(text, "quorum_size", voters());
+    line(text, "quorum_size", voters(status));
     if (status.role().equals("leader")) {
       peers(status.peers(), text);
       List<Integer> sizes = proposalSizes(server);
@@ -127,8 +127,9 @@ final class ServerTexts {
     };
   }
 
-  private long voters() {
-    return info.config().ensemble().servers().stream().filter(one -> !one.observer()).count();
+  private static long voters(ServerMessage.Status status) {
+    long others = status.peers().stream().filter(peer -> peer.role().equals("voter")).count();
+    return others + (status.role().equals("observer") ? 0 : 1);
   }
 
   private static void peers(List<ServerMessage.PeerStatus> peers, StringBuilder text) {

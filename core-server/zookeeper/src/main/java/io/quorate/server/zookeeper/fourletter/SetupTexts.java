@@ -1,6 +1,6 @@
 package io.quorate.server.zookeeper.fourletter;
 
-import io.quorate.server.config.EnsembleText;
+import io.quorate.server.request.ServerView;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.transport.client.ServerInfo;
 import java.util.List;
@@ -40,13 +40,17 @@ final class SetupTexts {
     line(text, "minSessionTimeout", config.client().sessionTimeoutMin().toMillis());
     line(text, "maxSessionTimeout", config.client().sessionTimeoutMax().toMillis());
     line(text, "serverId", config.serverId());
-    if (config.ensemble().servers().size() > 1) {
-      line(text, "electionPort", 0); // there is none
-      line(text, "quorumPort", config.ensemble().port());
-      line(text, "peerType", config.self().observer() ? 1 : 0);
-      text.append("membership: \n").append(EnsembleText.of(config));
-    }
     return text.toString();
+  }
+
+  /** Writes the end of {@code conf}, which a single server does not have. */
+  static void membership(ServerInfo info, ServerView server, StringBuilder text) {
+    if (server.members().servers().size() > 1) {
+      line(text, "electionPort", 0); // there is none
+      line(text, "quorumPort", info.config().ensemble().port());
+      line(text, "peerType", server.status().role().equals("observer") ? 1 : 0);
+      text.append("membership: \n").append(server.members());
+    }
   }
 
   static String dirs(ServerInfo info) {

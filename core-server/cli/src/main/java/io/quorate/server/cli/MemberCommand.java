@@ -1,0 +1,281 @@
+package io.quorate.server.cli;
+
+import java.util.ArrayList;
+import io.quorate.client.BadArgumentsException;
+import io.quorate.client.BadVersionException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import io.quorate.server.config.HostPort;
+import java.util.LinkedHashSet;
+import java.util.List;
+import io.quorate.client.NoAuthException;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import io.quorate.server.config.PeerAddress;
+import java.util.function.Predicate;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateClientBuilder;
+import io.quorate.server.config.ServerLine;
+import io.quorate.server.config.ServerList;
+import io.quorate.client.ServerStatus;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * {@code quorate member}. A change is one write to {@code /zookeeper/config}. The leader carries it
+ * out, and the status of the servers shows how far it has come.
+ */
+@Command(
+    name = "member",
+    description = {
+      "Lists and changes the servers of a running ensemble.",
+      "A change needs the role admin, or a connection through loopback to a server without"
+          + " authentication. See docs/operations/members.md."
+    },
+    synopsisSubcommandLabel = "<list|add|promote|remove|replace>")
+final class MemberCommand {
+  private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+  private static final String SERVER = "ID@HOST:PORT, with the port for other servers.";
+  private static final String CLIENT =
+      "Address at which clients reach the new server. Required if the members have one.";
+
+  private final QuorateCommand quorate;
+  private @Nullable QuorateClient connected;
+
+  MemberCommand(QuorateCommand quorate) {
+    this.quorate = quorate;
+  }
+
+  @Command(name = "list", description = "Prints the members with their roles and progress.")
+  void list() throws InterruptedException {
+    TextTable.lines(await(read(), now -> true).table()).forEach(quorate::print);
+  }
+
+  @Command(
+      name = "add",
+      description = {
+        "Adds a server as a learner. It begins to vote when it has caught up.",
+        "The server may be started before or after this command."
+      })
+  void add(
+      @Parameters(paramLabel = "SERVER", description = SERVER + " With :observer, it never votes.")
+          String server,
+      @Option(names = "--client", paramLabel = "HOST:PORT", description = CLIENT)
+          @Nullable String client)
+      throws InterruptedException {
+    PeerAddress peer = PeerAddress.parse(server);
+    ServerList before = read();
+    announce(peer.id(), before, write(before, withNew(before, peer, client)));
+  }
+
+  @Command(
+      name = "promote",
+      description = {
+        "Makes an observer a voter, and waits until it votes.",
+        "For a learner, it only waits. Give a server with much data a longer --timeout."
+      })
+  void promote(@Parameters(paramLabel = "ID") int id) throws InterruptedException {
+    ServerList before = read();
+    ServerLine server = require(before, id);
+    ServerList wanted = write(before, before.with(server.with(new PeerAddress(id, server.peer().address()))));
+    Members members = await(wanted, now -> now.votes(id) && !now.hasSurplusVoters());
+    quorate.print("Server " + id + " votes. " + members.summary());
+  }
+
+  @Command(
+      name = "remove",
+      description = "Removes a server, and waits until it has left. The server then stops by itself.")
+  void remove(@Parameters(paramLabel = "ID") int id) throws InterruptedException {
+    ServerList before = read();
+    Members members = await(before, now -> true);
+    if (!members.contains(id)) { // else an earlier removal may still be under way
+      require(before, id);
+    }
+    if (members.isLearner(id) && !members.leavingVoters().isEmpty()) {
+      throw new CommandFailure(
+          ExitCodes.FAILED,
+          "the voters %s wait for a learner to replace them, and would leave as well. To keep one, run quorate member replace %d ID@HOST:PORT with its id and address"
+              .formatted(members.leavingVoters(), id));
+    }
+    ServerList wanted = write(before, before.without(id));
+    // The server that answers may be the one that stops.
+    boolean askedItself = members.status().serverId() == id;
+    Members after = poll(wanted, now -> !now.contains(id), askedItself);
+    quorate.print("Server " + id + " is removed." + (after == null ? "" : " " + after.summary()));
+    printSetting(wanted.peers(), "Update the configuration of the remaining servers:");
+  }
+
+  @Command(
+      name = "replace",
+      description = {
+        "Adds a server in place of another one, and with its role.",
+        "A voter is removed when the new server has caught up and votes."
+      })
+  void replace(
+      @Parameters(index = "0", paramLabel = "ID", description = "The server that leaves.") int id,
+      @Parameters(index = "1", paramLabel = "SERVER", description = SERVER) String server,
+      @Option(names = "--client", paramLabel = "HOST:PORT", description = CLIENT)
+          @Nullable String client)
+      throws InterruptedException {
+    PeerAddress given = PeerAddress.parse(server);
+    if (given.id() == id) {
+      throw new IllegalArgumentException(
+          "the new server needs another id than %d, so that it can catch up before it votes".formatted(id));
+    }
+    ServerList before = read();
+    boolean observer = require(before, id).peer().observer() || given.observer();
+    PeerAddress peer = new PeerAddress(given.id(), given.address(), observer);
+    announce(peer.id(), before, write(before, withNew(before, peer, client).without(id)));
+  }
+
+  private static ServerLine require(ServerList list, int id) {
+    ServerLine server = list.server(id);
+    if (server == null) {
+      throw new CommandFailure(
+          ExitCodes.FAILED, "server %d is not a member; the members are %s".formatted(id, list.peers()));
+    }
+    return server;
+  }
+
+  private static ServerList withNew(ServerList list, PeerAddress peer, @Nullable String client) {
+    ServerLine existing = list.server(peer.id());
+    if (existing != null && !existing.peer().equals(peer)) {
+      throw new CommandFailure(
+          ExitCodes.FAILED, "the id is taken by " + existing.peer() + "; choose a new one");
+    }
+    // Curator would connect only to those servers whose addresses it finds.
+    boolean othersHaveOne = list.servers().stream().anyMatch(server -> server.client() != null);
+    if (othersHaveOne && client == null) {
+      throw new IllegalArgumentException(
+          "--client is missing; the other members have addresses for clients");
+    }
+    if (!othersHaveOne && client != null) {
+      throw new IllegalArgumentException(
+          "--client is not allowed, because the other members have no addresses for clients");
+    }
+    return list.with(new ServerLine(peer, 0, client == null ? null : HostPort.parse(client)));
+  }
+
+  /** Waits until a new server is a member, and says how to start it. */
+  private void announce(int id, ServerList before, ServerList wanted) throws InterruptedException {
+    Members members = await(wanted, now -> now.contains(id));
+    ServerLine server = require(wanted, id);
+    quorate.print(
+        server.peer().observer()
+            ? "Server " + id + " is an observer."
+            : "Server %d votes when it has caught up. To wait for that: quorate member promote %d"
+                .formatted(id, id));
+    // The list needs the present voters, or the server could found an ensemble of its own.
+    ServerList listed = before.with(server);
+    printSetting(listed.peers(), "Start it with an empty data directory, server.id = " + id + " and:");
+    members.leavingVoters().stream()
+        .filter(voter -> listed.server(voter) == null)
+        .forEach(voter -> quorate.print("Add server " + voter + " to this list. It still votes."));
+  }
+
+  private void printSetting(List<PeerAddress> servers, String instruction) {
+    quorate.print(instruction);
+    quorate.print("  ensemble.servers = " + PeerAddress.print(servers));
+  }
+
+  private QuorateClient client() throws InterruptedException {
+    if (connected == null) {
+      connected = quorate.client.connect();
+    }
+    return connected;
+  }
+
+  private ServerList read() throws InterruptedException {
+    client().sync();
+    byte[] text = Objects.requireNonNull(client().get(ServerList.PATH).data());
+    return ServerList.parse(new String(text, UTF_8));
+  }
+
+  /** Stores the new list, and returns it. */
+  private ServerList write(ServerList before, ServerList after) throws InterruptedException {
+    try {
+      if (!after.equals(before)) {
+        client().set(ServerList.PATH, after.requireValid().toBytes());
+      }
+      return after;
+    } catch (BadVersionException e) {
+      throw new CommandFailure(
+          ExitCodes.FAILED, "somebody else has just changed the members; check them and try again");
+    } catch (NoAuthException e) {
+      throw new CommandFailure(
+          ExitCodes.FAILED,
+          "a change of the members needs the role admin (auth.admins), or a connection through"
+              + " loopback to a server without authentication");
+    } catch (BadArgumentsException e) {
+      throw new CommandFailure(
+          ExitCodes.FAILED, "members on other machines need peer.secret or peer.tls on all servers");
+    }
+  }
+
+  private Members await(ServerList wanted, Predicate<Members> done) throws InterruptedException {
+    return Objects.requireNonNull(poll(wanted, done, false));
+  }
+
+  /**
+   * Waits until a server that serves reports the expected members.
+   *
+   * @param endsWithSilence whether to return null if no server answers
+   */
+  private @Nullable Members poll(ServerList wanted, Predicate<Members> done, boolean endsWithSilence)
+      throws InterruptedException {
+    long endNanos = System.nanoTime() + quorate.client.timeout.toNanos();
+    while (true) {
+      List<String> problems = new ArrayList<>();
+      ServerStatus status = bestStatus(wanted, problems);
+      Members members = status != null && status.serving() ? new Members(wanted, status) : null;
+      if (members != null ? done.test(members) : status == null && endsWithSilence) {
+        return members;
+      }
+      if (System.nanoTime() - endNanos >= 0) {
+        throw new CommandFailure(
+            ExitCodes.UNAVAILABLE,
+            members == null
+                ? "cannot see the members: " + String.join("; ", problems)
+                : "the change is stored, but not complete yet. The ensemble continues with it.\n"
+                    + String.join("\n", TextTable.lines(members.table())));
+      }
+      TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
+    }
+  }
+
+  /** Asks all known servers. Prefers the leader, then a server that serves; null if none answers. */
+  private @Nullable ServerStatus bestStatus(ServerList wanted, List<String> problems) throws InterruptedException {
+    Set<String> addresses = new LinkedHashSet<>(List.of(quorate.client.servers.split("\\s*,\\s*")));
+    wanted.servers().stream()
+        .map(ServerLine::reachableClient)
+        .filter(Objects::nonNull)
+        .forEach(address -> addresses.add(address.toString()));
+    QuorateClientBuilder builder = quorate.client.builder().requestTimeout(STATUS_TIMEOUT);
+    List<CompletableFuture<ServerStatus>> requests =
+        addresses.stream()
+            .flatMap(server -> StatusCommand.addressesOf(server).values().stream())
+            .map(builder::statusAsync)
+            .toList();
+    ServerStatus best = null;
+    for (CompletableFuture<ServerStatus> request : requests) {
+      try {
+        ServerStatus status = request.get();
+        if (!status.serving()) {
+          problems.add("server " + status.serverId() + " " + status.reason());
+        } else if (status.role().equals("leader")) {
+          return status;
+        }
+        best = best == null || status.serving() ? status : best;
+      } catch (ExecutionException e) {
+        problems.add(String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
+      }
+    }
+    return best;
+  }
+}

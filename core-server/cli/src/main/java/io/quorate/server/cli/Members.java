@@ -1,0 +1,115 @@
+package io.quorate.server.cli;
+
+import java.util.ArrayList;
+import io.quorate.server.config.HostPort;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import io.quorate.server.config.ServerLine;
+import io.quorate.server.config.ServerList;
+import io.quorate.client.ServerStatus;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import io.quorate.data.Zxid;
+
+/**
+ * Compares the wanted members with those that a server reports.
+ *
+ * @param status of a server that serves. Only the leader knows how far the others are
+ */
+record Members(ServerList wanted, ServerStatus status) {
+
+  boolean contains(int id) {
+    return id == status.serverId() || peer(id) != null;
+  }
+
+  boolean votes(int id) {
+    ServerStatus.Peer peer = peer(id);
+    return id == status.serverId()
+        ? !status.role().equals("observer")
+        : peer != null && peer.role().equals("voter");
+  }
+
+  boolean isLearner(int id) {
+    ServerLine server = wanted.server(id);
+    return server != null && !server.peer().observer() && !votes(id);
+  }
+
+  List<Integer> leavingVoters() {
+    return ids().stream().filter(id -> votes(id) && wanted.server(id) == null).toList();
+  }
+
+  /** Returns whether the leader is about to demote or remove a voter. */
+  boolean hasSurplusVoters() {
+    return voters() > wanted.peers().stream().filter(peer -> !peer.observer()).count();
+  }
+
+  private ServerStatus.@Nullable Peer peer(int id) {
+    return status.peers().stream().filter(peer -> peer.serverId() == id).findFirst().orElse(null);
+  }
+
+  private SortedSet<Integer> ids() {
+    SortedSet<Integer> ids = new TreeSet<>(Set.of(status.serverId()));
+    status.peers().forEach(peer -> ids.add(peer.serverId()));
+    wanted.servers().forEach(server -> ids.add(server.id()));
+    return ids;
+  }
+
+  private long voters() {
+    return ids().stream().filter(this::votes).count();
+  }
+
+  String summary() {
+    return "Voters: %d, of which %d may fail.".formatted(voters(), (voters() - 1) / 2);
+  }
+
+  /** Returns the headings, and a row for each server. */
+  List<List<String>> table() {
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("ID", "ROLE", "PEER", "CLIENT", "STATE"));
+    for (int id : ids()) {
+      ServerLine server = wanted.server(id);
+      HostPort client = server == null ? null : server.reachableClient();
+      rows.add(
+          List.of(
+              String.valueOf(id),
+              role(id, server),
+              server == null ? "-" : server.peer().address().toString(),
+              client == null ? "-" : client.toString(),
+              state(id)));
+    }
+    return rows;
+  }
+
+  private String role(int id, @Nullable ServerLine server) {
+    if (server == null) {
+      return "leaving";
+    }
+    if (votes(id)) {
+      return "voter";
+    }
+    return isLearner(id) ? "learner" : "observer";
+  }
+
+  private String state(int id) {
+    if (id == status.leaderId()) {
+      return "leader";
+    }
+    if (id == status.serverId()) {
+      return "up";
+    }
+    ServerStatus.Peer peer = peer(id);
+    if (peer == null || !peer.linkUp()) {
+      return "not connected";
+    }
+    if (status.leaderId() != status.serverId()) {
+      return "up";
+    }
+    return switch (peer.state()) {
+      case "snapshot" -> "receives a snapshot";
+      case "stream" ->
+          "up, has %s of %s".formatted(Zxid.format(peer.matchZxid()), Zxid.format(status.committedZxid()));
+      default -> "connected, but does not follow; see its log";
+    };
+  }
+}

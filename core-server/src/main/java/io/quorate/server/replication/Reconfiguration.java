@@ -1,0 +1,127 @@
+package io.quorate.server.replication;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
+
+/**
+ * Plans the steps from the current members to those that an operator wants. Each step is one
+ * membership entry.
+ *
+ * <ol>
+ *   <li>Add the new servers as observers, and remove the observers that are not wanted.
+ *   <li>Promote one observer that should vote (a learner), once it has caught up.
+ *   <li>Demote one voter, once enough others vote.
+ * </ol>
+ *
+ * <p>A step changes at most one voter, so each majority before it overlaps each majority after it
+ * (Ongaro, Consensus: Bridging Theory and Practice, section 4.1). A voter changes only if a majority
+ * of the resulting voters has caught up, so that no step stops the writes.
+ */
+final class Reconfiguration {
+  /** Removed servers are forgotten when the wanted members have not changed for a day. */
+  private static final long REMOVED_KEPT_MILLIS = 24 * 60 * 60 * 1_000L;
+
+  private final NodeState node;
+  private final Followers followers;
+
+  /** A follower with this entry has caught up. It is the commit point of a moment ago. */
+  private long recentZxid;
+
+  private long nextSampleNanos;
+
+  Reconfiguration(NodeState node, Followers followers) {
+    this.node = node;
+    this.followers = followers;
+    nextSampleNanos = node.now();
+  }
+
+  /** Returns the membership after the next step; null if none is needed or possible now. */
+  @Nullable Membership nextStep(Input.Reconfigure wish, long logTimeMillis) {
+    if (node.now() - nextSampleNanos >= 0) {
+      recentZxid = node.log.committedZxid();
+      nextSampleNanos = node.now() + lagNanosMax();
+    }
+    Membership current = node.membership();
+    Membership wanted = wish.wanted();
+    boolean forgetsRemoved = logTimeMillis - wish.sinceMillis() > REMOVED_KEPT_MILLIS;
+    Membership next = withWantedObservers(current, wanted, forgetsRemoved);
+    if (!next.equals(current)) {
+      return next;
+    }
+    return Stream.concat(promotions(current, wanted), demotions(current, wanted))
+        .filter(this::hasWorkingMajority)
+        .findFirst()
+        .orElse(null);
+  }
+
+  private long lagNanosMax() {
+    return node.config.electionTimeoutMinNanos() / 2;
+  }
+
+  /** Makes all changes that do not affect a majority, which includes new addresses. */
+  private static Membership withWantedObservers(
+      Membership current, Membership wanted, boolean forgetsRemoved) {
+    List<Member> members = new ArrayList<>();
+    List<Member> removed = new ArrayList<>(forgetsRemoved ? List.of() : current.removed());
+    for (Member server : wanted.members()) {
+      Member member = current.member(server.id());
+      members.add(member == null ? server.demoted() : member.withAddressOf(server));
+      removed.removeIf(former -> former.id() == server.id());
+    }
+    for (Member member : current.members()) {
+      if (wanted.member(member.id()) == null) {
+        (member.voter() ? members : removed).add(member);
+      }
+    }
+    return new Membership(current.zxid(), members, true, removed);
+  }
+
+  private Stream<Membership> promotions(Membership current, Membership wanted) {
+    return current.members().stream()
+        .filter(member -> !member.voter() && wanted.isVoter(member.id()) && hasCaughtUp(member))
+        .map(learner -> current.with(learner.promoted(incarnationOf(learner))));
+  }
+
+  /** Servers that are behind come first. The leader comes last, because it has to hand over. */
+  private Stream<Membership> demotions(Membership current, Membership wanted) {
+    if (current.voterCount() <= wanted.voterCount()) {
+      return Stream.empty();
+    }
+    return current.members().stream()
+        .filter(member -> member.voter() && !wanted.isVoter(member.id()))
+        .sorted(Comparator.comparing(this::hasCaughtUp).thenComparing(this::isLeader))
+        .map(voter -> current.with(voter.demoted()));
+  }
+
+  private boolean hasWorkingMajority(Membership next) {
+    long working =
+        next.members().stream()
+            .filter(member -> hasCaughtUp(member) && next.counts(member.id(), incarnationOf(member)))
+            .count();
+    return working >= next.majority();
+  }
+
+  private boolean hasCaughtUp(Member member) {
+    if (isLeader(member)) {
+      return true;
+    }
+    Progress follower = followers.get(member.id());
+    return follower.mode == PeerStatus.Sync.STREAM
+        && !follower.lostData
+        && follower.matchedZxid >= recentZxid
+        && node.now() - follower.heardNanos < lagNanosMax();
+  }
+
+  private long incarnationOf(Member member) {
+    return isLeader(member)
+        ? node.hardState.durable().incarnation()
+        : followers.get(member.id()).incarnation;
+  }
+
+  private boolean isLeader(Member member) {
+    return member.id() == node.id();
+  }
+}

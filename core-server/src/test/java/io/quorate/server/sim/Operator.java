@@ -1,0 +1,237 @@
+package io.quorate.server.sim;
+
+import java.util.BitSet;
+import io.quorate.server.statemachine.ApplyResult;
+import java.util.ArrayList;
+import java.nio.ByteBuffer;
+import io.quorate.protocol.message.ClientMessage;
+import io.quorate.server.statemachine.Command;
+import io.quorate.server.request.ConfigZnode;
+import io.quorate.server.config.HostPort;
+import java.util.stream.IntStream;
+import java.util.List;
+import io.quorate.server.replication.Member;
+import io.quorate.server.replication.Membership;
+import io.quorate.protocol.NativeCodec;
+import io.quorate.data.OpResult;
+import io.quorate.server.config.PeerAddress;
+import io.quorate.protocol.ProtocolException;
+import io.quorate.server.config.ServerLine;
+import io.quorate.server.config.ServerList;
+import io.quorate.protocol.message.ServerMessage;
+import java.util.stream.Stream;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import io.quorate.data.WriteOp;
+
+/**
+ * Changes the members as {@code quorate member} does, and provides the machines. It also knows how
+ * many disks the ensemble may lose while its members change.
+ */
+final class Operator extends Checker {
+  static final int ID = SimConfig.CLIENT_ID_BASE + 98;
+
+  private static final int PORT = 2888;
+
+  private final Simulation simulation;
+  private final Xoshiro256 random;
+
+  /** The newest committed list. */
+  private ServerList wanted;
+
+  /** Lists that may still be committed, or from which a step of the leader may be under way. */
+  private final List<ServerList> open = new ArrayList<>();
+
+  private final BitSet everVoters = new BitSet();
+
+  Operator(Simulation simulation, SimConfig config) {
+    super("R32");
+    this.simulation = simulation;
+    random = simulation.world().random("operator");
+    wanted =
+        new ServerList(
+            IntStream.rangeClosed(1, config.servers() - config.spares())
+                .mapToObj(id -> line(id, config.isVoter(id)))
+                .toList(),
+            0);
+    noteVoters();
+  }
+
+  private void noteVoters() {
+    wanted.peers().stream().filter(peer -> !peer.observer()).forEach(peer -> everVoters.set(peer.id()));
+  }
+
+  boolean wasEverWantedAsVoter(int id) {
+    return everVoters.get(id);
+  }
+
+  private static ServerLine line(int id, boolean voter) {
+    return new ServerLine(new PeerAddress(id, new HostPort("127.0.0." + id, PORT), !voter), 0, null);
+  }
+
+  Membership wanted() {
+    return ConfigZnode.membershipOf(wanted.peers());
+  }
+
+  /** Returns what a configuration file should list now: the present and the future members. */
+  Membership configuration(int self) {
+    ServerList all = wanted.server(self) == null ? wanted.with(line(self, false)) : wanted;
+    for (Member member : simulation.ghost().members().members()) {
+      if (member.voter() || all.server(member.id()) == null) {
+        all = all.with(line(member.id(), member.voter()));
+      }
+    }
+    return ConfigZnode.membershipOf(all.peers());
+  }
+
+  boolean hasChanged() {
+    return wanted.version() != 0;
+  }
+
+  /** Whether the committed members are the wanted ones. */
+  boolean isDone() {
+    return simulation.ghost().members().isConfiguredLike(wanted());
+  }
+
+  /** The smallest number of voters that the ensemble has now, or may have soon. */
+  int fewestVoters() {
+    int voters = Math.min(simulation.ghost().members().voterCount(), votersIn(wanted));
+    for (ServerList list : open) {
+      voters = Math.min(voters, votersIn(list));
+    }
+    return voters;
+  }
+
+  private static int votersIn(ServerList list) {
+    int voters = 0;
+    for (ServerLine server : list.servers()) {
+      voters += server.peer().observer() ? 0 : 1;
+    }
+    return voters;
+  }
+
+  /** Whether a server votes, or may do so soon. */
+  boolean mayVote(int id) {
+    return simulation.ghost().members().isVoter(id)
+        || Stream.concat(Stream.of(wanted), open.stream())
+            .map(list -> list.server(id))
+            .anyMatch(server -> server != null && !server.peer().observer());
+  }
+
+  /** Asks one server for a random change, unless too many disks are lost for the new members. */
+  void change(int server, Xoshiro256 draw) {
+    ServerList next = wanted;
+    do {
+      next = edited(next, draw);
+    } while (draw.chance(1, 3));
+    int voters = votersIn(next);
+    if (voters > 0 && !next.equals(wanted) && simulation.mayHaveVoters(voters)) {
+      open.add(next);
+      new Request(server, next);
+    }
+  }
+
+  private ServerList edited(ServerList list, Xoshiro256 draw) {
+    int id = 1 + draw.below(simulation.machines().size());
+    ServerLine server = list.server(id);
+    int spare = firstSpare(list);
+    if (server == null) {
+      return list.with(line(id, draw.chance(3, 4)));
+    }
+    if (spare != 0 && draw.chance(1, 2)) {
+      return list.without(id).with(line(spare, !server.peer().observer()));
+    }
+    boolean isSmall = votersIn(list) <= 3;
+    if (server.peer().observer() ? draw.chance(2, 3) : isSmall && draw.chance(2, 3)) {
+      return spare != 0 && !server.peer().observer() ? list.with(line(spare, true)) : list.with(line(id, true));
+    }
+    return draw.chance(1, 3) ? list.with(line(id, false)) : list.without(id);
+  }
+
+  private int firstSpare(ServerList list) {
+    return simulation.machines().stream()
+        .mapToInt(Machine::id)
+        .filter(id -> list.server(id) == null)
+        .findFirst()
+        .orElse(0);
+  }
+
+  @Override
+  void committed(int leader, long zxid, Command command, ApplyResult result) {
+    if (command instanceof Command.Write write
+        && write.op().path().equals(ServerList.PATH)
+        && result.answer() instanceof OpResult.DataSet
+        && result.answerZxid() == zxid) {
+      String text = new String(write.op().data(), UTF_8);
+      ServerList list = ServerList.parse(text.substring(text.indexOf('\n')));
+      require(
+          list.version() == wanted.version(),
+          leader,
+          "a change of version %x has replaced version %x",
+          list.version(),
+          wanted.version());
+      open.add(wanted);
+      wanted = new ServerList(list.servers(), zxid);
+      noteVoters();
+    }
+  }
+
+  /** A membership entry was committed. */
+  void changed(int leader, Membership before, Membership after) {
+    int changedVoters = 0;
+    for (Machine machine : simulation.machines()) {
+      int id = machine.id();
+      if (before.isVoter(id) != after.isVoter(id)) {
+        changedVoters++;
+        mark(after.isVoter(id) ? Mark.PROMOTED : id == leader ? Mark.LEADER_DEMOTED : Mark.DEMOTED);
+      }
+      if (before.member(id) == null && after.member(id) != null) {
+        mark(Mark.ADDED);
+        machine.replaceByNewOne(random.between(1, 500) * SimConfig.MILLI);
+      }
+    }
+    require(changedVoters <= 1, leader, "one entry changes %d voters", changedVoters);
+    if (isDone() && after.zxid() > wanted.version()) {
+      open.removeIf(list -> list.version() != wanted.version());
+    }
+  }
+
+  private void mark(Mark mark) {
+    simulation.world().marks().hit(mark);
+  }
+
+  /** One session that writes one list. It does not try again. */
+  private final class Request implements ClientNetwork.Listener {
+    private final ServerList list;
+    private final ClientNetwork.Connection connection;
+
+    Request(int server, ServerList list) {
+      this.list = list;
+      connection = simulation.clientNetwork().connect(ID, server, this);
+      simulation.world().after(SimConfig.SECOND, connection::closeByClient);
+    }
+
+    @Override
+    public void opened() {
+      send(new ClientMessage.OpenSession(simulation.timeoutNanos() / SimConfig.MILLI, "operator"));
+    }
+
+    @Override
+    public void received(byte[] bytes) {
+      try {
+        if (NativeCodec.decodeServer(ByteBuffer.wrap(bytes)) instanceof ServerMessage.SessionOpened) {
+          WriteOp op = new WriteOp.SetData(ServerList.PATH, list.toBytes(), WriteOp.ANY_VERSION);
+          send(new ClientMessage.Write(1, 1, 0, op));
+        }
+      } catch (ProtocolException e) {
+        throw new Violation("Z13 OnlyLegalMessages", ID, e.getMessage(), e);
+      }
+    }
+
+    private void send(ClientMessage message) {
+      connection.sendToServer(NativeCodec.encode(message));
+    }
+
+    @Override
+    public void closed(String reason) {}
+  }
+}
