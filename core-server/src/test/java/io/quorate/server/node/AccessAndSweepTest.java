@@ -124,7 +124,7 @@ class AccessAndSweepTest {
     guarded.server(1).restart();
     guarded.awaitServing();
     TestClient client = TestClient.open(guarded, guarded.leader());
-    WriteOp config = TestClient.set("/zookeeper/config", "x");
+    WriteOp config = new WriteOp.SetAcl("/zookeeper/config", Acl.OPEN, WriteOp.ANY_VERSION);
     long before = client.write(config);
     auth(client, "digest", "root:guess");
     long guessed = client.write(config);
@@ -133,7 +133,24 @@ class AccessAndSweepTest {
     guarded.settle();
     assertThat(client.failure(before)).isEqualTo(ErrorCode.NO_AUTH);
     assertThat(client.failure(guessed)).isEqualTo(ErrorCode.NO_AUTH);
-    assertThat(client.result(after)).isInstanceOf(OpResult.DataSet.class);
+    assertThat(client.result(after)).isInstanceOf(OpResult.AclSet.class);
+  }
+
+  @Test
+  void membersWrittenBeforeThePermissionIsApplied_areNotStoredUnchecked() {
+    TestEnsemble guarded = new TestEnsemble(1);
+    guarded.config = guarded.config.with("auth.super.digest", Identity.digest("root", "pw").id());
+    guarded.server(1).crash();
+    guarded.server(1).restart();
+    guarded.awaitServing();
+    TestClient root = TestClient.open(guarded, guarded.leader());
+    TestClient other = TestClient.open(guarded, guarded.leader());
+    auth(root, "digest", "root:pw");
+    guarded.settle();
+    root.write(new WriteOp.SetAcl("/zookeeper/config", Acl.OPEN, WriteOp.ANY_VERSION));
+    long unchecked = other.write(TestClient.set("/zookeeper/config", "x"));
+    guarded.settle();
+    assertThat(other.failure(unchecked)).isEqualTo(ErrorCode.BAD_VERSION);
   }
 
   @Test

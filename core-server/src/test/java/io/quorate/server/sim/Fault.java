@@ -68,6 +68,8 @@ enum Fault {
   ALTERATION(4),
   /** Something else fills disks for a while: below the reserve, or to the last byte. */
   FULL_DISK(6),
+  /** A process receives SIGTERM and starts again. */
+  SHUTDOWN(3),
   /** An operator adds, removes, promotes, demotes or replaces servers. Every run has this. */
   CHANGE_OF_MEMBERS(3);
 

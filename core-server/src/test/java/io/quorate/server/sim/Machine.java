@@ -265,6 +265,9 @@ final class Machine {
   /** A new machine with an empty disk gets its id, and starts after a while. */
   void replaceByNewOne(long delayNanos) {
     spare = true;
+    if (config.faults().upgrade()) {
+      knownVersion = VERSION_UPGRADED; // the version in force may have been raised
+    }
     world.after(0, () -> wipe(0));
     world.after(
         delayNanos,
@@ -533,6 +536,30 @@ final class Machine {
       die(unsynced);
       restartAfter(downTimeNanos);
     }
+  }
+
+  /** As after SIGTERM: ends when the node has departed, or after two seconds. */
+  void shutDown(long downTimeNanos) {
+    if (isUp()) {
+      boolean led = leads();
+      long inLife = life;
+      input(() -> node.depart());
+      endWhenDeparted(inLife, led, world.now() + 2 * SECOND, downTimeNanos);
+    }
+  }
+
+  private void endWhenDeparted(long inLife, boolean led, long untilNanos, long downTimeNanos) {
+    if (life != inLife) {
+      return;
+    }
+    if (!node.hasDeparted() && world.now() < untilNanos) {
+      world.after(5 * MILLI, () -> endWhenDeparted(inLife, led, untilNanos, downTimeNanos));
+      return;
+    }
+    if (led && !leads() && replica.status().serving()) {
+      world.marks().hit(Mark.HANDOVER);
+    }
+    dieAndRestart(false, downTimeNanos);
   }
 
   private void restartAfter(long downTimeNanos) {

@@ -1,5 +1,6 @@
 package io.quorate.server.sim;
 
+import org.junit.jupiter.params.provider.Arguments;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.mutant.Mutant;
@@ -47,9 +48,30 @@ class MutantsTest {
     assertThat(mutant.run(ScriptMain.class, List.of(scripts.split(" ")))).isZero();
   }
 
+  /** These mistakes need a crash within one round trip, which scripts hit and random runs rarely do. */
+  static Stream<Arguments> narrowMistakes() {
+    String directory = "core-server/src/main/java/io/quorate/server/replication/";
+    return Stream.of(
+        Arguments.of(
+            new Mutant("observer-refuses-vote", directory + "Voter.java", "if (free && ", "if (free && node.isVoter() && "),
+            "members-promotion-unknown"),
+        Arguments.of(
+            new Mutant("demoted-voter-does-not-stand", directory + "Looking.java", "(ownVoteCounts() || isBeingDemoted)", "ownVoteCounts()"),
+            "members-demotion-uncommitted"),
+        Arguments.of(
+            new Mutant("learner-forgets-lives", directory + "HardState.java", "self == null || !self.voter() ? 0 :", "self == null ? 0 :"),
+            "members-learner-restarts"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("narrowMistakes")
+  void narrowMistake_turnsItsScriptRed(Mutant mutant, String script) throws IOException, InterruptedException {
+    assertThat(mutant.run(ScriptMain.class, List.of(script))).isZero();
+  }
+
   @Test
   void allMistakes_canStillBeMade(@TempDir Path work) throws IOException {
     Mutant.compileAll(MutantHunt.ALL.stream().map(MutantHunt::mutant).toList(), work);
-    assertThat(MutantHunt.ALL).hasSize(47);
+    assertThat(MutantHunt.ALL).hasSize(56);
   }
 }

@@ -191,8 +191,18 @@ final class Operator extends Checker {
     }
     require(changedVoters <= 1, leader, "one entry changes %d voters", changedVoters);
     if (isDone() && after.zxid() > wanted.version()) {
-      open.removeIf(list -> list.version() != wanted.version());
+      completed();
     }
+  }
+
+  /** Whether a step of a leader may be under way, or may still come. */
+  boolean isChanging() {
+    return !isDone() || open.stream().anyMatch(list -> list.version() != wanted.version());
+  }
+
+  /** Forgets the older lists, from which no step can come any more. */
+  void completed() {
+    open.removeIf(list -> list.version() != wanted.version());
   }
 
   private void mark(Mark mark) {

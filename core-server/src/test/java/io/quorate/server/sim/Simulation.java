@@ -232,16 +232,16 @@ final class Simulation {
       world.marks().hit(Mark.EXCUSED);
       return;
     }
-    if (!operator.isDone()) {
-      machines.forEach(this::revive);
-      settle("R32 ChangeCompletes", SETTLE_NANOS_MAX, operator::isDone);
-    }
+    completeChange();
     List<Machine> core = chooseCore();
     if (application != null) {
       application.settle();
-      settle("L1 ApplicationSettles", SETTLE_NANOS_MAX, application::isSettled);
+      settle("L1 ApplicationSettles", SETTLE_NANOS_MAX, () -> {
+ completeChange();
+ return application.isSettled();
+});
     }
-    settle("L1 CoreComesToRest", SETTLE_NANOS_MAX, () -> isAtRest(core));
+    settle("L1 CoreComesToRest", SETTLE_NANOS_MAX, () -> completeChange() || isAtRest(core.stream().filter(Machine::isMember).toList()));
 
     phase(3);
     for (Machine machine : machines) {
@@ -287,6 +287,20 @@ final class Simulation {
     }
     clients.forEach(SimClient::fallSilent);
     settle("L4 NothingIsLeftOpen", LEFT_OPEN_NANOS_MAX, this::isNothingOpen);
+  }
+
+  /**
+   * Heals all servers and waits for the change of the members, if one is under way. A request may
+   * still be committed after the faults have ended.
+   */
+  private boolean completeChange() {
+    if (!operator.isChanging()) {
+      return false;
+    }
+    machines.forEach(this::revive);
+    settle("R32 ChangeCompletes", SETTLE_NANOS_MAX, () -> operator.isDone() && leader() != null);
+    operator.completed();
+    return true;
   }
 
   /** A removed server cannot find out if it has no history, or if it knows none of the members. */
