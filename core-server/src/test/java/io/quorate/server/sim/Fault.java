@@ -67,7 +67,9 @@ enum Fault {
   /** A server's state is altered behind its back. */
   ALTERATION(4),
   /** Something else fills disks for a while: below the reserve, or to the last byte. */
-  FULL_DISK(6);
+  FULL_DISK(6),
+  /** A process receives SIGTERM and starts again. */
+  SHUTDOWN(3);
 
   /** Seconds between two of them in a run that has some of everything. */
   final long usualSeconds;

@@ -55,6 +55,7 @@ final class FaultInjector {
       case DEATH_AT_DISK -> deathAtDisk();
       case DEATH_BETWEEN_EFFECTS -> deathBetweenEffects();
       case KILL_ALL -> killAll();
+      case SHUTDOWN -> act(Verb.SHUTDOWN, any().id(), millis(downTime()));
       case PAUSE -> pause();
       case CUT -> cut();
       case BLACKHOLE -> blackhole();

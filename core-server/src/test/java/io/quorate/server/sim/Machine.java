@@ -472,6 +472,30 @@ final class Machine {
     }
   }
 
+  /** As after SIGTERM: ends when the node has departed, or after two seconds. */
+  void shutDown(long downTimeNanos) {
+    if (isUp()) {
+      boolean led = leads();
+      long inLife = life;
+      input(() -> node.depart());
+      endWhenDeparted(inLife, led, world.now() + 2 * SECOND, downTimeNanos);
+    }
+  }
+
+  private void endWhenDeparted(long inLife, boolean led, long untilNanos, long downTimeNanos) {
+    if (life != inLife) {
+      return;
+    }
+    if (!node.hasDeparted() && world.now() < untilNanos) {
+      world.after(5 * MILLI, () -> endWhenDeparted(inLife, led, untilNanos, downTimeNanos));
+      return;
+    }
+    if (led && !leads() && replica.status().serving()) {
+      world.marks().hit(Mark.HANDOVER);
+    }
+    dieAndRestart(false, downTimeNanos);
+  }
+
   private void restartAfter(long downTimeNanos) {
     long dead = life;
     world.after(

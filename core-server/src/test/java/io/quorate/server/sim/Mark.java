@@ -9,6 +9,8 @@ enum Mark {
   COMMIT,
   /** A second leader was established after the first. */
   LEADER_CHANGE,
+  /** A leader that was shut down saw its successor serve. */
+  HANDOVER,
   /** A session ended because its client was silent. */
   EXPIRY,
   /** A write came after the end of its session, and was refused. */

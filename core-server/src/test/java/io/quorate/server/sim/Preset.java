@@ -9,7 +9,7 @@ enum Preset {
   CALM,
   /** Cuts, blackholes, partitions of the links between servers; cuts at clients. */
   NET,
-  /** Deaths of processes at any point, alone and together. */
+  /** Deaths of processes at any point, alone and together; graceful stops. */
   CRASH,
   /** Deaths at disk operations, slow disks, wiped and rotten disks. */
   DISK,
@@ -68,6 +68,7 @@ enum Preset {
               .with(Fault.DEATH_AT_DISK, 4)
               .with(Fault.DEATH_BETWEEN_EFFECTS, 4)
               .with(Fault.KILL_ALL, 9)
+              .with(Fault.SHUTDOWN, 4)
               .with(Fault.CUT, 4)
               .with(Fault.CLIENT_DEATH, 8);
       case DISK ->
@@ -90,6 +91,7 @@ enum Preset {
       case SESSION ->
           draw.with(Fault.DEATH, 8)
               .with(Fault.DEATH_BETWEEN_EFFECTS, 8)
+              .with(Fault.SHUTDOWN, 5)
               .with(Fault.PAUSE, 8)
               .with(Fault.PARTITION, 8)
               .with(Fault.CLIENT_CUT, 1)

@@ -30,6 +30,9 @@ enum Verb {
       "server effect unsynced down-millis",
       (run, v) -> server(run, v).dieAtEffect(number(v, 1), Unsynced.parse(v.get(2)), nanos(v, 3))),
 
+  /** A process hands over, moves its clients and ends. */
+  SHUTDOWN("server down-millis", (run, v) -> server(run, v).shutDown(nanos(v, 1))),
+
   /** A process stands still. */
   PAUSE("server millis", (run, v) -> server(run, v).pause(nanos(v, 1))),
 
