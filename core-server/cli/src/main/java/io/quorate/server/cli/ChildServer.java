@@ -13,10 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/**
- * A server process with the class path of this process. It stops when its standard input ends, so
- * it does not outlive this process.
- */
+/** A server process. It stops when its standard input ends, so it does not outlive this process. */
 final class ChildServer {
   private static final int LOG_LINES_SHOWN = 5;
 
@@ -30,25 +27,25 @@ final class ChildServer {
     this.process = process;
   }
 
-  /** Returns the command that started this JVM, with its options but without the class path. */
+  /** Returns the command that started this JVM, with its options and its class path. */
   static List<String> thisJvm() {
     List<String> command = new ArrayList<>();
     command.add(ProcessHandle.current().info().command().orElse("java"));
     command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+    command.add("-cp");
+    command.add(ManagementFactory.getRuntimeMXBean().getClassPath());
     return command;
   }
 
   /**
    * Starts the server whose configuration, data and log are in {@code directory}.
    *
-   * @param jvm the command that starts a JVM, without the class path
+   * @param jvm the command that starts a JVM, with its class path
    */
   static ChildServer start(Path directory, List<String> jvm) throws IOException {
     Path config = directory.resolve(EnsembleLayout.CONFIG_FILE);
     Path log = directory.resolve("server.log");
     List<String> command = new ArrayList<>(jvm);
-    command.add("-cp");
-    command.add(ManagementFactory.getRuntimeMXBean().getClassPath());
     command.add(QuorateMain.class.getName());
     command.addAll(List.of("server", "--config", config.toString()));
     command.add("--until-input-ends");

@@ -65,6 +65,11 @@ public final class ServerProcesses implements AutoCloseable {
       return List.of();
     }
 
+    /** Returns the class path of a server. By default, it runs the same build as the test. */
+    default String classPath(int server) {
+      return System.getProperty("java.class.path");
+    }
+
     /** Returns additional lines for each configuration file. */
     default String configuration() {
       return "";
@@ -162,6 +167,7 @@ public final class ServerProcesses implements AutoCloseable {
     jvm.add(javaTool("java"));
     jvm.addAll(jvmOptions);
     jvm.add("-Dquorate.log=" + System.getProperty("quorate.servers.log", "INFO"));
+    jvm.addAll(List.of("-cp", hosts.classPath(id)));
     processes.put(id, ChildServer.start(home(id), jvm));
   }
 

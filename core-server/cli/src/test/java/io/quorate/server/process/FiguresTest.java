@@ -58,6 +58,7 @@ class FiguresTest {
         "million-children",
         "million-znodes",
         "mutants",
+        "rolling-restart",
         "sim"
       })
   void command_namesAClassThatIsThere(String name)

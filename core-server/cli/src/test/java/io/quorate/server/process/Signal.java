@@ -7,7 +7,11 @@ public enum Signal {
   /** It is not scheduled any more; its clocks and its connections go on without it. */
   STOP,
   /** It goes on. */
-  CONT;
+  CONT,
+  /** It is asked to end. */
+  TERM,
+  /** It ends at once. */
+  KILL;
 
   /** Does nothing to a process that is gone. */
   public void send(long pid) throws IOException, InterruptedException {
