@@ -395,7 +395,7 @@ final class Machine {
     if (alive || spare) {
       return;
     }
-    if (configured == null) {
+    if (configured == null || (simulation.operator().hasChanged() && random.chance(1, 2))) {
       configured = simulation.operator().configuration(id);
     }
     peers.clear();
@@ -854,8 +854,12 @@ final class Machine {
 
   private void removed() {
     world.trace().add(world.now(), Trace.Kind.FAULT, id, 0, 0, "stops as removed");
-    if (isVoter() && record.isKept()) {
-      throw new Violation("R32 OnlyRemovedServersStop", id, "stops although it is a voter");
+    if ((isVoter() && record.isKept()) || !simulation.operator().wasEverRemoved(id)) {
+      throw new Violation("R32 OnlyRemovedServersStop", id, "stops although it is a member");
+    }
+    ReplicaStatus status = replica.status();
+    if (status.role() == Role.LEADER && status.epoch() == Zxid.epoch(simulation.ghost().lastZxid())) {
+      throw new Violation("R32 LeadersHandOver", id, "has led until its removal");
     }
     world.marks().hit(Mark.STOPPED_AS_REMOVED);
     if (isMember()) { // its id is in use again, and a server that lags has told it of the removal

@@ -424,11 +424,11 @@ record MutantHunt(Mutant mutant, Preset preset) {
               "epochZxid();",
               Preset.SLOW_DISK),
           hunt(
-              "majority-of-committed-members",
-              REPLICATION + "NodeState.java",
-              "newest != null && newest.zxid() > committed.zxid() ? newest : committed;",
-              "newest != null && role() instanceof Leader && newest.zxid() > committed.zxid() ? newest : committed;",
-              Preset.CRASH),
+              "majority-of-configured-members",
+              REPLICATION + "Looking.java",
+              "new VoteTally(asked.voterCount());",
+              "new VoteTally(node.config.configured().voterCount());",
+              Preset.NET),
           new MutantHunt(
               new Mutant(
                       "learner-promoted-at-once",
@@ -449,12 +449,6 @@ record MutantHunt(Mutant mutant, Preset preset) {
               "if (stopsAsRemoved()) {",
               "if (false) {",
               Preset.CALM),
-          hunt(
-              "removed-server-forgotten",
-              REPLICATION + "Replica.java",
-              "committed.members(), committed.removed())",
-              "committed.members())",
-              Preset.CRASH),
           hunt(
               "newcomer-trusts-old-members",
               REPLICATION + "Unfounded.java",

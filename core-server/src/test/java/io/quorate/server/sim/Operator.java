@@ -42,6 +42,7 @@ final class Operator extends Checker {
   private final List<ServerList> open = new ArrayList<>();
 
   private final BitSet everVoters = new BitSet();
+  private final BitSet everRemoved = new BitSet();
 
   Operator(Simulation simulation, SimConfig config) {
     super("R32");
@@ -58,6 +59,10 @@ final class Operator extends Checker {
 
   private void noteVoters() {
     wanted.peers().stream().filter(peer -> !peer.observer()).forEach(peer -> everVoters.set(peer.id()));
+  }
+
+  boolean wasEverRemoved(int id) {
+    return everRemoved.get(id);
   }
 
   boolean wasEverWantedAsVoter(int id) {
@@ -183,6 +188,9 @@ final class Operator extends Checker {
       if (before.isVoter(id) != after.isVoter(id)) {
         changedVoters++;
         mark(after.isVoter(id) ? Mark.PROMOTED : id == leader ? Mark.LEADER_DEMOTED : Mark.DEMOTED);
+      }
+      if (before.member(id) != null && after.member(id) == null) {
+        everRemoved.set(id);
       }
       if (before.member(id) == null && after.member(id) != null) {
         mark(Mark.ADDED);
