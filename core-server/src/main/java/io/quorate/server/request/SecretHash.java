@@ -6,10 +6,10 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /** Hashes the secrets of sessions. The log and the session table contain only the hashes. */
-final class SecretHash {
+public final class SecretHash {
   private final MessageDigest sha256;
 
-  SecretHash() {
+  public SecretHash() {
     try {
       sha256 = MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
@@ -26,7 +26,7 @@ final class SecretHash {
   }
 
   /** SHA-256, 32 bytes. */
-  byte[] of(byte[] secret) {
+  public byte[] of(byte[] secret) {
     return sha256.digest(secret);
   }
 }

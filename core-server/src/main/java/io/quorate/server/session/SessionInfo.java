@@ -3,7 +3,7 @@ package io.quorate.server.session;
 /**
  * An open session as of one zxid.
  *
- * @param id zxid of the entry that opened it
+ * @param id zxid of the entry that opened it, or the id that it had in ZooKeeper
  * @param timeoutMillis as granted
  * @param secretHash SHA-256 of its secret; must not be changed
  * @param clientName a name for operators

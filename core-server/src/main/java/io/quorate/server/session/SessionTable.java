@@ -77,9 +77,13 @@ public final class SessionTable extends SessionsView {
     return new SessionsView(pages, root, count, digest);
   }
 
-  /** Opens a session, or refuses. Its id must be greater than all others. */
+  /**
+   * Opens a session, or refuses. An imported session can have a future zxid as its id. The client
+   * that gets this zxid has to try again.
+   */
   public void open(long id, long timeoutMillis, byte[] secretHash, String clientName) {
     Refusal.unless(isPossible(timeoutMillis, secretHash, clientName), ErrorCode.BAD_ARGUMENTS);
+    Refusal.unless(!isOpen(id), ErrorCode.NOT_SERVING);
     Refusal.unless(count < limits.sessionsMax(), ErrorCode.QUOTA_EXCEEDED);
     add(new Session(generations.current(), id, timeoutMillis, secretHash, clientName));
   }

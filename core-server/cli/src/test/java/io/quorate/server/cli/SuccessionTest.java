@@ -1,5 +1,13 @@
 package io.quorate.server.cli;
 
+import java.util.concurrent.CompletableFuture;
+import org.apache.zookeeper.KeeperException;
+import io.quorate.server.zookeeper.ApachePeer;
+import java.util.concurrent.BlockingQueue;
+import java.util.Comparator;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.apache.zookeeper.ZooDefs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +22,9 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.WatchedEvent;
+import org.apache.zookeeper.Watcher;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -89,7 +100,7 @@ class SuccessionTest {
     CommandRun imported =
         run("import", "--zookeeper-data", dataDir, "--data-dir", dataDir.resolve("quorate"));
     assertThat(imported.err()).isEmpty();
-    assertThat(imported.out()).contains("ended 1 sessions with 1 ephemeral znodes");
+    assertThat(imported.out()).contains("kept 1 sessions with 1 ephemeral znodes");
     assertThat(run("check", dataDir.resolve("quorate")).exitCode()).isZero();
 
     List<CommandRun> servers = new ArrayList<>();
@@ -99,7 +110,7 @@ class SuccessionTest {
     try (ZooKeeper zk = new ZooKeeper("127.0.0.1:" + ports.get(5), 30_000, event -> {})) {
       Await.until("server 3 serves", () -> zk.getState().isConnected());
       assertThat(zk.getData("/a", false, null)).isEqualTo("kept".getBytes(UTF_8));
-      assertThat(zk.exists("/e", false)).isNull();
+      assertThat(zk.exists("/e", false).getEphemeralOwner()).isNotZero();
     } finally {
       for (CommandRun server : servers) {
         server.stop();
@@ -107,6 +118,125 @@ class SuccessionTest {
     }
     assertThat(servers).filteredOn(run -> run.out().contains("admin off")).hasSizeBetween(2, 3);
     assertThat(files(dataDir)).isEqualTo(before);
+  }
+
+  @Test
+  void clientsOfThreeZooKeeperServers_continueTheirSessions() throws Exception {
+    List<Integer> ports = FreePorts.find(9);
+    List<Path> configurations = new ArrayList<>();
+    List<ApachePeer> old = new ArrayList<>();
+    List<ZooKeeper> clients = new ArrayList<>();
+    List<CommandRun> servers = new ArrayList<>();
+    try {
+      for (int id = 1; id <= 3; id++) {
+        configurations.add(zooCfg(id, ports));
+        old.add(ApachePeer.start(configurations.get(id - 1)));
+      }
+      // Each server numbers its own sessions, so each gets a client.
+      for (int port : ports.subList(6, 9)) {
+        ZooKeeper zk = connect(port, 120_000);
+        clients.add(zk);
+        zk.create(ephemeralOf(zk), null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+      }
+      ZooKeeper first = clients.get(0);
+      ZooKeeper last = clients.get(2);
+      BlockingQueue<String> events = new LinkedBlockingQueue<>();
+      sync(first);
+      first.getData(ephemeralOf(last), event -> record(event, events), null);
+      // The leader stops last, so this short session cannot expire in ZooKeeper.
+      ApachePeer leader = old.stream().filter(ApachePeer::isLeader).findFirst().orElseThrow();
+      ZooKeeper crashing = connect(ports.get(6 + old.indexOf(leader)), 4_000);
+      crashing.create("/crashed", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+      sync(first);
+
+      old.stream().filter(peer -> peer != leader).forEach(ApachePeer::close);
+      leader.close();
+      old.clear();
+      crashing.close(); // no server hears of it
+      Path dataDir = directory.resolve("zk1");
+      CommandRun imported =
+          run("import", "--zookeeper-data", dataDir, "--data-dir", dataDir.resolve("quorate"));
+      assertThat(imported.out())
+          .contains("verified the znodes with ZooKeeper's digest")
+          .contains("kept 4 sessions with 4 ephemeral znodes");
+      for (Path configuration : configurations) {
+        servers.add(CommandRun.begin("", "server", "--zoo-cfg", configuration.toString()));
+      }
+
+      for (ZooKeeper zk : clients) {
+        sync(zk);
+        assertThat(zk.setData(ephemeralOf(zk), null, 0).getEphemeralOwner())
+            .isEqualTo(zk.getSessionId());
+      }
+      assertThat(events.poll(1, TimeUnit.MINUTES)).isEqualTo("NodeDataChanged");
+
+      if (first.exists("/crashed", event -> record(event, events)) != null) {
+        assertThat(events.poll(1, TimeUnit.MINUTES)).isEqualTo("NodeDeleted");
+      }
+      last.close();
+      sync(first);
+      assertThat(first.getChildren("/", false))
+          .containsExactlyInAnyOrder(
+              "zookeeper", "" + first.getSessionId(), "" + clients.get(1).getSessionId());
+    } finally {
+      for (ZooKeeper zk : clients) {
+        zk.close();
+      }
+      for (CommandRun server : servers) {
+        server.stop();
+      }
+      old.forEach(ApachePeer::close);
+    }
+  }
+
+  /** Writes the files of a server. The ports are for links, elections and clients, three each. */
+  private Path zooCfg(int id, List<Integer> ports) throws IOException {
+    Path dataDir = Files.createDirectories(directory.resolve("zk" + id));
+    Files.writeString(dataDir.resolve("myid"), Integer.toString(id));
+    StringBuilder text =
+        new StringBuilder(
+            """
+            tickTime=2000
+            initLimit=10
+            syncLimit=5
+            maxSessionTimeout=120000
+            dataDir=%s
+            clientPort=%d
+            clientPortAddress=127.0.0.1
+            """
+                .formatted(dataDir, ports.get(id + 5)));
+    for (int i = 0; i < 3; i++) {
+      text.append("server.%d=127.0.0.1:%d:%d%n".formatted(i + 1, ports.get(i), ports.get(i + 3)));
+    }
+    return Files.writeString(directory.resolve("zoo" + id + ".cfg"), text);
+  }
+
+  private static ZooKeeper connect(int port, int timeoutMillis) throws IOException {
+    ZooKeeper zk = new ZooKeeper("127.0.0.1:" + port, timeoutMillis, event -> {});
+    sync(zk);
+    return zk;
+  }
+
+  /** Waits until the client is connected, and its server has all earlier writes. */
+  private static void sync(ZooKeeper zk) {
+    Await.until(
+        "a sync",
+        () -> {
+          CompletableFuture<Integer> result = new CompletableFuture<>();
+          zk.sync("/", (code, path, context) -> result.complete(code), null);
+          assertThat(result.join()).isNotEqualTo(KeeperException.Code.SESSIONEXPIRED.intValue());
+          return result.join() == KeeperException.Code.OK.intValue();
+        });
+  }
+
+  private static String ephemeralOf(ZooKeeper zk) {
+    return "/" + zk.getSessionId();
+  }
+
+  private static void record(WatchedEvent event, BlockingQueue<String> events) {
+    if (event.getType() != Watcher.Event.EventType.None) {
+      events.add(event.getType().name());
+    }
   }
 
   @Test

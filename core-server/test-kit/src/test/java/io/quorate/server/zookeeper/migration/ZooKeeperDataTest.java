@@ -1,5 +1,8 @@
 package io.quorate.server.zookeeper.migration;
 
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -34,6 +37,15 @@ import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.persistence.FileTxnLog;
 import org.apache.zookeeper.txn.CreateTxn;
+import java.io.File;
+import org.apache.zookeeper.server.DataTree;
+import org.apache.zookeeper.server.persistence.FileSnap;
+import org.apache.zookeeper.txn.ErrorTxn;
+import org.apache.zookeeper.txn.TxnDigest;
+import org.apache.zookeeper.txn.CloseSessionTxn;
+import org.apache.zookeeper.txn.CreateSessionTxn;
+import io.quorate.server.statemachine.Command;
+
 import org.apache.zookeeper.txn.TxnHeader;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -216,16 +228,15 @@ class ZooKeeperDataTest {
     StateImport.Result imported =
         StateImport.of(ZooKeeperData.read(copy(), null, false), System.currentTimeMillis());
     imported.write(ensembleDirectory.resolve("server-1"));
-    assertThat(imported.remarks()).anyMatch(line -> line.contains("with 1 ephemeral"));
+    assertThat(imported.remarks()).anyMatch(line -> line.equals("kept 2 sessions with 1 ephemeral znodes"));
     try (EmbeddedEnsemble ensemble =
             EmbeddedEnsemble.builder().directory(ensembleDirectory).servers(3).start();
         ZooKeeper zk = new ZooKeeper(ensemble.connectString(3), 20_000, event -> {})) {
       zk.addAuthInfo("digest", USER);
       TreeMap<String, Seen> found = look(zk);
 
-      assertThat(found.keySet()).isEqualTo(withoutEphemerals().keySet());
-      found.forEach(
-          (path, seen) -> assertThat(seen).as(path).isEqualTo(withoutEphemerals().get(path)));
+      assertThat(found.keySet()).isEqualTo(expected.keySet());
+      found.forEach((path, seen) -> assertThat(seen).as(path).isEqualTo(expected.get(path)));
       assertThat(zk.create("/seq/n-", null, OPEN, CreateMode.PERSISTENT_SEQUENTIAL))
           .isEqualTo("/seq/n-0000000008");
       assertThat(zk.exists("/seq/n-0000000008", false).getCzxid()).isGreaterThan(lastZxid);
@@ -236,27 +247,6 @@ class ZooKeeperDataTest {
       ensemble.killLeader();
       assertThat(ensemble.client("ours").exists("/seq/n-0000000008")).isPresent();
     }
-  }
-
-  /** What the end of the session that owned one makes of its parent. */
-  private static TreeMap<String, Seen> withoutEphemerals() {
-    TreeMap<String, Seen> left = new TreeMap<>(expected);
-    left.values().removeIf(seen -> seen.stat().getEphemeralOwner() != 0);
-    left.computeIfPresent(
-        "/seq",
-        (path, seen) -> {
-          Stat stat = new Stat();
-          stat.setCzxid(seen.stat().getCzxid());
-          stat.setMzxid(seen.stat().getMzxid());
-          stat.setPzxid(lastZxid + 1);
-          stat.setCtime(seen.stat().getCtime());
-          stat.setMtime(seen.stat().getMtime());
-          stat.setVersion(seen.stat().getVersion());
-          stat.setCversion(seen.stat().getCversion() + 1);
-          stat.setNumChildren(seen.stat().getNumChildren() - 1);
-          return new Seen(seen.data(), stat, seen.acl());
-        });
-    return left;
   }
 
   /**
@@ -323,14 +313,12 @@ class ZooKeeperDataTest {
             List.of(new ACL(-1, new Id("ip", "10.0.0.0/x")), new ACL(1 << 20, new Id("", ""))),
             List.of(new ACL(31, new Id("sasl", "kafka"))),
             many);
-    FileTxnLog log = new FileTxnLog(directory.toFile());
-    for (int i = 0; i < lists.size(); i++) {
-      TxnHeader header = new TxnHeader(1, i, i + 1, NOW, ZooDefs.OpCode.create);
-      CreateTxn create = new CreateTxn("/acl" + i, null, lists.get(i), false, i + 1);
-      log.append(new Request(1, i, header.getType(), header, create, header.getZxid()));
+    try (Log log = new Log(directory)) {
+      for (int i = 0; i < lists.size(); i++) {
+        CreateTxn create = new CreateTxn("/acl" + i, null, lists.get(i), false, i + 1);
+        log.append(1, ZooDefs.OpCode.create, create, null);
+      }
     }
-    log.commit();
-    log.close();
 
     StateMachine state = read(directory).state();
 
@@ -349,6 +337,131 @@ class ZooKeeperDataTest {
                               + ":"
                               + entry.getId().getId())
                   .toList());
+    }
+  }
+
+  @Test
+  void digest_isVerified_inTheLogAndInASnapshot() throws IOException {
+    Path copy = copy();
+    String verified = "verified the znodes with ZooKeeper's digest of ";
+    assertThat(ZooKeeperData.read(copy, null, false).remarks())
+        .contains(verified + Zxid.format(lastZxid));
+
+    for (Path log : files(copy, "log.")) {
+      Files.delete(log);
+    }
+    assertThat(ZooKeeperData.read(copy, copy, false).remarks())
+        .contains(verified + Zxid.format(lastZxid - 3));
+  }
+
+  @Test
+  void digest_ofAServerWithAnotherCharset_isVerified() throws IOException {
+    DataTree ascii = new DataTree();
+    long id = 1L << 56;
+    TxnHeader header = new TxnHeader(id, 1, 1, NOW, ZooDefs.OpCode.create);
+    ascii.processTxn(header, new CreateTxn("/?", null, OPEN, false, 1));
+    try (Log log = new Log(directory)) {
+      log.append(id, ZooDefs.OpCode.create, create("/ü", false, 1), ascii.getTreeDigest());
+      log.append(id, ZooDefs.OpCode.error, new ErrorTxn(-101), null);
+    }
+
+    assertThat(ZooKeeperData.read(directory, null, false).remarks())
+        .contains("verified the znodes with ZooKeeper's digest of 0x1");
+  }
+
+  /** The snapshot wrote the parent before the session ended, and its children afterwards. */
+  @Test
+  void endOfASession_updatesTheParent_ofAnEphemeralThatTheSnapshotLacks() throws Exception {
+    long id = 1L << 56;
+    DataTree tree = new DataTree();
+    tree.createNode("/e", null, OPEN, id, 1, 1, NOW);
+    tree.deleteNode("/e", 1);
+    new FileSnap(directory.toFile())
+        .serialize(tree, Map.of(id, 4000), directory.resolve("snapshot.0").toFile(), true);
+    try (Log log = new Log(directory)) {
+      log.append(id, ZooDefs.OpCode.error, new ErrorTxn(-101), null);
+      log.append(id, ZooDefs.OpCode.closeSession, new CloseSessionTxn(List.of("/e")), null);
+    }
+
+    StateMachine state = read(directory).state();
+
+    assertThat(state.read(new ReadOp.Exists("/")).stat()).extracting("pzxid").isEqualTo(2L);
+    assertThat(state.sessions()).isEmpty();
+  }
+
+  @Test
+  void sessions_areKept_unlessTheyAreClosedOrUnsupported() throws IOException {
+    long kept = 1L << 56;
+    long closed = 2L << 56;
+    long unknown = 3L << 56;
+    long negative = 200L << 56;
+    try (Log log = new Log(directory)) {
+      int created = 0;
+      for (long id : List.of(kept, closed, unknown, negative)) {
+        if (id != unknown) {
+          log.append(id, ZooDefs.OpCode.createSession, new CreateSessionTxn(4321), null);
+        }
+        log.append(id, ZooDefs.OpCode.create, create("/" + hex(id), true, ++created), null);
+      }
+      log.append(closed, ZooDefs.OpCode.closeSession, null, null); // as before 3.6
+    }
+
+    StateImport.Result imported = read(directory);
+
+    assertThat(imported.state().sessions())
+        .extracting(session -> session.id() + " " + session.timeoutMillis())
+        .containsExactly(kept + " 4321");
+    assertThat(imported.state().ephemerals(kept)).containsExactly("/" + hex(kept));
+    assertThat(imported.state().ephemeralCount()).isOne();
+    assertThat(imported.remarks())
+        .filteredOn(line -> line.startsWith("ended 1 sessions with 1 ephemeral znodes: "))
+        .hasSize(2);
+  }
+
+  /** A server with the myid 0 creates ids that later zxids can reach. */
+  @Test
+  void sessionWithAFutureZxidAsItsId_isNotOpenedTwice() throws IOException {
+    long id = Zxid.of(7, 1 << 16);
+    try (Log log = new Log(directory)) {
+      log.append(id, ZooDefs.OpCode.createSession, new CreateSessionTxn(4321), null);
+    }
+    StateMachine state = read(directory).state();
+    Command open = new Command.OpenSession(1, 1, new byte[32], 9000, "new");
+
+    assertThat(state.apply(id - 1, NOW, open).answer()).isInstanceOf(OpResult.Done.class);
+    assertThat(state.apply(id, NOW, open).answer()).isInstanceOf(OpResult.Failure.class);
+    assertThat(state.sessions()).extracting("timeoutMillis").containsExactly(9000L, 4321L);
+  }
+
+  private static CreateTxn create(String path, boolean ephemeral, int creationsOfParent) {
+    return new CreateTxn(path, null, OPEN, ephemeral, creationsOfParent);
+  }
+
+  /** Writes transactions with the zxids 1, 2 and so on, with ZooKeeper's own code. */
+  private static final class Log implements AutoCloseable {
+    private final FileTxnLog log;
+    private int count;
+
+    Log(Path directory) {
+      log = new FileTxnLog(directory.toFile());
+    }
+
+    void append(
+        long session, int type, org.apache.jute.@Nullable Record body, @Nullable Long digest)
+        throws IOException {
+      count++;
+      TxnHeader header = new TxnHeader(session, count, count, NOW, type);
+      Request request = new Request(session, count, type, header, body, count);
+      if (digest != null) {
+        request.setTxnDigest(new TxnDigest(2, digest));
+      }
+      log.append(request);
+    }
+
+    @Override
+    public void close() throws IOException {
+      log.commit();
+      log.close();
     }
   }
 
@@ -439,6 +552,39 @@ class ZooKeeperDataTest {
         .hasMessageContaining(
             "expected the transaction after 0x0, found " + Zxid.format(firstSnapshot + 1));
     assertThat(ZooKeeperData.read(copy, null, true).lastZxid()).isEqualTo(lastZxid);
+  }
+
+  /** All checksums of the files are right, but the newer transactions belong to another tree. */
+  @Test
+  void znodesThatDifferFromTheDigest_areRefused() throws Exception {
+    Path copy = copy();
+    File newest = file(copy, "snapshot." + hex(lastZxid - 3)).toFile();
+    FileSnap snapshots = new FileSnap(newest.getParentFile());
+    DataTree tree = new DataTree();
+    Map<Long, Integer> sessions = new HashMap<>();
+    snapshots.deserialize(tree, sessions);
+    tree.setData("/again", "diverged".getBytes(UTF_8), 0, 1, NOW);
+    snapshots.serialize(tree, sessions, newest, true);
+
+    assertThatThrownBy(() -> read(copy))
+        .isInstanceOf(ImportException.class)
+        .hasMessageMatching(".*expected znodes with ZooKeeper's digest 0x.*, found 0x.*");
+    assertThat(ZooKeeperData.read(copy, null, true).remarks())
+        .anyMatch(line -> line.contains("expected znodes with ZooKeeper's digest"));
+  }
+
+  @Test
+  void snapshotThatIsAheadOfTheLog_isRefused() throws IOException {
+    Path copy = copy();
+    for (Path log : files(copy, "log.")) {
+      Files.delete(log);
+    }
+    Files.move(
+        file(copy, "snapshot." + hex(lastZxid - 3)), file(copy, "snapshot." + hex(lastZxid - 4)));
+
+    assertThatThrownBy(() -> ZooKeeperData.read(copy, copy, false))
+        .hasMessageContaining("expected a log up to " + Zxid.format(lastZxid - 3));
+    assertThat(ZooKeeperData.read(copy, copy, true).lastZxid()).isEqualTo(lastZxid - 3);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.quorate.server.zookeeper.migration;
 
+import java.nio.ByteBuffer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.data.Acl;
@@ -18,10 +19,13 @@ import org.jspecify.annotations.Nullable;
  * the same as in the client protocol. A damaged length cannot make it allocate much memory.
  */
 final class RecordInput {
-  private InputStream in;
+  private final InputStream in;
   private final Adler32 checksum = new Adler32();
   private long offset;
 
+  /**
+   * @param in must support {@link InputStream#mark}
+   */
   RecordInput(InputStream in) {
     this.in = in;
   }
@@ -36,13 +40,12 @@ final class RecordInput {
     return checksum.getValue();
   }
 
-  /**
-   * Returns the number of remaining bytes, or {@code max} if there are more. Discards the others.
-   */
-  int left(int max) throws IOException {
-    byte[] rest = in.readNBytes(max);
-    in = new ByteArrayInputStream(rest);
-    return rest.length;
+  /** Returns the next bytes without consuming them; fewer than {@code max} at the end. */
+  ByteBuffer peek(int max) throws IOException {
+    in.mark(max);
+    byte[] next = in.readNBytes(max);
+    in.reset();
+    return ByteBuffer.wrap(next);
   }
 
   byte[] bytes(int count) throws IOException, DamageException {

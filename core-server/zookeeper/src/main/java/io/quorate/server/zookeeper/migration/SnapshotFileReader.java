@@ -1,5 +1,6 @@
 package io.quorate.server.zookeeper.migration;
 
+import org.jspecify.annotations.Nullable;
 import io.quorate.data.Acl;
 import io.quorate.data.ZnodePath;
 import java.io.BufferedInputStream;
@@ -32,7 +33,7 @@ final class SnapshotFileReader {
   private static final int VERSION = 2;
   private static final long OPEN_KEY = -1;
   private static final int SEAL_BYTES = 13;
-  private static final int DIGEST_BYTES = 20;
+  private static final int DIGEST_BYTES = Long.BYTES + SourceDigest.BYTES;
   private static final int LAST_ZXID_BYTES = 8;
   private static final int BUFFER_BYTES = 1 << 16;
   private static final String END = "/";
@@ -40,14 +41,17 @@ final class SnapshotFileReader {
   private final RecordInput in;
   private final Map<Long, List<Acl>> lists = new HashMap<>();
   private final SourceTree tree = new SourceTree();
-  private int sessions;
 
   private SnapshotFileReader(RecordInput in) {
     this.in = in;
   }
 
-  /** The content of a snapshot. */
-  record Content(SourceTree tree, int sessions) {}
+  /**
+   * The content of a snapshot.
+   *
+   * @param digest of the newest transaction when the snapshot was complete; null if it has none
+   */
+  record Content(SourceTree tree, @Nullable SourceDigest digest) {}
 
   /**
    * Reads a file and checks that it is complete.
@@ -84,8 +88,7 @@ final class SnapshotFileReader {
     readLists();
     readZnodes();
     readSeal(in.checksum());
-    readRest();
-    return new Content(tree, sessions);
+    return new Content(tree, readRest());
   }
 
   private static void expect(boolean condition, long offset, String format, Object... args)
@@ -96,10 +99,9 @@ final class SnapshotFileReader {
   }
 
   private void readSessions() throws IOException, DamageException {
-    sessions = in.count();
-    for (int i = 0; i < sessions; i++) {
-      in.int64();
-      in.int32();
+    int count = in.count();
+    for (int i = 0; i < count; i++) {
+      tree.openSession(in.int64(), in.int32());
     }
   }
 
@@ -152,24 +154,26 @@ final class SnapshotFileReader {
     expect(end.equals(END), at, "expected a seal that ends in \"/\", found \"%s\"", end);
   }
 
-  /** Reads two optional parts, which the remaining length identifies. */
-  private void readRest() throws IOException, DamageException {
+  /** Reads two optional parts, which the remaining length identifies. Returns the digest. */
+  private @Nullable SourceDigest readRest() throws IOException, DamageException {
     int digest = DIGEST_BYTES + SEAL_BYTES;
     int lastZxid = LAST_ZXID_BYTES + SEAL_BYTES;
     long at = in.offset();
-    int left = in.left(digest + lastZxid + 1);
+    int left = in.peek(digest + lastZxid + 1).remaining();
     expect(
         left == 0 || left == digest || left == lastZxid || left == digest + lastZxid,
         at,
         "expected a digest, a last zxid or the end, found %d bytes",
         left);
+    SourceDigest found = null;
     if (left >= digest) {
-      in.bytes(DIGEST_BYTES);
+      found = SourceDigest.read(in.int64(), in);
       readSeal(in.checksum());
     }
     if (left == lastZxid || left == digest + lastZxid) {
       in.bytes(LAST_ZXID_BYTES);
       readSeal(in.checksum());
     }
+    return found;
   }
 }

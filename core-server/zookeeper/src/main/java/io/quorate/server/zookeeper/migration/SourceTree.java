@@ -1,5 +1,6 @@
 package io.quorate.server.zookeeper.migration;
 
+import java.util.TreeMap;
 import io.quorate.data.Acl;
 import io.quorate.data.ZnodePath;
 import java.util.HashMap;
@@ -7,10 +8,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tree of ZooKeeper while transactions of the log are applied to it.
+ * The znodes and sessions of ZooKeeper while the transactions of the log are applied to them.
  *
  * <p>ZooKeeper writes a snapshot while the tree changes. So the snapshot can contain changes of
  * later transactions. To apply them again is harmless: a transaction replaces existing values,
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class SourceTree {
   private final Map<String, SourceZnode> znodes = new HashMap<>();
   private final Map<Long, Set<String>> ephemerals = new HashMap<>();
+  private final SortedMap<Long, Integer> sessions = new TreeMap<>();
 
   /** Returns the tree of a new ensemble. */
   static SourceTree initial() {
@@ -43,8 +46,14 @@ final class SourceTree {
     return found;
   }
 
-  int size() {
-    return znodes.size();
+  /** Returns all znodes, by path. */
+  Map<String, SourceZnode> znodes() {
+    return znodes;
+  }
+
+  /** Returns the timeout of each open session in milliseconds, by id. */
+  SortedMap<Long, Integer> sessions() {
+    return sessions;
   }
 
   /** Returns the paths of all ephemeral znodes, by session. */
@@ -119,8 +128,13 @@ final class SourceTree {
     }
   }
 
-  /** Deletes the ephemeral znodes of a session, and returns their number. */
+  void openSession(long session, int timeoutMillis) {
+    sessions.put(session, timeoutMillis);
+  }
+
+  /** Ends a session, and returns the number of ephemeral znodes that it deletes. */
   int endSession(long session, long zxid) {
+    sessions.remove(session);
     List<String> owned = List.copyOf(ephemerals.getOrDefault(session, Set.of()));
     for (String path : owned) {
       delete(path, zxid);

@@ -1,5 +1,11 @@
 package io.quorate.server.zookeeper.migration;
 
+import java.util.HashSet;
+import java.util.Random;
+import io.quorate.server.request.SecretHash;
+import io.quorate.server.session.SessionImage;
+import io.quorate.server.session.SessionInfo;
+import io.quorate.server.session.SessionLimits;
 import io.quorate.data.Acl;
 import io.quorate.data.DataLimits;
 import io.quorate.data.Identity;
@@ -29,14 +35,22 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts the data of ZooKeeper into the state of a Quorate server. It ends all sessions with one
- * more zxid, because their clients have been without a server for a long time.
+ * Converts the data of ZooKeeper into the state of a Quorate server. Sessions keep their ids,
+ * passwords, timeouts and ephemeral znodes, so that their clients can reconnect.
  */
 public final class StateImport {
   private static final int PROBLEMS_SHOWN = 10;
   private static final String CONFIG = "/zookeeper/config";
   private static final String QUOTA = "/zookeeper/quota";
   private static final String LIMITS = "/zookeeper_limits";
+
+  /** ZooKeeper seeds the password of a session with its id and this constant. */
+  private static final long PASSWORD_SEED = 0xB341_5C00L;
+
+  private static final int PASSWORD_BYTES = 16;
+
+  /** Lower ids are invalid here, or stand for read-only sessions. */
+  private static final long SESSION_ID_MIN = Zxid.of(1, 0);
 
   /** Schemes of identities that clients can have here. */
   private static final Set<String> KNOWN_SCHEMES =
@@ -45,6 +59,7 @@ public final class StateImport {
   private final SourceTree tree;
   private final long zxid;
   private final StateBuilder state = new StateBuilder();
+  private final SecretHash secretHash = new SecretHash();
   private final List<String> problems = new ArrayList<>();
   private final TreeMap<String, Integer> foreignSchemes = new TreeMap<>();
   private int containers;
@@ -52,8 +67,7 @@ public final class StateImport {
   private int quotas;
   private int hardQuotas;
   private long dataBytes;
-  private int sessions;
-  private int ephemerals;
+  private final List<String> endedSessions = new ArrayList<>();
 
   private StateImport(ZooKeeperData data) {
     tree = data.tree();
@@ -114,7 +128,7 @@ public final class StateImport {
   }
 
   private Result run(long nowMillis) {
-    endSessions();
+    endUnsupportedSessions();
     tree.builtIn(ZnodePath.ROOT);
     tree.builtIn("/zookeeper");
     tree.builtIn(QUOTA);
@@ -128,16 +142,40 @@ public final class StateImport {
     if (!problems.isEmpty()) {
       throw new ImportException("unsupported znodes: " + String.join("; ", problems));
     }
+    tree.sessions().forEach(this::addSession);
     StateMachine built = state.finish(StateMachine.FIRST_VERSION, zxid, nowMillis);
     return new Result(built, remarks(built));
   }
 
-  private void endSessions() {
-    Map<Long, Set<String>> owned = tree.ephemerals();
-    sessions = owned.size();
-    for (long session : List.copyOf(owned.keySet())) {
-      ephemerals += tree.endSession(session, zxid);
+  private void endUnsupportedSessions() {
+    endSessions(
+        tree.sessions().headMap(SESSION_ID_MIN).keySet(),
+        "their ids are too low, usually because a server had a myid above 127");
+    Set<Long> unknown = new HashSet<>(tree.ephemerals().keySet());
+    unknown.removeAll(tree.sessions().keySet());
+    endSessions(unknown, "they are not open in ZooKeeper");
+  }
+
+  private void endSessions(Set<Long> ids, String reason) {
+    List<Long> ending = List.copyOf(ids);
+    int ephemerals = 0;
+    for (long id : ending) {
+      ephemerals += tree.endSession(id, zxid);
     }
+    if (!ending.isEmpty()) {
+      endedSessions.add(
+          "ended %d sessions with %d ephemeral znodes: %s"
+              .formatted(ending.size(), ephemerals, reason));
+    }
+  }
+
+  private void addSession(long id, int timeoutMillis) {
+    byte[] password = new byte[PASSWORD_BYTES];
+    new Random(id ^ PASSWORD_SEED).nextBytes(password);
+    long timeout = Math.min(timeoutMillis, SessionLimits.TIMEOUT_MILLIS_MAX);
+    SessionInfo info =
+        new SessionInfo(id, timeout, secretHash.of(password), "imported from ZooKeeper", zxid, 0, 0);
+    state.addSession(new SessionImage(info, List.of()));
   }
 
   /** Adds a znode and all znodes below it. */
@@ -190,7 +228,7 @@ public final class StateImport {
             znode.version,
             0,
             0,
-            0,
+            znode.session(),
             0,
             0);
     ZnodeTerms terms =
@@ -223,8 +261,9 @@ public final class StateImport {
         "kept %d znodes with %d bytes of data, among them %d containers, %d with a time to live"
             .formatted(built.znodeCount(), dataBytes, containers, timesToLive));
     remarks.add(
-        "ended %d sessions with %d ephemeral znodes, at %s"
-            .formatted(sessions, ephemerals, Zxid.format(zxid)));
+        "kept %d sessions with %d ephemeral znodes"
+            .formatted(built.sessionCount(), built.ephemeralCount()));
+    remarks.addAll(endedSessions);
     if (quotas > 0) {
       remarks.add(
           "kept %d quotas; %d of them have hard limits, which are enforced from now on"

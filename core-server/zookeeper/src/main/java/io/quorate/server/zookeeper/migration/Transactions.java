@@ -1,5 +1,7 @@
 package io.quorate.server.zookeeper.migration;
 
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 import io.quorate.data.Acl;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -58,11 +60,22 @@ final class Transactions {
     return new RecordInput(new ByteArrayInputStream(record));
   }
 
-  void apply(byte[] record) throws DamageException {
+  /**
+   * Applies a record.
+   *
+   * @param before the digest of the tree before the record; null if it is unknown
+   * @return the digest of the tree after the record; null if it is unknown
+   */
+  @Nullable SourceDigest apply(byte[] record, @Nullable SourceDigest before)
+      throws DamageException {
     RecordInput in = input(record);
     try {
       Header header = Header.read(in);
+      if (header.type() == ERROR) {
+        return before; // a failed request changes nothing, and has no digest
+      }
       apply(header, header.type(), in);
+      return hasOnlyDigestLeft(in) ? SourceDigest.read(header.zxid(), in) : null;
     } catch (IOException e) {
       throw new IllegalStateException("reading from memory failed", e);
     }
@@ -74,10 +87,11 @@ final class Transactions {
       case DELETE, DELETE_CONTAINER -> tree.delete(in.string(), header.zxid());
       case SET_DATA, RECONFIG -> setData(header, in);
       case SET_ACL -> setAcl(in);
-      case CLOSE_SESSION -> tree.endSession(header.session(), header.zxid());
+      case CREATE_SESSION -> tree.openSession(header.session(), in.int32());
+      case CLOSE_SESSION -> closeSession(header, in);
       case MULTI -> multi(header, in);
-      case CREATE_SESSION, CHECK, ERROR -> {
-        // They do not change the tree.
+      case CHECK -> {
+        // It does not change the tree.
       }
       default ->
           throw new DamageException(
@@ -95,7 +109,7 @@ final class Transactions {
     } else if (type != CREATE_TTL) {
       znode.owner = in.bytes(1)[0] == 0 ? 0 : header.session();
     }
-    int creationsOfParent = in.left(Integer.BYTES + Long.BYTES) == 0 ? -1 : in.int32();
+    int creationsOfParent = in.peek(1).hasRemaining() ? in.int32() : -1;
     if (type == CREATE_TTL) {
       znode.owner = SourceZnode.ownerOfTtl(in.int64());
     }
@@ -105,6 +119,26 @@ final class Transactions {
     znode.ctimeMillis = header.timeMillis();
     znode.mtimeMillis = header.timeMillis();
     tree.create(path, znode, creationsOfParent);
+  }
+
+  /**
+   * Since 3.6, the body lists the deleted znodes, unless {@code closeSessionTxn.enabled} is false.
+   * The list is needed if the snapshot already lacks a znode, but has the older stat of its parent.
+   */
+  private void closeSession(Header header, RecordInput in) throws IOException, DamageException {
+    if (in.peek(1).hasRemaining() && !hasOnlyDigestLeft(in)) {
+      int count = in.count();
+      for (int i = 0; i < count; i++) {
+        tree.delete(in.string(), header.zxid());
+      }
+    }
+    tree.endSession(header.session(), header.zxid());
+  }
+
+  /** A list cannot look like a digest, because two paths need more bytes. */
+  private static boolean hasOnlyDigestLeft(RecordInput in) throws IOException {
+    ByteBuffer rest = in.peek(SourceDigest.BYTES + 1);
+    return rest.remaining() == SourceDigest.BYTES && rest.getInt() == SourceDigest.VERSION;
   }
 
   private void setData(Header header, RecordInput in) throws IOException, DamageException {

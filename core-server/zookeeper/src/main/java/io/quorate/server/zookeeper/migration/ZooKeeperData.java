@@ -1,5 +1,6 @@
 package io.quorate.server.zookeeper.migration;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorate.data.Zxid;
 import io.quorate.server.zookeeper.migration.ZooKeeperFiles.Numbered;
 import java.io.IOException;
@@ -11,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The data that a ZooKeeper server would have after a start: the newest undamaged snapshot and the
- * later transactions of the log. ZooKeeper ignores missing transactions. This class reports them.
+ * later transactions of the log. ZooKeeper ignores missing transactions and only logs a wrong
+ * digest. This class refuses both.
  */
 public final class ZooKeeperData {
   private final Path directory;
@@ -20,6 +22,12 @@ public final class ZooKeeperData {
   private SourceTree tree = SourceTree.initial();
   private long lastZxid = Zxid.NONE;
   private int transactions;
+
+  /** The digest that {@link #tree} must have; null if the files contain none. */
+  private @Nullable SourceDigest digest;
+
+  /** The snapshot can contain changes up to this transaction. */
+  private long snapshotEndZxid = Zxid.NONE;
 
   private ZooKeeperData(Path directory, boolean acceptsGaps) {
     this.directory = directory;
@@ -36,7 +44,7 @@ public final class ZooKeeperData {
    *
    * @param dataDirectory ZooKeeper's dataDir, or the directory {@code version-2} in it
    * @param logDirectory ZooKeeper's dataLogDir; null if it has none
-   * @param acceptsGaps whether to continue if transactions are missing
+   * @param acceptsGaps whether to continue if transactions are missing or the digest differs
    * @throws ImportException if the data is missing or damaged
    */
   public static ZooKeeperData read(
@@ -58,6 +66,8 @@ public final class ZooKeeperData {
     }
     data.readNewestSnapshot(files.snapshots());
     data.readLogs(files.logs());
+    data.checkLogCoversSnapshot();
+    data.checkDigest();
     return data;
   }
 
@@ -82,10 +92,16 @@ public final class ZooKeeperData {
         SnapshotFileReader.Content content = SnapshotFileReader.read(snapshot.file());
         tree = content.tree();
         lastZxid = snapshot.zxid();
+        SourceDigest stated = content.digest();
+        // An older digest is out of date, and the zxid 0 marks an empty one.
+        if (stated != null && stated.zxid() >= lastZxid && stated.zxid() != Zxid.NONE) {
+          digest = stated;
+          snapshotEndZxid = stated.zxid();
+        }
         remarks.add(
             "read %s: %d znodes, %d sessions, as of %s"
                 .formatted(
-                    snapshot.file(), tree.size(), content.sessions(), Zxid.format(lastZxid)));
+                    snapshot.file(), tree.znodes().size(), tree.sessions().size(), Zxid.format(lastZxid)));
         return;
       } catch (DamageException e) {
         damaged.add(snapshot.file() + " " + e.getMessage());
@@ -115,7 +131,7 @@ public final class ZooKeeperData {
         long zxid = Transactions.zxid(record);
         if (zxid > lastZxid) {
           checkFollows(file, zxid);
-          applied.apply(record);
+          digest = applied.apply(record, digest);
           lastZxid = zxid;
           transactions++;
         }
@@ -145,17 +161,46 @@ public final class ZooKeeperData {
     if (next || (nextEpoch && lastZxid != Zxid.NONE) || zxid == Zxid.of(1, 1)) {
       return;
     }
-    String gap =
+    gap(
         "%s: expected the transaction after %s, found %s"
-            .formatted(file, Zxid.format(lastZxid), Zxid.format(zxid));
+            .formatted(file, Zxid.format(lastZxid), Zxid.format(zxid)),
+        "The transactions in between are in no file of " + directory);
+  }
+
+  private void checkLogCoversSnapshot() {
+    if (lastZxid < snapshotEndZxid) {
+      gap(
+          "%s: expected a log up to %s, found its end at %s"
+              .formatted(directory, Zxid.format(snapshotEndZxid), Zxid.format(lastZxid)),
+          "The snapshot can contain parts of the missing transactions");
+      lastZxid = snapshotEndZxid;
+    }
+  }
+
+  /** Only the final tree is compared, because a fuzzy snapshot matches no earlier digest. */
+  private void checkDigest() {
+    if (digest == null) {
+      remarks.add("did not verify the znodes, because the newest transaction has no digest");
+    } else if (digest.matches(tree)) {
+      remarks.add("verified the znodes with ZooKeeper's digest of " + Zxid.format(digest.zxid()));
+    } else {
+      gap(
+          "%s: expected znodes with ZooKeeper's digest 0x%x after %s, found 0x%x"
+              .formatted(
+                  directory,
+                  digest.value(),
+                  Zxid.format(digest.zxid()),
+                  SourceDigest.compute(tree, UTF_8)),
+          "This server has missed a change, or has applied it differently than the leader");
+    }
+  }
+
+  private void gap(String problem, String meaning) {
     if (!acceptsGaps) {
       throw new ImportException(
-          gap
-              + ". The transactions in between are in no file of "
-              + directory
-              + ". Use the data directory of another server, or accept the loss with"
-              + " --accept-gaps");
+          "%s. %s. Use the data directory of another server, or accept the loss with --accept-gaps"
+              .formatted(problem, meaning));
     }
-    remarks.add("continued after a gap: " + gap);
+    remarks.add("continued after a gap: " + problem);
   }
 }
