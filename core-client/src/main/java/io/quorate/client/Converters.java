@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import java.time.Duration;
 import io.quorate.data.Identity;
 import io.quorate.data.OpResult;
 import io.quorate.data.ZnodeStat;
@@ -45,6 +46,12 @@ final class Converters {
   static ZnodeAcl acl(OpResult result, long zxid) {
     OpResult.AclRead read = (OpResult.AclRead) result;
     return new ZnodeAcl(read.acl(), read.stat());
+  }
+
+  static ZnodeLifetime lifetime(OpResult result, long zxid) {
+    OpResult.Lifetime read = (OpResult.Lifetime) result;
+    return new ZnodeLifetime(
+        read.container(), Duration.ofMillis(read.ttlMillis()), read.expiresAtMillis());
   }
 
   static Long count(OpResult result, long zxid) {

@@ -281,6 +281,11 @@ final class DefaultQuorateClient extends QuorateClient {
   }
 
   @Override
+  public CompletableFuture<ZnodeLifetime> getLifetimeAsync(String path) {
+    return read(path, ReadOp.GetLifetime::new, Consistency.SESSION, null, Converters::lifetime);
+  }
+
+  @Override
   public CompletableFuture<Long> subtreeCountAsync(String path) {
     return read(path, ReadOp.SubtreeCount::new, Consistency.SESSION, null, Converters::count);
   }

@@ -373,6 +373,17 @@ public abstract class QuorateClient implements AutoCloseable {
   /** As {@link #getAcl(String)}, with a future. */
   public abstract CompletableFuture<ZnodeAcl> getAclAsync(String path);
 
+  /**
+   * Reads whether a znode is a container, its time to live and its expiry. Needs the permission
+   * READ.
+   */
+  public final ZnodeLifetime getLifetime(String path) throws InterruptedException {
+    return call(client -> client.getLifetimeAsync(path));
+  }
+
+  /** As {@link #getLifetime(String)}, with a future. */
+  public abstract CompletableFuture<ZnodeLifetime> getLifetimeAsync(String path);
+
   /** Counts the znodes below a znode, at any depth. */
   public final long subtreeCount(String path) throws InterruptedException {
     return call(client -> client.subtreeCountAsync(path));

@@ -81,6 +81,14 @@ public sealed interface OpResult {
     }
   }
 
+  /**
+   * The conditions under which the ensemble deletes a znode.
+   *
+   * @param ttlMillis the time to live; 0 for none
+   * @param expiresAtMillis the expiry, without the time to live; 0 for none
+   */
+  record Lifetime(boolean container, long ttlMillis, long expiresAtMillis) implements OpResult {}
+
   /** A number of znodes. */
   record Count(long count) implements OpResult {}
 

@@ -48,6 +48,9 @@ public sealed interface ReadOp {
    */
   record GetAcl(String path) implements ReadOp {}
 
+  /** Reads whether a znode is a container, its time to live and its expiry. Not for a multi. */
+  record GetLifetime(String path) implements ReadOp {}
+
   /**
    * Counts the znodes below this one.
    *

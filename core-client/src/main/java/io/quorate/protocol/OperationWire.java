@@ -145,6 +145,9 @@ final class OperationWire {
               WireValues.atLeast(
                   0, op.getSetExpiry().getExpireAfterMillis(), "expire_after_millis"));
       case READ -> {
+        if (op.getRead().hasGetLifetime()) { // the log has no format for it
+          throw new ProtocolException("a multi cannot contain get_lifetime");
+        }
         if (multiAllowed) {
           throw new ProtocolException("a read can be sent as a write only in a multi");
         }
@@ -181,6 +184,8 @@ final class OperationWire {
               .setLimit(children.limit()));
     } else if (op instanceof ReadOp.GetAcl get) {
       wire.setGetAcl(Wire.GetAcl.newBuilder().setPath(get.path()));
+    } else if (op instanceof ReadOp.GetLifetime get) {
+      wire.setGetLifetime(Wire.GetLifetime.newBuilder().setPath(get.path()));
     } else if (op instanceof ReadOp.SubtreeCount count) {
       wire.setSubtreeCount(
           Wire.SubtreeCount.newBuilder().setPath(count.path()).setAtMost(count.atMost()));
@@ -208,6 +213,7 @@ final class OperationWire {
               op.getChildren().getAfterName(),
               (int) WireValues.atLeast(1, op.getChildren().getLimit(), "limit"));
       case GET_ACL -> new ReadOp.GetAcl(op.getGetAcl().getPath());
+      case GET_LIFETIME -> new ReadOp.GetLifetime(op.getGetLifetime().getPath());
       case SUBTREE_COUNT ->
           new ReadOp.SubtreeCount(
               op.getSubtreeCount().getPath(),
@@ -277,6 +283,12 @@ final class OperationWire {
     } else if (result instanceof OpResult.AclRead read) {
       wire.setAclRead(
           Wire.AclRead.newBuilder().addAllAcl(toWire(read.acl())).setStat(toWire(read.stat())));
+    } else if (result instanceof OpResult.Lifetime lifetime) {
+      wire.setLifetime(
+          Wire.Lifetime.newBuilder()
+              .setContainer(lifetime.container())
+              .setTtlMillis(lifetime.ttlMillis())
+              .setExpiresAtMillis(lifetime.expiresAtMillis()));
     } else if (result instanceof OpResult.Count count) {
       wire.setCount(Wire.Count.newBuilder().setCount(count.count()));
     } else if (result instanceof OpResult.Paths paths) {
@@ -338,6 +350,11 @@ final class OperationWire {
           new OpResult.AclRead(
               aclFromWire(result.getAclRead().getAclList()),
               fromWire(result.getAclRead().getStat()));
+      case LIFETIME ->
+          new OpResult.Lifetime(
+              result.getLifetime().getContainer(),
+              result.getLifetime().getTtlMillis(),
+              result.getLifetime().getExpiresAtMillis());
       case COUNT -> new OpResult.Count(result.getCount().getCount());
       case PATHS ->
           new OpResult.Paths(result.getPaths().getPathsList(), result.getPaths().getMore());

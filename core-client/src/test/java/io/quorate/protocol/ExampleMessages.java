@@ -1,5 +1,6 @@
 package io.quorate.protocol;
 
+import org.apache.zookeeper.data.ACL;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.ErrorCode;
@@ -68,6 +69,7 @@ public final class ExampleMessages {
       messages.add(new ClientMessage.Read(-1, read, 77, read instanceof ReadOp.Get));
       inMulti.add(new WriteOp.Read(read));
     }
+    messages.add(new ClientMessage.Read(1, new ReadOp.GetLifetime("/a"), 0, false));
     messages.add(new ClientMessage.Write(0, 1, 0, new WriteOp.Multi(inMulti)));
     messages.add(new ClientMessage.OpenSession(10_000, "billing-A@host7 pid 4711"));
     messages.add(new ClientMessage.AttachSession(1L << 32, SECRET, 0));
@@ -107,6 +109,7 @@ public final class ExampleMessages {
     results.add(new OpResult.AclSet(STAT));
     results.add(new OpResult.ExpirySet(STAT));
     results.add(new OpResult.AclRead(ACL, STAT));
+    results.add(new OpResult.Lifetime(true, 5, Long.MAX_VALUE));
     results.add(new OpResult.Count(Long.MAX_VALUE));
     results.add(new OpResult.Paths(List.of("/a", "/b"), true));
     results.add(new OpResult.Identities(List.of(Identity.ANYONE)));

@@ -1,5 +1,6 @@
 package io.quorate.server.access;
 
+import java.util.stream.Stream;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import java.util.ArrayList;
@@ -29,18 +30,18 @@ public final class AclText {
 
   /** Parses a list; {@link IllegalArgumentException} if the text is invalid. */
   public static List<Acl> parse(String text) {
-    List<Acl> entries = new ArrayList<>();
-    for (String entry : text.split("(?<=:[a-z]{0,16}),", -1)) {
-      int first = entry.indexOf(':');
-      int last = entry.lastIndexOf(':');
-      if (first < 1 || last == first) {
-        throw new IllegalArgumentException(
-            "expected SCHEME:ID:PERMISSIONS, found \"" + entry + "\"");
-      }
-      Identity identity = new Identity(entry.substring(0, first), entry.substring(first + 1, last));
-      entries.add(new Acl(permissions(entry.substring(last + 1)), identity));
+    return Stream.of(text.split("(?<=:[a-z]{0,16}),", -1)).map(AclText::parseEntry).toList();
+  }
+
+  /** Parses one entry; {@link IllegalArgumentException} if the text is invalid. */
+  public static Acl parseEntry(String entry) {
+    int first = entry.indexOf(':');
+    int last = entry.lastIndexOf(':');
+    if (first < 1 || last == first) {
+      throw new IllegalArgumentException("expected SCHEME:ID:PERMISSIONS, found \"" + entry + "\"");
     }
-    return entries;
+    Identity identity = new Identity(entry.substring(0, first), entry.substring(first + 1, last));
+    return new Acl(permissions(entry.substring(last + 1)), identity);
   }
 
   private static int permissions(String letters) {

@@ -1,5 +1,6 @@
 package io.quorate.server.statemachine;
 
+import io.quorate.server.tree.ZnodeTerms;
 import io.quorate.data.Acl;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
@@ -68,6 +69,10 @@ final class Reads {
       return below > count.atMost()
           ? new OpResult.Failure(ErrorCode.QUOTA_EXCEEDED, 0, count.atMost(), below)
           : new OpResult.Count(below);
+    }
+    if (op instanceof ReadOp.GetLifetime) {
+      ZnodeTerms terms = found.terms();
+      return new OpResult.Lifetime(terms.container(), terms.ttlMillis(), terms.expiresAtMillis());
     }
     List<Acl> acl = found.acl();
     return new OpResult.AclRead(caller.may(Acl.ADMIN, acl) ? acl : Access.masked(acl), stat);

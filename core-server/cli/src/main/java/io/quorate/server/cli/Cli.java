@@ -73,13 +73,14 @@ final class Cli {
             new UserCommand(context),
             new CheckCommand(context),
             new EnsembleCommand(context),
-            new ImportCommand(context),
+            new ExportCommand(quorate),
+            new ImportCommand(quorate),
             new ServerCommand(context)));
     List<Object> named =
         commands.stream().filter(command -> List.of(args).contains(name(command))).toList();
     CommandLine line = new CommandLine(quorate);
     (named.isEmpty() ? commands : named).forEach(line::addSubcommand);
-    for (String local : List.of("check", "ensemble", "import", "server", "user")) {
+    for (String local : List.of("check", "ensemble", "server", "user")) {
       hide(line, local, "--connect", "--timeout", "--auth", "--auth-file", "--token-file", "--tls");
     }
     hide(line, "lock", "--timeout"); // it has --wait
@@ -174,7 +175,7 @@ final class Cli {
     }
   }
 
-  private static int exitCode(Exception failure) {
+  static int exitCode(Exception failure) {
     if (failure instanceof CommandFailure known) {
       return known.exitCode();
     }

@@ -1,5 +1,7 @@
 package io.quorate.server.cli;
 
+import java.io.InputStream;
+import io.quorate.data.ZnodePath;
 import io.quorate.data.Zxid;
 import io.quorate.server.storage.file.ImportedHistory;
 import io.quorate.server.storage.file.RealDisk;
@@ -13,27 +15,52 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** {@code quorate import}. */
+/** {@code quorate import}, which reads either an export or the files of ZooKeeper. */
 @Command(
     name = "import",
+    customSynopsis = {
+      "quorate import [--overwrite] [OPTIONS] PATH FILE",
+      "       quorate import --zookeeper-data=DIR [--zookeeper-log=DIR]",
+      "                      [--accept-gaps] (--data-dir=DIR | --dry-run)"
+    },
     description = {
-      "Creates a data directory from the files of a stopped ZooKeeper server, for the"
-          + " server with the lowest id. The other servers start with empty directories and"
-          + " receive the data.",
-      "ZooKeeper's files are not changed. See docs/operations/migrate-from-zookeeper.md.",
-      "Exit codes: 0 success; 1 the data is damaged or unsupported, or the new directory is"
-          + " not empty; 69 a directory cannot be used."
+      "Imports the text of an export, or the files of ZooKeeper.",
+      "With PATH and FILE, writes an export into a running ensemble. Nothing is written if a"
+          + " line is invalid, or if an existing znode differs. Nothing is deleted.",
+      "With --zookeeper-data, creates a data directory from the files of a stopped ZooKeeper"
+          + " server, for the server with the lowest id. The other servers start with empty"
+          + " directories. ZooKeeper's files are not changed. See"
+          + " docs/operations/migrate-from-zookeeper.md.",
+      "Exit codes: 0 success; 1 the input is invalid, or existing data is in the way; 69 no"
+          + " server answered in time, or a directory cannot be used."
     })
 final class ImportCommand implements Callable<Integer> {
+  private final QuorateCommand quorate;
   private final CliContext context;
 
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "PATH",
+      description = "The znode that / in the export stands for.")
+  private @Nullable String path;
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "FILE",
+      description = "Output of export; - for standard input.")
+  private @Nullable String file;
+
   @Option(
-      names = "--zookeeper-data",
-      required = true,
-      paramLabel = "DIR",
-      description = "dataDir in zoo.cfg.")
-  private Path zooKeeperData = Path.of("");
+      names = "--overwrite",
+      description = "Replace the data, access control list and expiry of existing znodes.")
+  private boolean overwrite;
+
+  @Option(names = "--zookeeper-data", paramLabel = "DIR", description = "dataDir in zoo.cfg.")
+  private @Nullable Path zooKeeperData;
 
   @Option(
       names = "--zookeeper-log",
@@ -49,20 +76,49 @@ final class ImportCommand implements Callable<Integer> {
 
   @Option(
       names = "--dry-run",
-      description = "Only print the last zxid. Use this to find the server with the newest data.")
+      description = "Only check ZooKeeper's files and print their last zxid.")
   private boolean dryRun;
 
   @Option(
       names = "--accept-gaps",
-      description = "Continue if transactions between two files are missing. They are lost.")
+      description = "Continue if transactions are missing, or if the znodes do not match ZooKeeper's"
++ " digest.")
   private boolean acceptGaps;
 
-  ImportCommand(CliContext context) {
-    this.context = context;
+  ImportCommand(QuorateCommand quorate) {
+    this.quorate = quorate;
+    this.context = quorate.context();
   }
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
+    boolean hasZooKeeperOption = zooKeeperLog != null || dataDir != null || dryRun || acceptGaps;
+    if (zooKeeperData != null && path == null && !overwrite) {
+      importZooKeeper(zooKeeperData);
+    } else if (zooKeeperData == null && !hasZooKeeperOption && path != null && file != null) {
+      importText(path, file);
+    } else {
+      throw new IllegalArgumentException(
+          "expected either [--overwrite] PATH FILE, or --zookeeper-data with its options");
+    }
+    return ExitCodes.OK;
+  }
+
+  private void importText(String root, String name) throws InterruptedException {
+    String problem = ZnodePath.problemWith(root);
+    if (problem != null) {
+      throw new IllegalArgumentException("invalid path " + root + ": " + problem);
+    }
+    SubtreeImport lines;
+    try (InputStream input = name.equals("-") ? context.in() : Files.newInputStream(Path.of(name))) {
+      lines = new SubtreeImport(root, input, name.equals("-") ? "standard input" : name);
+    } catch (IOException e) {
+      throw new CommandFailure(ExitCodes.USAGE, name + ": " + Cli.reason(e));
+    }
+    lines.writeTo(quorate.client.connect().onIoThread(), overwrite).forEach(context.err()::println);
+  }
+
+  private void importZooKeeper(Path source) throws IOException {
     Path target = dryRun ? null : dataDir;
     if (target == null && !dryRun) {
       throw new IllegalArgumentException("--data-dir or --dry-run is needed");
@@ -70,7 +126,7 @@ final class ImportCommand implements Callable<Integer> {
     if (target != null && Files.exists(target)) {
       requireEmpty(target);
     }
-    ZooKeeperData data = ZooKeeperData.read(zooKeeperData, zooKeeperLog, acceptGaps);
+    ZooKeeperData data = ZooKeeperData.read(source, zooKeeperLog, acceptGaps);
     data.remarks().forEach(context.out()::println);
     StateImport.Result imported = StateImport.of(data, System.currentTimeMillis());
     imported.remarks().forEach(context.out()::println);
@@ -80,7 +136,6 @@ final class ImportCommand implements Callable<Integer> {
       imported.write(target);
       context.out().println("wrote " + target + "; start the server with the lowest id on it");
     }
-    return ExitCodes.OK;
   }
 
   private static void requireEmpty(Path directory) throws IOException {

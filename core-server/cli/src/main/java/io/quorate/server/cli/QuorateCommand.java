@@ -307,15 +307,15 @@ final class QuorateCommand {
   }
 
   private void listSubtree(Subtree subtree, long limit) throws InterruptedException {
-    String path = subtree.root();
+    Subtree.Walk walk = subtree.walk();
+    String path = walk.next();
     for (long left = limit; path != null && !context.out().checkError(); left--) {
       if (left == 0) {
         context.err().println("more");
         return;
       }
-      String next = subtree.next(path);
       print(path);
-      path = next;
+      path = walk.next();
     }
   }
 

@@ -53,7 +53,8 @@ final class QuotaCommand {
         List.of("COUNT", "COUNT-HARD", "BYTES", "BYTES-HARD", "COUNT-USED", "BYTES-USED", "PATH"));
     if (path == null) {
       Subtree quotas = new Subtree(quorate.client.connect(), QUOTAS);
-      for (String at = quotas.next(QUOTAS); at != null; at = quotas.next(at)) {
+      Subtree.Walk walk = quotas.walk();
+      for (String at = walk.next(); at != null; at = walk.next()) {
         if (at.endsWith(LIMITS)) {
           rows.add(row(quotas.client(), ZnodePath.parent(at)));
         }

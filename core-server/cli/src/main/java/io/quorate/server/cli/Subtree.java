@@ -1,5 +1,6 @@
 package io.quorate.server.cli;
 
+import io.quorate.client.ChildrenPage;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.NotEmptyException;
 import io.quorate.client.QuorateClient;
@@ -15,24 +16,47 @@ import org.jspecify.annotations.Nullable;
  * meanwhile, except for the root.
  */
 record Subtree(QuorateClient client, String root) {
-  /** Number of deletions that are sent at once. */
+  /** Number of requests that are sent at once. */
   private static final int BATCH = 256;
 
-  /** Returns the path after {@code path} in name order, parents first; null after the last. */
-  @Nullable String next(String path) throws InterruptedException {
-    String parent = path;
-    String last = "";
-    while (true) {
-      List<String> children = children(parent, last, 1);
-      if (!children.isEmpty()) {
-        return children.get(0);
+  Walk walk() {
+    return new Walk();
+  }
+
+  /** The paths of the subtree in name order, parents first. */
+  final class Walk {
+    private final Deque<Listing> stack = new ArrayDeque<>(List.of(list(root, "")));
+
+    /** Returns the next path; null after the last. */
+    @Nullable String next() throws InterruptedException {
+      while (!stack.isEmpty()) {
+        Listing listing = stack.pop();
+        ChildrenPage page;
+        try {
+          page = client.join(listing.page());
+        } catch (NoNodeException e) {
+          requireBelowRoot(listing.path(), e);
+          continue;
+        }
+        if (page.more()) {
+          stack.push(list(listing.path(), page.last()));
+        }
+        for (int i = page.names().size() - 1; i >= 0; i--) {
+          stack.push(list(ZnodePath.child(listing.path(), page.names().get(i)), ""));
+        }
+        if (listing.after().isEmpty()) {
+          return listing.path();
+        }
       }
-      if (parent.equals(root)) {
-        return null;
-      }
-      last = ZnodePath.name(parent);
-      parent = ZnodePath.parent(parent);
+      return null;
     }
+  }
+
+  /** A request for the children of a znode whose names follow {@code after}. */
+  private record Listing(String path, String after, CompletableFuture<ChildrenPage> page) {}
+
+  private Listing list(String path, String after) {
+    return new Listing(path, after, client.childrenPageAsync(path, after, BATCH));
   }
 
   /** Deletes the subtree, leaves first, and returns the number of znodes that this has deleted. */
@@ -52,7 +76,7 @@ record Subtree(QuorateClient client, String root) {
           requireBelowRoot(batch.get(i), e);
         }
       }
-      batch = parents.isEmpty() ? List.of() : children(parents.getFirst(), "", BATCH);
+      batch = parents.isEmpty() ? List.of() : children(parents.getFirst());
       if (batch.isEmpty() && !parents.isEmpty()) {
         batch = List.of(parents.pop());
       }
@@ -60,9 +84,9 @@ record Subtree(QuorateClient client, String root) {
     return deleted;
   }
 
-  private List<String> children(String path, String after, int limit) throws InterruptedException {
+  private List<String> children(String path) throws InterruptedException {
     try {
-      return client.childrenPage(path, after, limit).names().stream()
+      return client.childrenPage(path, "", BATCH).names().stream()
           .map(name -> ZnodePath.child(path, name))
           .toList();
     } catch (NoNodeException e) {

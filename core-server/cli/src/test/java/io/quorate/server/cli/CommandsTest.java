@@ -223,6 +223,13 @@ class CommandsTest {
               sync --auth pass-word           | 64 | --auth: expected SCHEME:CREDENTIAL
               sync --auth-file /etc           | 64 | quorate sync: /etc:
               import --zookeeper-data / --data-dir /dev/null | 69 | /dev/null
+              import /x                       | 64 | expected either [--overwrite] PATH FILE
+              import /x - --dry-run           | 64 | expected either [--overwrite] PATH FILE
+              import /x - --zookeeper-data /  | 64 | expected either [--overwrite] PATH FILE
+              import x -                      | 64 | invalid path x
+              import /x /no/such/file         | 64 | /no/such/file: no such file or directory
+              import /x -                     | 1  | standard input: expected znodes, found none
+              export /none                    | 1  | /none: no such znode
               sync --auth-file /no/such/file  | 64 | quorate sync: /no/such/file: no such file or directory
               ensemble --dir /dev/null/x      | 69 | quorate ensemble: /dev/null
               create --acl world:anyone:r,digest:ann:r /x | 1 | entry 2 of the access control list, digest:ann,

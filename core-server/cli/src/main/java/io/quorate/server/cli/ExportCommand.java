@@ -1,0 +1,106 @@
+package io.quorate.server.cli;
+
+import org.jspecify.annotations.Nullable;
+import io.quorate.data.Acl;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import io.quorate.data.Identity;
+import java.util.List;
+import io.quorate.client.NoNodeException;
+import io.quorate.client.QuorateClient;
+import io.quorate.data.ZnodePath;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate export}. */
+@Command(
+    name = "export",
+    description = {
+      "Prints a subtree as text that import reads: one JSON object per znode, in name order.",
+      "The paths are relative to PATH. Ephemeral znodes and /zookeeper are left out.",
+      "Changes that happen while the command runs may or may not be included."
+    })
+final class ExportCommand implements Callable<Integer> {
+  private static final String SYSTEM = "/zookeeper/";
+
+  private final QuorateCommand quorate;
+
+  @Parameters(paramLabel = "PATH", description = "Root of the subtree.")
+  private String root = "";
+
+  private long exported;
+  private long ephemerals;
+
+  /** The newest znode that was deleted before it was read. */
+  private @Nullable String vanished;
+
+  ExportCommand(QuorateCommand quorate) {
+    this.quorate = quorate;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    CliContext context = quorate.context();
+    QuorateClient client = quorate.client.connect().onIoThread();
+    client.sync();
+    Subtree.Walk walk = new Subtree(client, root).walk();
+    RequestWindow window = new RequestWindow();
+    for (String path = walk.next();
+        path != null && !context.out().checkError();
+        path = walk.next()) {
+      if (!root.equals(ZnodePath.ROOT) || !(path + "/").startsWith(SYSTEM)) {
+        export(client, path, window);
+      }
+    }
+    window.drain();
+    if (!context.out().checkError()) {
+      context.err().printf("exported %d znodes, left out %d ephemeral ones%n", exported, ephemerals);
+    }
+    return ExitCodes.OK;
+  }
+
+  private void export(QuorateClient client, String path, RequestWindow window)
+      throws InterruptedException {
+    CompletableFuture<ZnodeContent> content = ZnodeContent.read(client, path);
+    window.add(
+        RequestWindow.READ_BYTES,
+        () -> {
+          if (vanished != null && path.startsWith(vanished + "/")) {
+            return; // it was created again, but a line needs its parent
+          }
+          try {
+            print(path, client.join(content));
+          } catch (NoNodeException e) {
+            if (path.equals(root)) {
+              throw e;
+            }
+            vanished = path;
+          }
+        });
+  }
+
+  private void print(String path, ZnodeContent content) {
+    if (content.ephemeral()) {
+      ephemerals++;
+      return;
+    }
+    requireHashes(path, content.acl());
+    String below = root.equals(ZnodePath.ROOT) ? path : path.substring(root.length());
+    quorate.print(new ExportLine(below.isEmpty() ? ZnodePath.ROOT : below, content).toJson());
+    exported++;
+  }
+
+  /** A list with masked hashes would lock its users out after an import. */
+  private static void requireHashes(String path, List<Acl> acl) {
+    for (Acl entry : acl) {
+      Identity identity = entry.identity();
+      if (identity.scheme().equals(Identity.DIGEST) && identity.id().endsWith(":x")) {
+        throw new CommandFailure(
+            ExitCodes.FAILED,
+            path
+                + ": the server hides the password hashes in the access control list. Use"
+                + " credentials that have the permission a on this znode");
+      }
+    }
+  }
+}
