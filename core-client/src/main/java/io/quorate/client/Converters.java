@@ -1,9 +1,9 @@
 package io.quorate.client;
 
-import java.time.Duration;
 import io.quorate.data.Identity;
 import io.quorate.data.OpResult;
 import io.quorate.data.ZnodeStat;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package io.quorate.protocol;
 
-import org.apache.zookeeper.data.ACL;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.ErrorCode;

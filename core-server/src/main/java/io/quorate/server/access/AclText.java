@@ -1,10 +1,9 @@
 package io.quorate.server.access;
 
-import java.util.stream.Stream;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Access control lists as text: {@code SCHEME:ID:PERMISSIONS,...}, where the permissions are some

@@ -1,6 +1,5 @@
 package io.quorate.server.statemachine;
 
-import io.quorate.server.tree.ZnodeTerms;
 import io.quorate.data.Acl;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
@@ -11,6 +10,7 @@ import io.quorate.server.access.Access;
 import io.quorate.server.session.EphemeralIndex;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.TreeView;
+import io.quorate.server.tree.ZnodeTerms;
 import java.util.List;
 
 /**

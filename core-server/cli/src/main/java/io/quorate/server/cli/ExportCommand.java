@@ -1,14 +1,14 @@
 package io.quorate.server.cli;
 
-import org.jspecify.annotations.Nullable;
-import io.quorate.data.Acl;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import io.quorate.data.Identity;
-import java.util.List;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.QuorateClient;
+import io.quorate.data.Acl;
+import io.quorate.data.Identity;
 import io.quorate.data.ZnodePath;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -54,7 +54,9 @@ final class ExportCommand implements Callable<Integer> {
     }
     window.drain();
     if (!context.out().checkError()) {
-      context.err().printf("exported %d znodes, left out %d ephemeral ones%n", exported, ephemerals);
+      context
+          .err()
+          .printf("exported %d znodes, left out %d ephemeral ones%n", exported, ephemerals);
     }
     return ExitCodes.OK;
   }

@@ -1,19 +1,7 @@
 package io.quorate.server.cli;
 
-import io.quorate.data.Acl;
-import io.quorate.server.access.AclText;
-import java.util.Base64;
-import java.nio.ByteBuffer;
-import io.quorate.data.DataLimits;
-import java.time.Duration;
-import java.io.IOException;
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import io.quorate.client.ZnodeLifetime;
-import io.quorate.data.ZnodePath;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -21,8 +9,21 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.client.ZnodeLifetime;
+import io.quorate.data.Acl;
+import io.quorate.data.DataLimits;
+import io.quorate.data.ZnodePath;
+import io.quorate.server.access.AclText;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One line of an export: a znode as a JSON object. Fields with default values are left out. The
@@ -133,17 +134,24 @@ record ExportLine(String path, ZnodeContent content) {
       return Acl.OPEN;
     }
     expect(entries.isArray() && !entries.isEmpty(), "an array with entries as acl", entries);
-    return entries.valueStream().map(entry -> AclText.parseEntry(text(entry, "acl entry"))).toList();
+    return entries
+        .valueStream()
+        .map(entry -> AclText.parseEntry(text(entry, "acl entry")))
+        .toList();
   }
 
   private static ZnodeLifetime lifetime(JsonNode line) {
     JsonNode container = line.path("container");
     expect(
-        container.isMissingNode() || container.isBoolean(), "true or false as container", container);
+        container.isMissingNode() || container.isBoolean(),
+        "true or false as container",
+        container);
     JsonNode ttl = line.path("ttlMillis");
     if (!ttl.isMissingNode()) {
       expect(
-          (ttl.isInt() || ttl.isLong()) && ttl.asLong() > 0, "a whole number above 0 as ttlMillis", ttl);
+          (ttl.isInt() || ttl.isLong()) && ttl.asLong() > 0,
+          "a whole number above 0 as ttlMillis",
+          ttl);
       expect(!container.asBoolean(), "either container or ttlMillis", "both");
     }
     long expiresAtMillis = 0;

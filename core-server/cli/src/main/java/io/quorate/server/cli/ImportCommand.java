@@ -1,6 +1,5 @@
 package io.quorate.server.cli;
 
-import java.io.InputStream;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.Zxid;
 import io.quorate.server.storage.file.ImportedHistory;
@@ -8,6 +7,7 @@ import io.quorate.server.storage.file.RealDisk;
 import io.quorate.server.zookeeper.migration.StateImport;
 import io.quorate.server.zookeeper.migration.ZooKeeperData;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -81,8 +81,9 @@ final class ImportCommand implements Callable<Integer> {
 
   @Option(
       names = "--accept-gaps",
-      description = "Continue if transactions are missing, or if the znodes do not match ZooKeeper's"
-+ " digest.")
+      description =
+          "Continue if transactions are missing, or if the znodes do not match ZooKeeper's"
+              + " digest.")
   private boolean acceptGaps;
 
   ImportCommand(QuorateCommand quorate) {
@@ -110,7 +111,8 @@ final class ImportCommand implements Callable<Integer> {
       throw new IllegalArgumentException("invalid path " + root + ": " + problem);
     }
     SubtreeImport lines;
-    try (InputStream input = name.equals("-") ? context.in() : Files.newInputStream(Path.of(name))) {
+    try (InputStream input =
+        name.equals("-") ? context.in() : Files.newInputStream(Path.of(name))) {
       lines = new SubtreeImport(root, input, name.equals("-") ? "standard input" : name);
     } catch (IOException e) {
       throw new CommandFailure(ExitCodes.USAGE, name + ": " + Cli.reason(e));

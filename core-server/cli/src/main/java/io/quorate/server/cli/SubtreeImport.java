@@ -1,32 +1,33 @@
 package io.quorate.server.cli;
 
-import io.quorate.server.access.Access;
-import io.quorate.data.Acl;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.io.BufferedReader;
-import java.util.stream.Collectors;
-import java.util.concurrent.CompletableFuture;
-import io.quorate.client.CreateOptions;
-import java.time.Duration;
-import java.util.HashSet;
-import java.io.IOException;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.quorate.client.CreateOptions;
+import io.quorate.client.NoNodeException;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
+import io.quorate.data.Acl;
 import io.quorate.data.Identity;
+import io.quorate.data.ZnodePath;
+import io.quorate.server.access.Access;
+import java.io.BufferedReader;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import io.quorate.client.NoNodeException;
-import org.jspecify.annotations.Nullable;
-import java.util.regex.Pattern;
-import io.quorate.client.QuorateClient;
-import io.quorate.client.QuorateException;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import io.quorate.data.ZnodePath;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the lines of an export into a running ensemble. Nothing is written until all lines are
@@ -272,7 +273,9 @@ final class SubtreeImport {
   /** Returns zero for no expiry, and a millisecond for one that has passed. */
   private static Duration untilExpiry(Target target) {
     long at = target.content.lifetime().expiresAtMillis();
-    return at == 0 ? Duration.ZERO : Duration.ofMillis(Math.max(1, at - System.currentTimeMillis()));
+    return at == 0
+        ? Duration.ZERO
+        : Duration.ofMillis(Math.max(1, at - System.currentTimeMillis()));
   }
 
   private void send(QuorateClient client, Target target, Supplier<CompletableFuture<?>> request)

@@ -1,16 +1,16 @@
 package io.quorate.server.cli;
 
-import io.quorate.data.Acl;
-import java.util.concurrent.CompletableFuture;
-import io.quorate.data.CreateMode;
 import io.quorate.client.CreateOptions;
-import java.time.Duration;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
 import io.quorate.client.ZnodeAcl;
 import io.quorate.client.ZnodeLifetime;
+import io.quorate.data.Acl;
+import io.quorate.data.CreateMode;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** The parts of a znode that an export contains. Zxids, versions and times are not among them. */
 record ZnodeContent(

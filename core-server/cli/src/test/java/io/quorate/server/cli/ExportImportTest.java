@@ -1,28 +1,29 @@
 package io.quorate.server.cli;
 
-import io.quorate.data.Acl;
-import io.quorate.server.access.AclText;
-import io.quorate.server.transport.Await;
-import java.time.temporal.ChronoUnit;
-import io.quorate.data.CreateMode;
-import io.quorate.client.CreateOptions;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.quorate.data.DataLimits;
-import java.time.Duration;
-import io.quorate.server.embedded.EmbeddedEnsemble;
-import java.nio.file.Files;
-import java.io.IOException;
-import io.quorate.data.Identity;
-import java.time.Instant;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import io.quorate.client.QuorateClient;
-import io.quorate.server.embedded.QuorateEnsemble;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.CreateOptions;
+import io.quorate.client.QuorateClient;
+import io.quorate.data.Acl;
+import io.quorate.data.CreateMode;
+import io.quorate.data.DataLimits;
+import io.quorate.data.Identity;
+import io.quorate.server.access.AclText;
+import io.quorate.server.embedded.EmbeddedEnsemble;
+import io.quorate.server.embedded.QuorateEnsemble;
+import io.quorate.server.transport.Await;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A subtree survives the trip through text, and bad input changes nothing. */
 @QuorateEnsemble(servers = 1)

@@ -1,18 +1,11 @@
 package io.quorate.server.cli;
 
-import java.util.concurrent.CompletableFuture;
-import org.apache.zookeeper.KeeperException;
-import io.quorate.server.zookeeper.ApachePeer;
-import java.util.concurrent.BlockingQueue;
-import java.util.Comparator;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
-import org.apache.zookeeper.ZooDefs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.embedded.FreePorts;
 import io.quorate.server.transport.Await;
+import io.quorate.server.zookeeper.ApachePeer;
 import io.quorate.server.zookeeper.migration.SourceServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,11 +13,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -3,15 +3,12 @@ package io.quorate.server.zookeeper;
 import io.quorate.server.embedded.FreePorts;
 import io.quorate.server.transport.Await;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.apache.zookeeper.server.admin.AdminServer;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
-import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 
 /**
  * A real ZooKeeper server in this JVM that is the whole quorum of its ensemble: it leads, has a

@@ -1,8 +1,5 @@
 package io.quorate.server.zookeeper.migration;
 
-import java.util.HashMap;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,7 +10,9 @@ import io.quorate.data.ReadOp;
 import io.quorate.data.Zxid;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.statemachine.Caller;
+import io.quorate.server.statemachine.Command;
 import io.quorate.server.statemachine.StateMachine;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
@@ -21,7 +20,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
@@ -34,19 +35,17 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
-import org.apache.zookeeper.server.Request;
-import org.apache.zookeeper.server.persistence.FileTxnLog;
-import org.apache.zookeeper.txn.CreateTxn;
-import java.io.File;
 import org.apache.zookeeper.server.DataTree;
+import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.persistence.FileSnap;
-import org.apache.zookeeper.txn.ErrorTxn;
-import org.apache.zookeeper.txn.TxnDigest;
+import org.apache.zookeeper.server.persistence.FileTxnLog;
 import org.apache.zookeeper.txn.CloseSessionTxn;
 import org.apache.zookeeper.txn.CreateSessionTxn;
-import io.quorate.server.statemachine.Command;
-
+import org.apache.zookeeper.txn.CreateTxn;
+import org.apache.zookeeper.txn.ErrorTxn;
+import org.apache.zookeeper.txn.TxnDigest;
 import org.apache.zookeeper.txn.TxnHeader;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -228,7 +227,8 @@ class ZooKeeperDataTest {
     StateImport.Result imported =
         StateImport.of(ZooKeeperData.read(copy(), null, false), System.currentTimeMillis());
     imported.write(ensembleDirectory.resolve("server-1"));
-    assertThat(imported.remarks()).anyMatch(line -> line.equals("kept 2 sessions with 1 ephemeral znodes"));
+    assertThat(imported.remarks())
+        .anyMatch(line -> line.equals("kept 2 sessions with 1 ephemeral znodes"));
     try (EmbeddedEnsemble ensemble =
             EmbeddedEnsemble.builder().directory(ensembleDirectory).servers(3).start();
         ZooKeeper zk = new ZooKeeper(ensemble.connectString(3), 20_000, event -> {})) {

@@ -1,6 +1,5 @@
 package io.quorate.server.zookeeper.migration;
 
-import org.jspecify.annotations.Nullable;
 import io.quorate.data.Acl;
 import io.quorate.data.ZnodePath;
 import java.io.BufferedInputStream;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a snapshot of ZooKeeper.

@@ -1,6 +1,5 @@
 package io.quorate.server.zookeeper.migration;
 
-import java.util.TreeMap;
 import io.quorate.data.Acl;
 import io.quorate.data.ZnodePath;
 import java.util.HashMap;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**

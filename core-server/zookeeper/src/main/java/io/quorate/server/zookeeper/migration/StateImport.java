@@ -1,11 +1,5 @@
 package io.quorate.server.zookeeper.migration;
 
-import java.util.HashSet;
-import java.util.Random;
-import io.quorate.server.request.SecretHash;
-import io.quorate.server.session.SessionImage;
-import io.quorate.server.session.SessionInfo;
-import io.quorate.server.session.SessionLimits;
 import io.quorate.data.Acl;
 import io.quorate.data.DataLimits;
 import io.quorate.data.Identity;
@@ -17,6 +11,10 @@ import io.quorate.server.codec.SnapshotCodec;
 import io.quorate.server.replication.EpochBoundary;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.SnapshotMeta;
+import io.quorate.server.request.SecretHash;
+import io.quorate.server.session.SessionImage;
+import io.quorate.server.session.SessionInfo;
+import io.quorate.server.session.SessionLimits;
 import io.quorate.server.statemachine.StateBuilder;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.statemachine.StateView;
@@ -28,8 +26,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -174,7 +173,8 @@ public final class StateImport {
     new Random(id ^ PASSWORD_SEED).nextBytes(password);
     long timeout = Math.min(timeoutMillis, SessionLimits.TIMEOUT_MILLIS_MAX);
     SessionInfo info =
-        new SessionInfo(id, timeout, secretHash.of(password), "imported from ZooKeeper", zxid, 0, 0);
+        new SessionInfo(
+            id, timeout, secretHash.of(password), "imported from ZooKeeper", zxid, 0, 0);
     state.addSession(new SessionImage(info, List.of()));
   }
 

@@ -1,12 +1,12 @@
 package io.quorate.server.zookeeper.migration;
 
-import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
 import io.quorate.data.Acl;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the transactions of ZooKeeper's log to a tree.

@@ -1,6 +1,7 @@
 package io.quorate.server.zookeeper.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorate.data.Zxid;
 import io.quorate.server.zookeeper.migration.ZooKeeperFiles.Numbered;
 import java.io.IOException;
@@ -101,7 +102,10 @@ public final class ZooKeeperData {
         remarks.add(
             "read %s: %d znodes, %d sessions, as of %s"
                 .formatted(
-                    snapshot.file(), tree.znodes().size(), tree.sessions().size(), Zxid.format(lastZxid)));
+                    snapshot.file(),
+                    tree.znodes().size(),
+                    tree.sessions().size(),
+                    Zxid.format(lastZxid)));
         return;
       } catch (DamageException e) {
         damaged.add(snapshot.file() + " " + e.getMessage());
