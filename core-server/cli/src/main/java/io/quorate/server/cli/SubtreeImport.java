@@ -301,7 +301,7 @@ final class SubtreeImport {
     return new CommandFailure(
         cause instanceof QuorateException ? Cli.exitCode(cause) : ExitCodes.FAILED,
         at(target.line)
-            + cause.getMessage()
+            + String.valueOf(cause.getMessage()).replaceFirst("\\.$", "")
             + ". The import is incomplete. Fix the cause and repeat it with --overwrite");
   }
 

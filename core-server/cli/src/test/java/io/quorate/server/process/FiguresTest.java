@@ -58,7 +58,8 @@ class FiguresTest {
         "million-children",
         "million-znodes",
         "mutants",
-        "sim"
+        "sim",
+        "sizing"
       })
   void command_namesAClassThatIsThere(String name)
       throws IOException, ClassNotFoundException, NoSuchMethodException {
