@@ -287,8 +287,7 @@ public final class Sizing {
       long used = cpuMillisSince(before).getMax();
       long count = client.subtreeCount("/znodes");
       print(
-          "%,d znodes of %d bytes: %,d created per CPU second of the"
-              + " busiest",
+          "%,d znodes of %d bytes: %,d created per CPU second of the" + " busiest",
           count, DATA_BYTES, perSecond(count, used));
       printMemory("full of znodes");
       try (QuorateClient other = client(1)) {
