@@ -58,8 +58,10 @@ class FiguresTest {
         "million-children",
         "million-znodes",
         "mutants",
+        "member-rounds",
         "rolling-restart",
-        "sim"
+        "sim",
+        "sizing"
       })
   void command_namesAClassThatIsThere(String name)
       throws IOException, ClassNotFoundException, NoSuchMethodException {
