@@ -4,36 +4,51 @@ import io.quorate.data.Zxid;
 import io.quorate.server.replication.SnapshotMeta;
 import io.quorate.server.storage.Disk;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a snapshot file and verifies every byte of it, one block at a time. If the file is damaged,
- * the methods throw {@link IllegalArgumentException} with the offset.
+ * Reads a snapshot from a file or a stream and verifies every byte of it, one block at a time. If
+ * it is damaged, the methods throw {@link IllegalArgumentException} with the offset.
  */
-final class SnapshotReader {
-  private final Disk.File file;
+public final class SnapshotReader {
+  private final InputStream source;
   private final SnapshotMeta meta;
   private final CRC32C fileCrc = new CRC32C();
   private long offset;
+
+  /** The bytes from {@link #offset} on that were taken from the source already. */
+  private byte[] ahead = new byte[0];
+
   private int checksum;
   private long blocks;
   private boolean ended;
 
-  /** Reads the header. */
   SnapshotReader(Disk.File file) throws IOException {
-    this.file = file;
+    this(FileStreams.reading(file));
+  }
+
+  /** Reads the header. The caller closes the stream. */
+  public SnapshotReader(InputStream source) throws IOException {
+    this.source = source;
     ByteBuffer start = read(SnapshotFormat.HEADER_START_BYTES);
     ByteBuffer header = read(SnapshotFormat.headerLength(start));
     this.meta = SnapshotFormat.decodeHeader(header);
     advance(header);
   }
 
+  public SnapshotMeta meta() {
+    return meta;
+  }
+
   /** Whether the rest of a growing file certainly contains a whole block. */
   boolean hasWholeBlock() throws IOException {
-    return file.length() - offset
+    return (long) ahead.length + source.available()
         > SnapshotFormat.BLOCK_HEADER_BYTES
             + SnapshotFormat.BLOCK_BYTES_MAX
             + SnapshotFormat.FOOTER_BYTES;
@@ -63,7 +78,7 @@ final class SnapshotReader {
   record Verified(SnapshotMeta meta, long length, int checksum) {}
 
   /** Reads the next block; null after the last one, when the footer is verified too. */
-  @Nullable ByteBuffer next() throws IOException {
+  public @Nullable ByteBuffer next() throws IOException {
     if (ended) {
       return null;
     }
@@ -98,24 +113,28 @@ final class SnapshotReader {
         "file checksum 0x%x expected, found 0x%x",
         footer.getInt(12),
         fileChecksum);
-    long more = file.length() - offset - SnapshotFormat.FOOTER_BYTES;
+    long more = source.transferTo(OutputStream.nullOutputStream());
     at(more == 0, "end of file after the footer expected, found %d more bytes", more);
     checksum = fileChecksum;
     offset += SnapshotFormat.FOOTER_BYTES;
   }
 
+  /** Returns the bytes at {@link #offset}, which only {@link #advance} moves. */
   private ByteBuffer read(int size) throws IOException {
-    long left = file.length() - offset;
-    at(size <= left, "%d bytes expected, found %d", size, left);
-    ByteBuffer in = ByteBuffer.allocate(size);
-    Layout.readFully(file, offset, in);
-    at(in.remaining() == size, "%d bytes expected, found %d", size, in.remaining());
-    return in;
+    int found = ahead.length;
+    if (found < size) {
+      byte[] more = source.readNBytes(size - found);
+      ahead = Arrays.copyOf(ahead, found + more.length);
+      System.arraycopy(more, 0, ahead, found, more.length);
+    }
+    at(size <= ahead.length, "%d bytes expected, found %d", size, ahead.length);
+    return ByteBuffer.wrap(ahead, 0, size).slice();
   }
 
   private void advance(ByteBuffer bytes) {
     fileCrc.update(bytes.duplicate().position(0));
     offset += bytes.limit();
+    ahead = new byte[0];
   }
 
   private void at(boolean condition, String format, Object... args) {
