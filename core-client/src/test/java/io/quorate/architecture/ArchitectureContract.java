@@ -82,6 +82,7 @@ public abstract class ArchitectureContract {
           COMPOSITION,
           "io.quorate.server.storage.file..",
           "io.quorate.server.config..",
+          "io.quorate.server.backup",
           "io.quorate.server.audit",
           "io.quorate.tls",
           "io.quorate.server.zookeeper.config",
@@ -91,6 +92,7 @@ public abstract class ArchitectureContract {
       concat(
           SOCKETS,
           "io.quorate.server.node..",
+          "io.quorate.server.backup",
           "io.quorate.server.audit",
           "io.quorate.server.storage.file..",
           "io.quorate.server.embedded..",
@@ -238,8 +240,8 @@ public abstract class ArchitectureContract {
                         nameMatching(
                             "java\\.io\\.(File|RandomAccessFile|File(In|Out)putStream|FileReader|FileWriter)")))
             .as(
-                "A4: files are touched in storage.file, config, tls, audit, zookeeper.migration and"
-                    + " the composition root only"));
+                "A4: files are touched in storage.file, config, tls, audit, backup,"
+                    + " zookeeper.migration and the composition root only"));
   }
 
   @Test
@@ -275,7 +277,8 @@ public abstract class ArchitectureContract {
                   concat(
                       COMPOSITION,
                       implementation + "..",
-                      "io.quorate.server.zookeeper.migration")) // writes a data directory
+                      "io.quorate.server.backup", // these two write a data directory
+                      "io.quorate.server.zookeeper.migration"))
               .should()
               .dependOnClassesThat()
               .resideInAPackage(implementation + "..")

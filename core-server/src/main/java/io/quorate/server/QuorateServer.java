@@ -5,6 +5,8 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorate.server.admin.AdminPages;
 import io.quorate.server.admin.AdminServer;
 import io.quorate.server.audit.AuditLog;
+import io.quorate.server.backup.LiveBackups;
+import io.quorate.server.backup.LogArchive;
 import io.quorate.server.config.ClientConfig;
 import io.quorate.server.config.EnsembleConfig;
 import io.quorate.server.config.PeerAddress;
@@ -66,6 +68,7 @@ public final class QuorateServer implements AutoCloseable {
 
   // These continue during a rebuild.
   private final AuditLog audit;
+  private final LogArchive archive;
   private final Security security;
   private final @Nullable AdminServer admin;
 
@@ -103,6 +106,8 @@ public final class QuorateServer implements AutoCloseable {
     try {
       audit = new AuditLog(config, options.clock());
       lasting.add(audit);
+      archive = new LogArchive(config);
+      lasting.add(archive);
       security = new Security(this.config, audit::loginFailed);
       lasting.add(security);
       admin = config.admin().isOn() ? bindAdmin() : null;
@@ -119,7 +124,7 @@ public final class QuorateServer implements AutoCloseable {
       }
     }
     if (admin != null) {
-      admin.start(pages());
+      admin.start(pages(), new LiveBackups(() -> running.node(), audit));
     }
     LOG.info(
         "started; server={} version={} clients={} peers={} admin={} data={} servers={}",
@@ -209,6 +214,7 @@ public final class QuorateServer implements AutoCloseable {
                   log,
                   meters,
                   audit,
+                  archive,
                   new StorageMeters(options.meters(), at.serverId()),
                   options.observer()));
       opened.add(node);
@@ -297,6 +303,10 @@ public final class QuorateServer implements AutoCloseable {
         "quorate.server.audit.lost",
         "Lines that the audit log has lost since the start.",
         audit::lostLines);
+    meters.gauge(
+        "quorate.server.archive.lag.seconds",
+        "Time since the log archive last had all applied entries; NaN without an archive.",
+        archive::lagSeconds);
     NettyPeerTransport peers =
         new NettyPeerTransport(
             security,
@@ -432,6 +442,7 @@ public final class QuorateServer implements AutoCloseable {
           admin.close();
         }
         ending.accept(running);
+        archive.close();
         security.close();
         audit.close();
         ServerMeters.removeAll(options.meters(), id());

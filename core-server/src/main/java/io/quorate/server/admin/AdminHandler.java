@@ -1,6 +1,7 @@
 package io.quorate.server.admin;
 
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -27,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,10 +38,12 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static final Logger LOG = LoggerFactory.getLogger(AdminHandler.class);
 
   private final AdminPages pages;
+  private final BackupPage backups;
   private final Security security;
   private boolean answered;
 
-  AdminHandler(AdminPages pages, Security security) {
+  AdminHandler(AdminPages pages, BackupPage backups, Security security) {
+    this.backups = backups;
     this.pages = pages;
     this.security = security;
   }
@@ -81,17 +85,13 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       ChannelHandlerContext context, String path, @Nullable String authorization) {
     List<Identity> identities = Remote.identities(context.channel());
     UserRole role = AdminPages.roleFor(path);
-    if (has(role, identities)) {
-      answer(context, pages.page(path));
+    boolean certified = !Remote.certified(context.channel()).isEmpty();
+    if (has(role, identities) || (authorization == null && certified)) {
+      serve(context, path, identities);
       return;
     }
     if (authorization == null) {
-      boolean anonymous = Remote.certified(context.channel()).isEmpty();
-      answer(
-          context,
-          anonymous
-              ? unauthorized("expected a token, a password or a certificate")
-              : forbidden(role, identities));
+      answer(context, unauthorized("expected a token, a password or a certificate"));
       return;
     }
     String[] parts = authorization.strip().split("\\s+", 2);
@@ -104,10 +104,23 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             basic ? Credential.PASSWORD : Credential.TOKEN,
             basic ? decodeBase64(credential) : credential.getBytes(StandardCharsets.UTF_8),
             user ->
-                answer(
-                    context,
-                    has(role, List.of(user)) ? pages.page(path) : forbidden(role, List.of(user))),
+                serve(context, path, Stream.concat(identities.stream(), Stream.of(user)).toList()),
             reason -> answer(context, unauthorized(reason)));
+  }
+
+  private void serve(ChannelHandlerContext context, String path, List<Identity> identities) {
+    UserRole role = AdminPages.roleFor(path);
+    boolean isBackup = path.equals(BackupPage.PATH);
+    if (!has(role, identities)) {
+      if (isBackup) {
+        backups.denied(identities);
+      }
+      answer(context, forbidden(role, identities));
+    } else if (isBackup) {
+      backups.send(context.channel(), identities);
+    } else {
+      answer(context, pages.page(path));
+    }
   }
 
   private boolean has(UserRole role, List<Identity> identities) {
@@ -136,6 +149,11 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   }
 
   private static void answer(ChannelHandlerContext context, Page page) {
+    answer(context.channel(), page);
+  }
+
+  /** Sends a page and closes the connection. Any thread. */
+  static void answer(Channel channel, Page page) {
     byte[] body = page.body().getBytes(StandardCharsets.UTF_8);
     FullHttpResponse response =
         new DefaultFullHttpResponse(
@@ -156,7 +174,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
           .headers()
           .set(HttpHeaderNames.WWW_AUTHENTICATE, List.of("Basic realm=\"quorate\"", "Bearer"));
     }
-    context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+    channel.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
   }
 
   @Override

@@ -45,7 +45,11 @@ public final class AdminPages {
 
   /** Returns the role that a path needs. A new page is protected unless this method opens it. */
   static UserRole roleFor(String path) {
-    return path.equals("/live") || path.equals("/ready") ? UserRole.NONE : UserRole.VIEWER;
+    return switch (path) {
+      case "/live", "/ready" -> UserRole.NONE;
+      case BackupPage.PATH -> UserRole.OPERATOR;
+      default -> UserRole.VIEWER;
+    };
   }
 
   Page page(String path) {
@@ -63,7 +67,8 @@ public final class AdminPages {
             ? new Page(NOT_FOUND, TEXT, "this server has no registry for Prometheus\n")
             : new Page(OK, PROMETHEUS, scrape.get());
       default:
-        return new Page(NOT_FOUND, TEXT, "there are /live, /ready, /metrics and /status\n");
+        return new Page(
+            NOT_FOUND, TEXT, "there are /live, /ready, /metrics, /status and /backup\n");
     }
   }
 

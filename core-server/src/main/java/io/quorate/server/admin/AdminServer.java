@@ -21,13 +21,14 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The HTTP port for probes, metrics and status, with a thread of its own. Each connection gets one
- * answer from {@link AdminPages} and is closed. Only the owner calls the methods.
+ * The HTTP port for probes, metrics, status and backups, with a thread of its own. Each connection
+ * gets one answer from {@link AdminPages} and is closed. Only the owner calls the methods.
  */
 public final class AdminServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
@@ -44,7 +45,7 @@ public final class AdminServer implements AutoCloseable {
    * @param bind host name or address of this machine
    * @param port 0 for any free port
    * @param connectionsMax a further connection closes an older one
-   * @param deadline after which a connection is closed
+   * @param deadline after which a connection is closed, unless it receives a backup
    */
   public record Options(String bind, int port, int connectionsMax, Duration deadline) {
     private static final int CONNECTIONS_MAX = 64;
@@ -64,7 +65,7 @@ public final class AdminServer implements AutoCloseable {
   private final LogLimit logLimit = new LogLimit(10, TimeUnit.MINUTES.toNanos(1));
 
   /** Null until {@link #start}. */
-  private volatile @Nullable AdminPages pages;
+  private volatile @Nullable Supplier<AdminHandler> handlers;
 
   private @Nullable Channel listener;
 
@@ -111,19 +112,27 @@ public final class AdminServer implements AutoCloseable {
   }
 
   /** Begins to answer requests. Called once, after {@link #bind}. */
-  public void start(AdminPages answers) {
-    pages = answers;
+  public void start(AdminPages pages, BackupSource source) {
+    BackupPage backups = new BackupPage(source, opened);
+    handlers = () -> new AdminHandler(pages, backups, security);
     Invariant.present(listener, "the port is not open").config().setAutoRead(true);
   }
 
   private void accept(SocketChannel channel) {
-    AdminPages present = pages;
+    Supplier<AdminHandler> present = handlers;
     if (present == null) {
       Unwatched.close(channel);
       return;
     }
     opened.add(channel);
-    Unwatched.after(channel, options.deadline(), () -> Unwatched.close(channel));
+    Unwatched.after(
+        channel,
+        options.deadline(),
+        () -> {
+          if (opened.remove(channel)) {
+            Unwatched.close(channel);
+          }
+        });
     Runnable http = () -> serveHttp(channel, present);
     Runnable tls =
         () -> {
@@ -147,7 +156,7 @@ public final class AdminServer implements AutoCloseable {
     }
   }
 
-  private void serveHttp(Channel channel, AdminPages present) {
+  private void serveHttp(Channel channel, Supplier<AdminHandler> present) {
     channel
         .pipeline()
         .addLast(
@@ -156,7 +165,7 @@ public final class AdminServer implements AutoCloseable {
                     .setMaxInitialLineLength(LINE_BYTES_MAX)
                     .setMaxHeaderSize(HEADER_BYTES_MAX)))
         .addLast(new HttpObjectAggregator(BODY_BYTES_MAX, true))
-        .addLast(new AdminHandler(present, security));
+        .addLast(present.get());
   }
 
   /** Closes the port, every connection and the thread. */

@@ -191,6 +191,16 @@ public final class AuditLog implements NodeObserver, AutoCloseable {
     logLocal(new Caller(0, claimed), "login", "", name(ErrorCode.AUTH_FAILED), reason);
   }
 
+  /** The server begins to send a backup of this zxid. Thread-safe. */
+  public void backupBegun(List<Identity> client, long zxid) {
+    logLocal(new Caller(0, client), "backup", "", OK, "the state at 0x" + Long.toHexString(zxid));
+  }
+
+  /** A client without the role operator has asked for a backup. Thread-safe. */
+  public void backupDenied(List<Identity> client) {
+    logLocal(new Caller(0, client), "backup", "", name(ErrorCode.NO_AUTH), "");
+  }
+
   private void logLocal(
       Caller caller, String operation, String path, String result, String detail) {
     if (file == null) {

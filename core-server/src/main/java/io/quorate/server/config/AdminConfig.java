@@ -14,7 +14,7 @@ public record AdminConfig(
             value = "9181",
             min = "off",
             max = "65535",
-            doc = "Port of /live, /ready, /metrics and /status; 0 for any free port.")
+            doc = "Port of /live, /ready, /metrics, /status and /backup; 0 for any free port.")
         int port) {
 
   /** Whether there is an admin port. */

@@ -43,7 +43,9 @@ public record AuthConfig(
             name = "auth.viewers",
             doc = "Identities that may read metrics and status. Clients on loopback always may.")
         List<Identity> viewers,
-    @Setting(name = "auth.operators", doc = "Viewers that may also set every quota.")
+    @Setting(
+            name = "auth.operators",
+            doc = "Viewers that may also set every quota, and take backups with all data.")
         List<Identity> operators,
     @Setting(name = "auth.admins", doc = "Operators that also have all permissions on every znode.")
         List<Identity> admins,

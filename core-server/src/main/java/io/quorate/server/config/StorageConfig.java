@@ -1,6 +1,8 @@
 package io.quorate.server.config;
 
+import java.nio.file.Path;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sizes of the log and the snapshots, and how much of them is kept.
@@ -26,6 +28,12 @@ public record StorageConfig(
                     + " snapshot needs. A server that was away gets the missed entries from it"
                     + " instead of a whole snapshot.")
         long logKeptBytes,
+    @Setting(
+            name = "log.archive.dir",
+            doc =
+                "Directory to which the server copies all committed entries, for quorate restore"
+                    + " --at. Servers can share it. The server never deletes segments there.")
+        @Nullable Path archiveDir,
     @Setting(
             name = "snapshot.every.commands",
             value = "200_000",

@@ -5,7 +5,7 @@ public enum UserRole {
   NONE,
   /** Reads metrics and status. */
   VIEWER,
-  /** Sets quotas. */
+  /** Sets quotas and takes backups. */
   OPERATOR,
   /** Has all permissions on every znode. */
   ADMIN;

@@ -22,6 +22,7 @@ import io.quorate.server.status.NodeStatus;
 import io.quorate.server.status.ServerState;
 import io.quorate.server.status.Shortage;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -252,6 +253,14 @@ public final class Node {
     if (session != null) {
       endSessions(List.of(new Command.ExpireSession(sessionId, session.attachZxid())));
     }
+  }
+
+  /**
+   * Completes the future with a state that contains all writes acknowledged before this call. That
+   * never happens without a quorum, so the caller needs a timeout. One request at a time.
+   */
+  public void backUp(CompletableFuture<AgreedState> result) {
+    requests.sync(() -> !result.isDone(), () -> snapshots.backUp(result));
   }
 
   /** Whether that session is open in the state of this node. */

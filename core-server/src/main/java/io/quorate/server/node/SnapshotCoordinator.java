@@ -9,6 +9,7 @@ import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.statemachine.StateView;
 import io.quorate.server.status.NodeObserver;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,8 @@ final class SnapshotCoordinator {
   private final RandomSource jitter;
   private final DiskGauge disk;
   private final List<NodeObserver> observers;
+
+  private final BackupRequest backup = new BackupRequest();
 
   private boolean appliedSince;
   private boolean hurried;
@@ -66,6 +69,11 @@ final class SnapshotCoordinator {
     restart();
   }
 
+  /** Completes the future with the present state or a later one, when the servers agree on it. */
+  void backUp(CompletableFuture<AgreedState> result) {
+    backup.begin(result);
+  }
+
   /** So many more commands are applied. */
   void applies(int commands, int bytes) {
     appliedSince = true;
@@ -75,6 +83,7 @@ final class SnapshotCoordinator {
 
   /** The history was replaced by a snapshot. The next one is due after a whole interval. */
   void replaced() {
+    backup.dropTaken();
     dropTaken();
     outdated = underWay != null;
     restart();
@@ -98,6 +107,7 @@ final class SnapshotCoordinator {
    * then. Another view is taken soon.
    */
   void dropWaiting() {
+    backup.dropTaken();
     if (taken != null) {
       dropTaken();
       commandsLeft = 0;
@@ -119,6 +129,7 @@ final class SnapshotCoordinator {
    * @param agreedZxid newest zxid at which the state was found to agree
    */
   void startIfDue(StateMachine state, Replica replica, long agreedZxid, long nowNanos) {
+    backup.advance(state, replica, agreedZxid);
     if (underWay != null) {
       return;
     }

@@ -18,6 +18,7 @@ import io.quorate.server.status.Shortage;
 import io.quorate.server.watch.ChangeHistory;
 import io.quorate.server.watch.WatchRegistry;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -503,6 +504,11 @@ public final class RequestRouter {
   }
 
   // --- leader ------------------------------------------------------------------------------------
+
+  /** Runs an action when all writes acknowledged so far are applied here, if it is still wanted. */
+  public void sync(BooleanSupplier wanted, Runnable action) {
+    confirmations.add(new Confirmations.Waiter(wanted, 0, action));
+  }
 
   /** Returns the quorum round to request in this turn; null if none is needed. */
   public Confirmations.@Nullable Batch nextConfirmation() {

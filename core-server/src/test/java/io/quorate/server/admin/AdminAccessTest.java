@@ -17,6 +17,7 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.node.RealClock;
 import io.quorate.server.security.Security;
 import io.quorate.server.security.Users;
+import io.quorate.server.transport.PendingConnections;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -70,6 +71,7 @@ class AdminAccessTest {
             () -> 0,
             clock,
             () -> "a_total 1.0\n");
+    BackupPage backups = new BackupPage(new FixedBackups(), new PendingConnections(1, any -> {}));
     ChannelFactory<Channel> remote =
         () -> {
           Channel channel =
@@ -87,7 +89,7 @@ class AdminAccessTest {
           new Bootstrap()
               .group(loop)
               .channelFactory(remote)
-              .handler(new AdminHandler(pages, security))
+              .handler(new AdminHandler(pages, backups, security))
               .connect(listener.getLocalSocketAddress());
       try (Socket socket = listener.accept()) {
         socket
@@ -114,6 +116,10 @@ class AdminAccessTest {
     "/status, Authorization: Basic YW5uOnNlY3JldA==, 200", // ann:secret
     "/status, Authorization: Basic YW5uOg==, 401",
     "/status, Authorization: Basic !, 401",
+    "/backup, Host: x, 401",
+    "/backup, Authorization: Bearer right, 403",
+    "/backup?x, Authorization: Bearer right, 403",
+    "/backup, Authorization: Basic YW5uOnNlY3JldA==, 200",
   })
   void page_needsItsRole(String path, String header, int status) throws IOException {
     assertThat(get(path, header)).startsWith("HTTP/1.1 " + status);

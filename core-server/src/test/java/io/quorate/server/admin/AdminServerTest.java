@@ -1,29 +1,37 @@
 package io.quorate.server.admin;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.data.Identity;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.node.RealClock;
 import io.quorate.server.security.Security;
+import io.quorate.server.security.Users;
 import io.quorate.server.status.NodeStatus;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -34,12 +42,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AdminServerTest {
   private static final String LOOPBACK = "127.0.0.1";
 
-  private final Security security = new Security(ServerConfig.defaults());
+  private static final String BACKUP_REQUEST =
+      "GET /backup HTTP/1.1\r\nAuthorization: Bearer ops\r\n\r\n";
+
+  private Security security = new Security(ServerConfig.defaults());
   private final NodeClock clock = new RealClock();
   private final List<AdminServer> servers = new ArrayList<>();
 
   /** The age of the status that the node shows. It grows when the node thread hangs. */
   private volatile long ageNanos;
+
+  private BackupSource backups = new FixedBackups();
 
   @AfterEach
   void close() {
@@ -50,7 +63,7 @@ class AdminServerTest {
     AdminServer server = new AdminServer(options, security, "admin-test");
     servers.add(server);
     server.bind();
-    server.start(new AdminPages(this::picture, () -> 0, clock, metrics));
+    server.start(new AdminPages(this::picture, () -> 0, clock, metrics), backups);
     return server.address();
   }
 
@@ -86,7 +99,7 @@ class AdminServerTest {
     "GET, /ready, 200, ready",
     "GET, /metrics, 200, a_total 1.0",
     "GET, /live?verbose, 200, live",
-    "GET, /, 404, 'there are /live, /ready, /metrics and /status'",
+    "GET, /, 404, 'there are /live, /ready, /metrics, /status and /backup'",
     "GET, /liveness, 404, there are",
     "POST, /live, 405, expected GET or HEAD",
     "DELETE, /nowhere, 405, expected GET or HEAD",
@@ -184,5 +197,55 @@ class AdminServerTest {
         .isInstanceOf(UncheckedIOException.class)
         .hasMessageContaining("admin port 127.0.0.1:" + address.getPort() + " can't be opened")
         .hasMessageContaining("admin.port = off");
+  }
+
+  @Test
+  void backup_outlastsTheDeadlineAndExcludesOthersButNotProbes(@TempDir Path directory)
+      throws Exception {
+    addOperator(directory);
+    CompletableFuture<Boolean> begun = new CompletableFuture<>();
+    CompletableFuture<Boolean> proceed = new CompletableFuture<>();
+    backups =
+        new FixedBackups() {
+          @Override
+          public void write(List<Identity> client, OutputStream out) throws IOException {
+            begun.complete(true);
+            proceed.join();
+            super.write(client, out);
+          }
+        };
+    InetSocketAddress address =
+        start(new AdminServer.Options(LOOPBACK, 0, 8, Duration.ofSeconds(1)), null);
+    try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
+      socket.getOutputStream().write(BACKUP_REQUEST.getBytes(UTF_8));
+      begun.get(10, TimeUnit.SECONDS);
+      assertThat(exchange(address, BACKUP_REQUEST))
+          .startsWith("HTTP/1.1 503 ")
+          .contains("another backup");
+      assertThat(get(address, "/live")).startsWith("HTTP/1.1 200 ");
+      assertThat(exchange(address, "GET /li")).isEmpty(); // returns after the deadline
+      proceed.complete(true);
+      assertThat(rest(socket)).startsWith("HTTP/1.1 200 ").endsWith("the state\r\n0\r\n\r\n");
+    }
+  }
+
+  @Test
+  void backupThatFails_lacksItsLastChunk(@TempDir Path directory) throws IOException {
+    addOperator(directory);
+    backups =
+        new FixedBackups() {
+          @Override
+          public void write(List<Identity> client, OutputStream out) throws IOException {
+            super.write(client, out);
+            throw new IOException("the memory was altered");
+          }
+        };
+    assertThat(exchange(start(), BACKUP_REQUEST)).endsWith("the state\r\n");
+  }
+
+  private void addOperator(Path directory) throws IOException {
+    Path users = Files.writeString(directory.resolve("users"), Users.tokenLine("ops", "ops"));
+    security =
+        new Security(ServerConfig.of("auth.users.file", users, "auth.operators", "user:ops"));
   }
 }

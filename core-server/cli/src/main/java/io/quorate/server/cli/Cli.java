@@ -4,6 +4,7 @@ import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateException;
 import io.quorate.client.SessionLostException;
 import io.quorate.client.UnavailableException;
+import io.quorate.server.backup.BackupException;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.Quantity;
 import io.quorate.server.storage.StorageException;
@@ -71,6 +72,10 @@ final class Cli {
             new QuotaCommand(quorate),
             new StatusCommand(quorate),
             new UserCommand(context),
+            new BackupCommand(quorate),
+            new RestoreCommand(context),
+            new RecoverCommand(context),
+            new DiffCommand(quorate),
             new CheckCommand(context),
             new EnsembleCommand(context),
             new ImportCommand(context),
@@ -79,9 +84,12 @@ final class Cli {
         commands.stream().filter(command -> List.of(args).contains(name(command))).toList();
     CommandLine line = new CommandLine(quorate);
     (named.isEmpty() ? commands : named).forEach(line::addSubcommand);
-    for (String local : List.of("check", "ensemble", "import", "server", "user")) {
+    for (String local :
+        List.of("check", "ensemble", "import", "recover", "restore", "server", "user")) {
       hide(line, local, "--connect", "--timeout", "--auth", "--auth-file", "--token-file", "--tls");
     }
+    hide(line, "backup", "--connect"); // these two take the URL of an admin port
+    hide(line, "diff", "--connect");
     hide(line, "lock", "--timeout"); // it has --wait
     return line;
   }
@@ -189,7 +197,9 @@ final class Cli {
         || failure instanceof IOException) {
       return ExitCodes.UNAVAILABLE;
     }
-    if (failure instanceof QuorateException || failure instanceof ImportException) {
+    if (failure instanceof QuorateException
+        || failure instanceof ImportException
+        || failure instanceof BackupException) {
       return ExitCodes.FAILED;
     }
     return failure instanceof IllegalArgumentException ? ExitCodes.USAGE : ExitCodes.INTERNAL;

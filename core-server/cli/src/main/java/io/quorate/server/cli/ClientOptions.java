@@ -3,13 +3,18 @@ package io.quorate.server.cli;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.data.Credential;
+import io.quorate.tls.Certificates;
+import io.quorate.tls.TlsFiles;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
@@ -113,6 +118,33 @@ final class ClientOptions implements AutoCloseable {
       builder.tokenFile(tokenFile);
     }
     return builder.requestTimeout(timeout);
+  }
+
+  /** Gives a request to an admin port the TLS settings and the login of the user. */
+  void authenticate(HttpURLConnection request) {
+    if (request instanceof HttpsURLConnection secure && !tls.isEmpty()) {
+      secure.setSSLSocketFactory(
+          Certificates.read(TlsFiles.at(Path.of(tls))).context().getSocketFactory());
+    }
+    List<Credential> logins = new ArrayList<>(credentials());
+    if (tokenFile != null) {
+      logins.add(0, new Credential(Credential.TOKEN, read(tokenFile)));
+    }
+    logins.stream()
+        .filter(Credential::isLogin)
+        .findFirst()
+        .ifPresent(login -> request.setRequestProperty("Authorization", authorization(login)));
+  }
+
+  private static String authorization(Credential login) {
+    if (login.scheme().equals(Credential.PASSWORD)) {
+      return "Basic " + Base64.getEncoder().encodeToString(login.bytes());
+    }
+    String token = new String(login.bytes(), StandardCharsets.UTF_8).strip();
+    if (token.lines().count() != 1) { // the JDK's message would contain the token
+      throw new IllegalArgumentException("expected a token of one line, found something else");
+    }
+    return "Bearer " + token;
   }
 
   @Override

@@ -7,7 +7,7 @@ final class ExitCodes {
   /** The servers refused the operation, or {@code check} or {@code status} found a problem. */
   static final int FAILED = 1;
 
-  /** {@code check} cannot read the data directory. */
+  /** {@code check} or {@code diff} cannot read its input. */
   static final int UNREADABLE = 2;
 
   /** Invalid arguments. */

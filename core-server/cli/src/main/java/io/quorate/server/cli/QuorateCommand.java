@@ -48,7 +48,7 @@ import picocli.CommandLine.ScopeType;
     exitCodeList = {
       " 0:success",
       " 1:the servers refused the operation, or a problem was found",
-      " 2:check cannot read the data directory",
+      " 2:check or diff cannot read its input",
       "64:invalid arguments",
       "69:no server answered in time, or a server cannot use its port or data directory",
       "70:internal error",

@@ -23,13 +23,15 @@ final class CommandRun {
 
   /** Runs it to its end. */
   static CommandRun of(String connect, String... args) {
-    CommandRun run = new CommandRun(connect);
-    run.execute("", args);
-    return run;
+    return withInput("", connect, args);
   }
 
   /** As above, with that on standard input. */
   static CommandRun withInput(String input, String connect, String... args) {
+    return withInput(input.getBytes(UTF_8), connect, args);
+  }
+
+  static CommandRun withInput(byte[] input, String connect, String... args) {
     CommandRun run = new CommandRun(connect);
     run.execute(input, args);
     return run;
@@ -38,7 +40,7 @@ final class CommandRun {
   /** Runs it beside the test until {@link #stop}. */
   static CommandRun begin(String connect, String... args) {
     CommandRun run = new CommandRun(connect);
-    new Thread(() -> run.execute("", args), "command").start();
+    new Thread(() -> run.execute(new byte[0], args), "command").start();
     return run;
   }
 
@@ -53,13 +55,13 @@ final class CommandRun {
     return new ProcessBuilder(command);
   }
 
-  private void execute(String input, String... args) {
+  private void execute(byte[] input, String... args) {
     exitCode =
         Cli.run(
             new CliContext(
                 new PrintStream(out, true, UTF_8),
                 new PrintStream(err, true, UTF_8),
-                new ByteArrayInputStream(input.getBytes(UTF_8)),
+                new ByteArrayInputStream(input),
                 connect,
                 "",
                 "",
@@ -80,6 +82,10 @@ final class CommandRun {
 
   String out() {
     return out.toString(UTF_8);
+  }
+
+  byte[] outBytes() {
+    return out.toByteArray();
   }
 
   String err() {

@@ -4,8 +4,11 @@ import io.quorate.data.Zxid;
 import io.quorate.server.base.XxHash64;
 import io.quorate.server.replication.EntryKind;
 import io.quorate.server.replication.LogEntry;
+import io.quorate.server.storage.Disk;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The record of an entry in a segment.
@@ -84,6 +87,21 @@ final class EntryRecord {
       }
     }
     return "known entry kind expected, found " + bytes[body + 16];
+  }
+
+  /** Reads the record at an offset; null unless it is intact and follows that entry. */
+  static @Nullable LogEntry read(Disk.File file, long offset, long previousZxid, long previousHash)
+      throws IOException {
+    ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
+    Layout.readFully(file, offset, header);
+    int bodyLength = claimedLength(header.array(), 0);
+    if (bodyLength < LogEntry.BODY_HEADER_BYTES || bodyLength > BODY_BYTES_MAX) {
+      return null;
+    }
+    byte[] bytes = new byte[recordLength(bodyLength)];
+    Layout.readFully(file, offset, ByteBuffer.wrap(bytes));
+    boolean intact = problem(bytes, 0, bodyLength, previousZxid, previousHash).isEmpty();
+    return intact ? entry(bytes, 0, bodyLength) : null;
   }
 
   static long zxid(byte[] bytes, int start) {

@@ -2,6 +2,7 @@ package io.quorate.server.storage.file;
 
 import io.quorate.server.storage.Disk;
 import io.quorate.server.storage.StorageException;
+import java.io.File;
 import java.io.FilenameFilter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -135,6 +136,10 @@ public final class RealDisk implements Disk, AutoCloseable {
     if (view != null) {
       view.setPermissions(PosixFilePermissions.fromString("rwx------"));
     }
+  }
+
+  Path directory() {
+    return root;
   }
 
   /** Refuses names outside the directory. */

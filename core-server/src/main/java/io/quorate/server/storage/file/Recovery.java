@@ -41,7 +41,8 @@ final class Recovery {
   /** Opens the superblock, or creates one if the directory is new or counts as wiped. */
   SuperblockFile openSuperblock() throws IOException {
     if (disk.list(Layout.ROOT).contains(Layout.IMPORTING)) {
-      throw new StorageException("an import into this data directory was cut off; run it again");
+      throw new StorageException(
+          "an import into this data directory, or a restore, was cut off; run it again");
     }
     deleteUnfinished(Layout.ROOT);
     SuperblockFile found =

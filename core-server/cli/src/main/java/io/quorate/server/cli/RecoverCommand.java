@@ -1,0 +1,66 @@
+package io.quorate.server.cli;
+
+import io.quorate.server.backup.Survivors;
+import io.quorate.server.statemachine.StateMachine;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate recover}. */
+@Command(
+    name = "recover",
+    description = {
+      "Creates the data directory of a new ensemble from the remaining servers, after a majority"
+          + " is lost for good. Acknowledged writes can be lost. See docs/operations/backup.md.",
+      "Without --accept-data-loss, it only lists what may be missing.",
+      "Exit codes: 0 success; 1 nothing was written; 69 a directory cannot be used."
+    })
+final class RecoverCommand implements Callable<Integer> {
+  private final CliContext context;
+
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "OLD_DATA_DIR",
+      description = "Data directories of the stopped servers that remain. They are not changed.")
+  private List<Path> directories = new ArrayList<>();
+
+  @Mixin private final NewEnsembleOptions ensemble = new NewEnsembleOptions();
+
+  @Option(names = "--accept-data-loss", description = "Write the new data directory.")
+  private boolean accepted;
+
+  RecoverCommand(CliContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    ensemble.check(accepted);
+    Survivors survivors = new Survivors(directories, ensemble.archives);
+    PrintStream out = context.out();
+    survivors.describe().forEach(out::println);
+    out.println(survivors.saved());
+    StateMachine state = survivors.saved().state();
+    out.println("WARNING: the new ensemble may lack:");
+    survivors.possibleLosses().forEach(loss -> out.println("  * " + loss));
+    out.println("It may contain last writes that no client saw succeed.");
+    out.println(
+        "Its %d sessions end, and their %d ephemeral znodes are deleted."
+            .formatted(state.sessionCount(), state.ephemeralCount()));
+    if (!accepted) {
+      throw new CommandFailure(
+          ExitCodes.FAILED,
+          "Nothing was written. If the other servers cannot come back, repeat the command with"
+              + " --accept-data-loss.");
+    }
+    ensemble.create(state, survivors.epoch(), out);
+    return ExitCodes.OK;
+  }
+}

@@ -1,0 +1,76 @@
+package io.quorate.server.cli;
+
+import io.quorate.server.backup.Moment;
+import io.quorate.server.backup.SavedState;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate restore}. */
+@Command(
+    name = "restore",
+    description = {
+      "Creates the data directory of a new ensemble from a backup. All sessions end, and zxids"
+          + " continue above those of the old ensemble. See docs/operations/backup.md.",
+      "Exit codes: 0 success; 1 the backup or the archive is damaged or incomplete, or the new"
+          + " directory has data; 69 a file or directory cannot be used."
+    })
+final class RestoreCommand implements Callable<Integer> {
+  private final CliContext context;
+
+  @Parameters(paramLabel = "BACKUP", description = "File of quorate backup; - for standard input.")
+  private String backup = "";
+
+  @Mixin private final NewEnsembleOptions ensemble = new NewEnsembleOptions();
+
+  @Option(
+      names = "--at",
+      paramLabel = "ZXID|TIME",
+      description =
+          "Restore the state of this moment, such as 0x300000a1f or 2026-03-01T14:30:00Z. Default:"
+              + " the end of the archive.")
+  private @Nullable String at;
+
+  @Option(names = "--dry-run", description = "Only load and verify the state, and describe it.")
+  private boolean dryRun;
+
+  RestoreCommand(CliContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    Moment target = at == null ? Moment.END : Moment.parse(at);
+    ensemble.check(!dryRun);
+    SavedState saved = read(backup, context);
+    saved.rollForward(ensemble.archives, target);
+    context.out().println(saved);
+    if (!dryRun) {
+      ensemble.create(saved.state(), 0, context.out());
+    }
+    return ExitCodes.OK;
+  }
+
+  /** Loads a backup from a file, or from standard input for {@code -}. */
+  static SavedState read(String file, CliContext context) throws IOException {
+    if (file.equals("-")) {
+      return SavedState.read(context.in(), "standard input");
+    }
+    if (Files.isDirectory(Path.of(file))) {
+      throw new IllegalArgumentException(
+          file
+              + ": expected a backup file, found a directory; quorate recover reads data"
+              + " directories");
+    }
+    try (InputStream in = Files.newInputStream(Path.of(file))) {
+      return SavedState.read(in, file);
+    }
+  }
+}

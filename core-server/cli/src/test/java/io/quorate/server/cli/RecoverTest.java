@@ -1,0 +1,86 @@
+package io.quorate.server.cli;
+
+import static io.quorate.server.cli.ExitCodes.FAILED;
+import static io.quorate.server.cli.ExitCodes.OK;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.data.Zxid;
+import io.quorate.server.replication.PeerStatus;
+import io.quorate.server.status.NodeStatus;
+import io.quorate.server.transport.Await;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+/** The command {@code recover}, with real servers. */
+class RecoverTest extends BackupFixture {
+  @Test
+  void recover_warnsFirstAndThenFoundsAnEnsembleThatIgnoresSurvivors() throws Exception {
+    settings =
+        settings.with(
+            "snapshot.every.commands", "100", "log.archive.dir", directory.resolve("archive"));
+    startEnsemble("old", 3);
+    createMany(client(1), "/orders", 300);
+    closeClients();
+    Await.until("a snapshot", () -> server(3).status().replica().snapshotZxid() != Zxid.NONE);
+    client(1).create("/after-the-snapshot", null);
+    closeClients();
+    NodeStatus survived = awaitEqualStates();
+    assertThat(run(FAILED, "recover", path("old-3")).err()).contains("in use by a running server");
+    stop(3);
+    awaitEqualStates();
+    long lastToken = client(1).create("/only-on-the-others", null).stat().czxid();
+    closeClients();
+    String newest = digestText(awaitEqualStates().digest());
+    stopAll();
+
+    assertThat(run(FAILED, "recover", path("old-3"), path("old-2")).out())
+        .contains(newest, "are a majority");
+    delete("old-1");
+    delete("old-2");
+    assertThat(run(FAILED, "recover", path("old-3"), "--archive", path("archive")).out())
+        .contains(newest);
+    CommandRun warning = run(FAILED, "recover", path("old-3"), "--data-dir", path("new-1"));
+    assertThat(warning.out())
+        .contains(
+            "WARNING",
+            "Writes after " + Zxid.format(survived.appliedZxid()),
+            "absent servers [1, 2]");
+    assertThat(warning.err()).contains("--accept-data-loss");
+    assertThat(directory.resolve("new-1")).doesNotExist();
+    run(FAILED, "recover", path("old-3"), "--data-dir", path("old-3"), "--accept-data-loss");
+
+    run(OK, "recover", path("old-3"), "--data-dir", path("new-1"), "--accept-data-loss");
+    startEnsemble("new", 3);
+    assertThat(awaitEqualStates().digest()).isEqualTo(survived.digest());
+
+    stop(3);
+    awaitEqualStates();
+    start("old", 3);
+    Await.until(
+        "links with the survivor",
+        () -> server(3).status().more().peers().stream().allMatch(PeerStatus::linkUp));
+    assertThat(Zxid.epoch(client(1).create("/new", null).stat().czxid()))
+        .isGreaterThan(Zxid.epoch(lastToken));
+    backup(1); // takes a round of heartbeats
+    assertThat(server(3).serves()).isFalse();
+    assertThat(server(3).status().replica().epoch()).isLessThanOrEqualTo(Zxid.epoch(lastToken) + 1);
+    closeClients();
+    stopAll();
+    assertThat(run(FAILED, "recover", path("old-3"), path("new-1")).err()).contains("one ensemble");
+  }
+
+  @Test
+  void damagedLog_isRecoveredUpToTheDamageWithAWarning() throws Exception {
+    startEnsemble("old", 1);
+    long damaged = client(1).create("/damaged-znode", null).stat().czxid();
+    closeClients();
+    stopAll();
+    for (Path segment : segments("old-1")) {
+      damage(segment, "/damaged-znode");
+    }
+
+    assertThat(run(FAILED, "recover", path("old-1")).out())
+        .contains("state at " + Zxid.format(damaged - 1), "follow a damaged or missing entry");
+    run(ExitCodes.UNREADABLE, "diff", path("old-1"), path("old-1"));
+  }
+}

@@ -1,0 +1,138 @@
+package io.quorate.server.admin;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.quorate.data.Identity;
+import io.quorate.server.admin.AdminPages.Page;
+import io.quorate.server.transport.PendingConnections;
+import io.quorate.server.transport.Unwatched;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends the page {@code /backup} to one client at a time. Each transfer has a thread of its own, so
+ * that it does not delay the health checks. Thread-safe.
+ */
+final class BackupPage {
+  static final String PATH = "/backup";
+
+  private static final Logger LOG = LoggerFactory.getLogger(BackupPage.class);
+
+  /** The server keeps an old copy of its state during a transfer, so a client must keep reading. */
+  private static final long STALL_SECONDS_MAX = 60;
+
+  private final BackupSource source;
+  private final PendingConnections limited;
+  private final AtomicBoolean busy = new AtomicBoolean();
+
+  /**
+   * @param limited the connections with a deadline, from which a transfer is exempt
+   */
+  BackupPage(BackupSource source, PendingConnections limited) {
+    this.source = source;
+    this.limited = limited;
+  }
+
+  void denied(List<Identity> client) {
+    source.denied(client);
+  }
+
+  /** Begins the transfer. Called on the event loop of the channel. */
+  void send(Channel channel, List<Identity> client) {
+    if (!busy.compareAndSet(false, true)) {
+      refuse(channel, "it is sending another backup");
+      return;
+    }
+    limited.remove(channel);
+    Thread thread =
+        new Thread(() -> transfer(channel, client), Thread.currentThread().getName() + "-backup");
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  private void transfer(Channel channel, List<Identity> client) {
+    Body body = new Body(channel);
+    String failure = null;
+    try {
+      source.write(client, body);
+    } catch (IOException | RuntimeException e) { // thread top: only this transfer fails
+      failure = e instanceof IOException ? e.getMessage() : e.toString();
+      LOG.warn("A backup for {} failed: {}", channel.remoteAddress(), failure);
+    } finally {
+      busy.set(false);
+    }
+    if (!channel.isOpen()) {
+      return;
+    }
+    if (failure == null) {
+      channel
+          .writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT)
+          .addListener(ChannelFutureListener.CLOSE);
+    } else if (body.begun) {
+      Unwatched.close(channel); // without the last chunk, so that the client notices the failure
+    } else {
+      refuse(channel, failure);
+    }
+  }
+
+  private static void refuse(Channel channel, String reason) {
+    AdminHandler.answer(
+        channel,
+        new Page(503, AdminPages.TEXT, "this server cannot make a backup: " + reason + "\n"));
+  }
+
+  /** Sends the head of the response before its first byte. Each write waits for the socket. */
+  private static final class Body extends OutputStream {
+    private final Channel channel;
+    private boolean begun;
+
+    Body(Channel channel) {
+      this.channel = channel;
+    }
+
+    @Override
+    public void write(int value) throws IOException {
+      write(new byte[] {(byte) value}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+      if (!begun) {
+        begun = true;
+        HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+        head.headers()
+            .set(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_OCTET_STREAM)
+            .set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED)
+            .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
+            .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+        send(head);
+      }
+      send(new DefaultHttpContent(Unpooled.wrappedBuffer(bytes, offset, length)));
+    }
+
+    private void send(Object message) throws IOException {
+      ChannelFuture sent = channel.writeAndFlush(message);
+      if (!sent.awaitUninterruptibly(STALL_SECONDS_MAX, TimeUnit.SECONDS)) {
+        throw new IOException("the client has read nothing for " + STALL_SECONDS_MAX + " s");
+      }
+      if (!sent.isSuccess()) {
+        throw new IOException("the connection was closed", sent.cause());
+      }
+    }
+  }
+}

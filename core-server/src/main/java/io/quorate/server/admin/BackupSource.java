@@ -1,0 +1,19 @@
+package io.quorate.server.admin;
+
+import io.quorate.data.Identity;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+
+/** The content of the page {@code /backup}. */
+public interface BackupSource {
+  /**
+   * Writes a backup for a client with the role operator. Blocks; called for one client at a time.
+   *
+   * @throws IOException if that fails. The client gets the message if nothing was written yet.
+   */
+  void write(List<Identity> client, OutputStream out) throws IOException;
+
+  /** A client without the role has asked for a backup. Must not block. */
+  void denied(List<Identity> client);
+}

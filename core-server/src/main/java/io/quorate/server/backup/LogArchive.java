@@ -1,0 +1,150 @@
+package io.quorate.server.backup;
+
+import io.quorate.data.Zxid;
+import io.quorate.protocol.LogLimit;
+import io.quorate.server.config.ServerConfig;
+import io.quorate.server.replication.LogEntry;
+import io.quorate.server.status.NodeObserver;
+import io.quorate.server.storage.StorageException;
+import io.quorate.server.storage.file.ArchiveWriter;
+import io.quorate.server.storage.file.StorageOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies committed entries to {@code log.archive.dir} on a thread of its own. A failure never stops
+ * the server: the thread logs it and tries again. Does nothing without that setting.
+ */
+public final class LogArchive implements NodeObserver, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(LogArchive.class);
+
+  private static final long INTERVAL_MILLIS = 250;
+
+  /** Each new attempt reads whole segments. */
+  private static final long BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /** An archive on a file server can hang, which must not prevent a restart. */
+  private static final long CLOSE_MILLIS_MAX = 2_000;
+
+  private final ServerConfig config;
+  private final ScheduledExecutorService thread;
+  private final LogLimit failures = new LogLimit(1, TimeUnit.MINUTES.toNanos(1));
+
+  /** The newest entry that the server has applied. */
+  private volatile long appliedZxid;
+
+  /** The archive has all entries that the server had applied at this time. */
+  private volatile long completeNanos = System.nanoTime();
+
+  // Confined to the thread.
+  private @Nullable ArchiveWriter writer;
+  private long retryNanos = System.nanoTime();
+
+  public LogArchive(ServerConfig config) {
+    this.config = config;
+    String name = "quorate-" + config.serverId() + "-archive";
+    thread =
+        Executors.newSingleThreadScheduledExecutor(
+            task -> {
+              Thread daemon = new Thread(task, name);
+              daemon.setDaemon(true);
+              return daemon;
+            });
+    if (isOn()) {
+      var unused =
+          thread.scheduleWithFixedDelay(this::tick, 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private boolean isOn() {
+    return config.storage().archiveDir() != null;
+  }
+
+  @Override
+  public void applied(LogEntry entry, long digest) {
+    appliedZxid = entry.zxid();
+  }
+
+  /** Returns the seconds since the archive was last up to date; NaN without an archive. */
+  public double lagSeconds() {
+    return isOn() ? (System.nanoTime() - completeNanos) / 1e9 : Double.NaN;
+  }
+
+  private void tick() {
+    if (System.nanoTime() - retryNanos >= 0) {
+      catchUp();
+    }
+  }
+
+  private void catchUp() {
+    long startNanos = System.nanoTime();
+    boolean wasOpen = writer != null;
+    try {
+      copyUpTo(appliedZxid);
+      completeNanos = startNanos;
+    } catch (IOException | RuntimeException e) { // thread top: the server continues without it
+      closeWriter();
+      if (wasOpen) {
+        catchUp(); // a new writer also finds a history that the leader has sent meanwhile
+        return;
+      }
+      retryNanos = System.nanoTime() + BACKOFF_NANOS;
+      if (failures.permits(startNanos)) {
+        LOG.warn("The log archive falls behind: {}; server={}", e.toString(), config.serverId());
+      }
+    }
+  }
+
+  private void copyUpTo(long zxid) throws IOException {
+    Path directory = config.storage().archiveDir();
+    if (directory == null || zxid == Zxid.NONE) {
+      return;
+    }
+    if (writer == null) {
+      writer =
+          ArchiveWriter.open(
+              config.dataDir(),
+              directory,
+              new StorageOptions(config.storage().segmentBytes(), 0),
+              gap -> LOG.warn("{}; server={}", gap, config.serverId()));
+    }
+    while (writer.copyUpTo(zxid)) {
+      continue;
+    }
+  }
+
+  private void closeWriter() {
+    ArchiveWriter open = writer;
+    writer = null;
+    try {
+      if (open != null) {
+        open.close();
+      }
+    } catch (IOException | StorageException e) {
+      LOG.warn("The log archive cannot be closed: {}; server={}", e.toString(), config.serverId());
+    }
+  }
+
+  /** Archives the remaining entries, and waits for that for two seconds at most. */
+  @Override
+  public void close() {
+    if (isOn()) {
+      thread.execute(this::catchUp);
+      thread.execute(this::closeWriter);
+    }
+    thread.shutdown();
+    try {
+      if (!thread.awaitTermination(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
+        LOG.warn("The log archive falls behind: the server stops; server={}", config.serverId());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

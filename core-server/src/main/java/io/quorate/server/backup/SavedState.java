@@ -1,0 +1,238 @@
+package io.quorate.server.backup;
+
+import io.quorate.data.Zxid;
+import io.quorate.server.codec.CommandCodec;
+import io.quorate.server.codec.SnapshotLoader;
+import io.quorate.server.replication.EntryKind;
+import io.quorate.server.replication.EpochBoundary;
+import io.quorate.server.replication.LogEntry;
+import io.quorate.server.replication.SnapshotMeta;
+import io.quorate.server.statemachine.Command;
+import io.quorate.server.statemachine.StateMachine;
+import io.quorate.server.storage.file.ArchiveWriter;
+import io.quorate.server.storage.file.HistoryReader;
+import io.quorate.server.storage.file.SnapshotReader;
+import io.quorate.server.storage.file.SnapshotWriter;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A state outside a server: a backup or a snapshot in memory, to which logs can be applied. Not
+ * thread-safe.
+ */
+public final class SavedState {
+  private final long clusterId;
+  private final StateMachine state;
+
+  /** The newest entry that is applied completely. */
+  private EpochBoundary last;
+
+  /** Creates the state before the first entry of an ensemble. */
+  SavedState(long clusterId) {
+    this(clusterId, new StateMachine(), new EpochBoundary(Zxid.NONE, 0));
+  }
+
+  private SavedState(long clusterId, StateMachine state, EpochBoundary last) {
+    this.clusterId = clusterId;
+    this.state = state;
+    this.last = last;
+  }
+
+  /**
+   * Loads a backup, and verifies its checksums and its digest.
+   *
+   * @param name of the source, for messages
+   * @throws BackupException if the backup is damaged or incomplete
+   */
+  public static SavedState read(InputStream in, String name) throws IOException {
+    try {
+      SnapshotReader reader = new SnapshotReader(in);
+      SnapshotLoader loader = new SnapshotLoader();
+      for (ByteBuffer block = reader.next(); block != null; block = reader.next()) {
+        loader.accept(block);
+      }
+      SnapshotMeta meta = reader.meta();
+      return new SavedState(
+          meta.clusterId(), loader.finish(), new EpochBoundary(meta.zxid(), meta.chainHash()));
+    } catch (IllegalArgumentException e) {
+      throw damaged(name, e);
+    }
+  }
+
+  /**
+   * Copies a backup and verifies its checksums, with little memory. The copy is complete only if
+   * the backup is intact.
+   *
+   * @param name of the source, for messages
+   * @throws BackupException if the backup is damaged or incomplete
+   */
+  public static SnapshotMeta copy(InputStream in, String name, OutputStream out)
+      throws IOException {
+    try {
+      SnapshotReader reader = new SnapshotReader(in);
+      SnapshotWriter writer = new SnapshotWriter(out, reader.meta());
+      for (ByteBuffer block = reader.next(); block != null; block = reader.next()) {
+        writer.write(block);
+      }
+      writer.finish();
+      return reader.meta();
+    } catch (IllegalArgumentException e) {
+      throw damaged(name, e);
+    }
+  }
+
+  private static BackupException damaged(String name, IllegalArgumentException cause) {
+    return new BackupException(name + " is not an intact backup: " + cause.getMessage(), cause);
+  }
+
+  public StateMachine state() {
+    return state;
+  }
+
+  /**
+   * Applies the archived entries up to a moment. Call this once.
+   *
+   * @param archives values of {@code log.archive.dir}, or copies of these directories
+   * @throws BackupException if the moment is before this state, or the archives do not reach it
+   */
+  public void rollForward(List<Path> archives, Moment target) throws IOException {
+    if (!target.includes(state.appliedZxid(), state.logTimeMillis())) {
+      throw new BackupException(
+          "%s is before the backup, which has the state at %s. Use an older backup."
+              .formatted(target, position()));
+    }
+    List<HistoryReader> logs = archivedLogs(archives);
+    if (replay(logs, target)) {
+      return;
+    }
+    if (isContinuedIn(logs)) {
+      throw new BackupException(
+          ("The archived entries after %s are missing or damaged, but later ones exist. Add the"
+                  + " archive of another server, use a newer backup, or restore --at %s.")
+              .formatted(position(), Zxid.format(state.appliedZxid())));
+    }
+    if (!target.equals(Moment.END) && state.logTimeMillis() != target.timeMillis()) {
+      throw new BackupException(
+          ("The backup and the archived entries end at %s, before %s. Add the archive of another"
+                  + " server, or leave out --at to restore all of them.")
+              .formatted(position(), target));
+    }
+  }
+
+  /** Returns the logs that the servers of this state's ensemble have written to the archives. */
+  List<HistoryReader> archivedLogs(List<Path> archives) throws IOException {
+    List<HistoryReader> logs = new ArrayList<>();
+    for (Path archive : archives) {
+      Path ensemble = ArchiveWriter.directoryOf(archive, clusterId);
+      if (!Files.isDirectory(ensemble)) {
+        throw new BackupException(
+            "%s is not an archive of this ensemble: expected the directory %s in it, found none."
+                .formatted(archive, ensemble.getFileName()));
+      }
+      try (Stream<Path> servers = Files.list(ensemble)) {
+        servers.filter(Files::isDirectory).sorted().map(HistoryReader::new).forEach(logs::add);
+      }
+    }
+    return logs;
+  }
+
+  /**
+   * Applies entries until it reaches the target, or no log has the next one. Each entry must
+   * continue the hash of the previous one, so entries of another history are never applied.
+   *
+   * @param logs if several have a next entry, the first of them counts
+   * @return whether the target was reached
+   */
+  boolean replay(List<HistoryReader> logs, Moment target) throws IOException {
+    while (state.appliedZxid() != target.zxid()) {
+      List<LogEntry> entries = nextEntries(logs);
+      if (entries.isEmpty()) {
+        return false;
+      }
+      for (LogEntry entry : entries) {
+        if (!apply(entry, target)) {
+          return true;
+        }
+      }
+    }
+    return true;
+  }
+
+  private List<LogEntry> nextEntries(List<HistoryReader> logs) throws IOException {
+    for (HistoryReader log : logs) {
+      List<LogEntry> entries = log.after(last, Long.MAX_VALUE);
+      if (!entries.isEmpty()) {
+        return entries;
+      }
+    }
+    return List.of();
+  }
+
+  /** Applies the part of an entry that the target includes, and returns whether that is all. */
+  private boolean apply(LogEntry entry, Moment target) {
+    if (entry.kind() == EntryKind.COMMANDS) {
+      List<Command> commands = decode(entry);
+      long zxid = entry.zxid() - commands.size();
+      for (Command command : commands) {
+        if (!target.includes(++zxid, entry.timeMillis())) {
+          return false;
+        }
+        if (!state.supports(command)) {
+          throw needsNewerRelease(entry);
+        }
+        state.apply(zxid, entry.timeMillis(), command);
+      }
+    } else if (target.includes(entry.zxid(), entry.timeMillis())) {
+      state.advance(entry.zxid(), entry.timeMillis());
+    } else {
+      return false;
+    }
+    last = new EpochBoundary(entry.zxid(), entry.chainHash());
+    return true;
+  }
+
+  private static List<Command> decode(LogEntry entry) {
+    try {
+      return CommandCodec.decode(entry.payload());
+    } catch (IllegalArgumentException e) {
+      throw needsNewerRelease(entry); // its checksum is right
+    }
+  }
+
+  private static BackupException needsNewerRelease(LogEntry entry) {
+    return new BackupException(
+        "This release of Quorate cannot apply entry %s. Use the release that the servers ran."
+            .formatted(Zxid.format(entry.zxid())));
+  }
+
+  /** Whether one of the logs had entries after this state. */
+  boolean isContinuedIn(List<HistoryReader> logs) throws IOException {
+    for (HistoryReader log : logs) {
+      if (log.continuesAfter(state.appliedZxid())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns the zxid and the time of the newest applied entry. */
+  String position() {
+    return "%s (%s)"
+        .formatted(Zxid.format(state.appliedZxid()), Instant.ofEpochMilli(state.logTimeMillis()));
+  }
+
+  /** Describes the state in one line. */
+  @Override
+  public String toString() {
+    return "state at %s, digest %016x, %d znodes, %d sessions"
+        .formatted(position(), state.digest(), state.znodeCount(), state.sessionCount());
+  }
+}

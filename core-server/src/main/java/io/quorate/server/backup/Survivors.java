@@ -1,0 +1,188 @@
+package io.quorate.server.backup;
+
+import io.quorate.data.Zxid;
+import io.quorate.server.replication.HardState;
+import io.quorate.server.replication.Member;
+import io.quorate.server.replication.Membership;
+import io.quorate.server.storage.file.CheckReport;
+import io.quorate.server.storage.file.HistoryReader;
+import io.quorate.server.storage.file.RealDisk;
+import io.quorate.server.storage.file.StoreChecker;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/** The newest state that the data directories of stopped servers of one ensemble contain. */
+public final class Survivors {
+  private record Server(
+      Path directory, CheckReport report, HardState hardState, HistoryReader history) {
+    int id() {
+      return report.summary().nodeId();
+    }
+
+    long lastZxid() {
+      return report.summary().log().lastZxid();
+    }
+  }
+
+  /** The server with the newest log comes first. It would also win an election. */
+  private final List<Server> servers;
+
+  private final SavedState saved;
+
+  /** Whether the files have later entries than the state. */
+  private final boolean endsAtGap;
+
+  /**
+   * Loads the newest snapshot and applies all entries after it. A server does not know which of its
+   * last entries were acknowledged, so all of them count.
+   *
+   * @param directories at least one
+   * @param archives log archives of the ensemble, which may have later entries
+   * @throws BackupException if a directory is in use, has no data, or belongs to another ensemble
+   */
+  public Survivors(List<Path> directories, List<Path> archives) throws IOException {
+    servers =
+        directories.stream()
+            .map(Survivors::inspect)
+            .sorted(Comparator.comparingLong(Server::lastZxid).reversed())
+            .toList();
+    requireOneEnsemble(servers);
+    saved = newestSnapshot(servers);
+    // Archives come first, because their entries were certainly committed.
+    List<HistoryReader> logs = saved.archivedLogs(archives);
+    servers.forEach(server -> logs.add(server.history()));
+    saved.replay(logs, Moment.END);
+    if (saved.state().appliedZxid() == Zxid.NONE) {
+      throw new BackupException(
+          "Expected an intact snapshot or the beginning of the log in %s, found neither."
+              .formatted(directories));
+    }
+    endsAtGap = saved.isContinuedIn(logs);
+  }
+
+  private static Server inspect(Path directory) {
+    if (RealDisk.isInUse(directory)) {
+      throw new BackupException(directory + " is in use by a running server. Stop it first.");
+    }
+    CheckReport report = StoreChecker.check(directory);
+    HardState hardState = report.summary().hardState();
+    if (hardState == null || hardState.clusterId() == 0) {
+      throw new BackupException(
+          "%s has no data of an ensemble. For details, run: quorate check %s"
+              .formatted(directory, directory));
+    }
+    return new Server(
+        directory, report, hardState, HistoryReader.of(directory, report.summary().historyId()));
+  }
+
+  private static void requireOneEnsemble(List<Server> servers) {
+    Server first = servers.get(0);
+    for (Server other : servers) {
+      if (other.hardState().clusterId() != first.hardState().clusterId()) {
+        throw new BackupException(
+            "Expected servers of one ensemble, found cluster %x in %s and cluster %x in %s."
+                .formatted(
+                    first.hardState().clusterId(),
+                    first.directory(),
+                    other.hardState().clusterId(),
+                    other.directory()));
+      }
+    }
+  }
+
+  private static SavedState newestSnapshot(List<Server> servers) throws IOException {
+    TreeMap<Long, Path> files = new TreeMap<>();
+    for (Server server : servers) {
+      for (CheckReport.Snapshot snapshot : server.report().summary().snapshots()) {
+        if (snapshot.intact()) {
+          files.put(snapshot.zxid(), server.history().snapshot(snapshot.zxid()));
+        }
+      }
+    }
+    if (files.isEmpty()) {
+      return new SavedState(servers.get(0).hardState().clusterId());
+    }
+    Path newest = files.lastEntry().getValue();
+    try (InputStream in = Files.newInputStream(newest)) {
+      return SavedState.read(in, newest.toString());
+    }
+  }
+
+  public SavedState saved() {
+    return saved;
+  }
+
+  /** Returns the highest epoch that one of the servers has heard of. */
+  public long epoch() {
+    return servers.stream().mapToLong(server -> server.hardState().epoch()).max().orElseThrow();
+  }
+
+  /** Whether the state lacks entries that the directories once had. */
+  public boolean isIncomplete() {
+    return endsAtGap
+        || servers.stream()
+            .flatMap(server -> server.report().findings().stream())
+            .anyMatch(finding -> finding.consequence() == CheckReport.Consequence.REFUSED);
+  }
+
+  /** Returns a line for each server. */
+  public List<String> describe() {
+    return servers.stream()
+        .map(
+            server ->
+                "server %d in %s: log up to %s"
+                    .formatted(server.id(), server.directory(), Zxid.format(server.lastZxid())))
+        .toList();
+  }
+
+  /** Returns what the state may lack, in one or two sentences for each cause. */
+  public List<String> possibleLosses() {
+    List<String> losses = new ArrayList<>();
+    losses.add("Writes after " + saved.position() + "." + whoMayHaveMore());
+    long lastEpoch = Zxid.epoch(saved.state().appliedZxid());
+    if (epoch() > lastEpoch) {
+      losses.add(
+          "All writes of later leaders. The state ends in epoch %d, but epoch %d had begun."
+              .formatted(lastEpoch, epoch()));
+    }
+    if (endsAtGap) {
+      losses.add("Later entries in these files, which follow a damaged or missing entry.");
+    }
+    for (Server server : servers) {
+      if (!server.report().sound()) {
+        losses.add(
+            "Data in damaged files of server %d. For details, run: quorate check %s"
+                .formatted(server.id(), server.directory()));
+      }
+    }
+    return losses;
+  }
+
+  private String whoMayHaveMore() {
+    Membership membership =
+        servers.stream()
+            .map(server -> server.hardState().membership())
+            .filter(Objects::nonNull)
+            .max(Comparator.comparingLong(Membership::zxid))
+            .orElse(null);
+    if (membership == null) {
+      return "";
+    }
+    List<Integer> absent =
+        membership.members().stream()
+            .filter(Member::voter)
+            .map(Member::id)
+            .filter(id -> servers.stream().noneMatch(server -> server.id() == id))
+            .toList();
+    return membership.voterCount() - absent.size() >= membership.majority()
+        ? " These servers are a majority, so try to start them instead."
+        : " The absent servers %s may have acknowledged them.".formatted(absent);
+  }
+}
