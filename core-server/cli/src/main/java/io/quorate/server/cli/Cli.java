@@ -4,6 +4,7 @@ import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateException;
 import io.quorate.client.SessionLostException;
 import io.quorate.client.UnavailableException;
+import io.quorate.server.backup.BackupException;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.Quantity;
 import io.quorate.server.storage.StorageException;
@@ -72,6 +73,10 @@ final class Cli {
             new QuotaCommand(quorate),
             new StatusCommand(quorate),
             new UserCommand(context),
+            new BackupCommand(quorate),
+            new RestoreCommand(context),
+            new RecoverCommand(context),
+            new DiffCommand(quorate),
             new CheckCommand(context),
             new EnsembleCommand(context),
             new ExportCommand(quorate),
@@ -82,8 +87,12 @@ final class Cli {
     CommandLine line = new CommandLine(quorate);
     (named.isEmpty() ? commands : named).forEach(line::addSubcommand);
     for (String local : List.of("check", "ensemble", "server", "user")) {
+    for (String local :
+        List.of("check", "ensemble", "import", "recover", "restore", "server", "user")) {
       hide(line, local, "--connect", "--timeout", "--auth", "--auth-file", "--token-file", "--tls");
     }
+    hide(line, "backup", "--connect"); // these two take the URL of an admin port
+    hide(line, "diff", "--connect");
     hide(line, "lock", "--timeout"); // it has --wait
     return line;
   }
@@ -191,7 +200,9 @@ final class Cli {
         || failure instanceof IOException) {
       return ExitCodes.UNAVAILABLE;
     }
-    if (failure instanceof QuorateException || failure instanceof ImportException) {
+    if (failure instanceof QuorateException
+        || failure instanceof ImportException
+        || failure instanceof BackupException) {
       return ExitCodes.FAILED;
     }
     return failure instanceof IllegalArgumentException ? ExitCodes.USAGE : ExitCodes.INTERNAL;
