@@ -32,7 +32,20 @@ class ScriptsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"tour", "shop", "job", "kafka", "benchmark"})
+  @ValueSource(
+      strings = {
+        "tour",
+        "shop",
+        "job",
+        "benchmark",
+        "bookkeeper",
+        "clickhouse",
+        "dubbo",
+        "hbase",
+        "kafka",
+        "patroni",
+        "solr"
+      })
   void help_isShownWithoutABuild(String script) throws IOException, InterruptedException {
     assertThat(help(script)).contains("samples/" + script + " ").doesNotContain("started");
   }
