@@ -1,6 +1,5 @@
 package io.quorate.server;
 
-import io.quorate.server.request.ConfigZnode;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorate.server.admin.AdminPages;
@@ -9,8 +8,6 @@ import io.quorate.server.audit.AuditLog;
 import io.quorate.server.backup.LiveBackups;
 import io.quorate.server.backup.LogArchive;
 import io.quorate.server.config.ClientConfig;
-import io.quorate.server.config.EnsembleConfig;
-import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.divergence.Divergence;
 import io.quorate.server.metrics.NodeMeters;
@@ -20,9 +17,9 @@ import io.quorate.server.node.Node;
 import io.quorate.server.node.NodeRunner;
 import io.quorate.server.node.RealClock;
 import io.quorate.server.node.RebuildingFaultHandler;
-import io.quorate.server.replication.Member;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.ReplicaConfig;
+import io.quorate.server.request.ConfigZnode;
 import io.quorate.server.security.Security;
 import io.quorate.server.status.NodeStatus;
 import io.quorate.server.storage.Storage;
@@ -200,8 +197,7 @@ public final class QuorateServer implements AutoCloseable {
       PatientDisk patient = new PatientDisk(options.disk().apply(disk));
       Storage storage = new FileStorage(patient, at.serverId(), storageOptions(at), log::found);
       opened.add(storage);
-      NodeMeters meters =
-          new NodeMeters(options.meters(), options.clock(), at.serverId());
+      NodeMeters meters = new NodeMeters(options.meters(), options.clock(), at.serverId());
       ServerInfo info = info(sockets);
       meters.registerFiles(info.logBytes(), info.snapshotBytes());
       NodeRunner node =

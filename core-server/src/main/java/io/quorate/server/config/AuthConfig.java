@@ -47,7 +47,11 @@ public record AuthConfig(
             name = "auth.operators",
             doc = "Viewers that may also set every quota, and take backups with all data.")
         List<Identity> operators,
-    @Setting(name = "auth.admins", doc = "Operators that also have all permissions on every znode, and may change the members.")
+    @Setting(
+            name = "auth.admins",
+            doc =
+                "Operators that also have all permissions on every znode, and may change the"
+                    + " members.")
         List<Identity> admins,
     @Setting(
             name = "auth.super.digest",

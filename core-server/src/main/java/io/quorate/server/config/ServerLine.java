@@ -1,9 +1,9 @@
 package io.quorate.server.config;
 
-import java.util.regex.Matcher;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A server as ZooKeeper writes it after {@code server.ID=}: {@code host:2888:3888}, optionally with

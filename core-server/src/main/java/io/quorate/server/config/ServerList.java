@@ -1,14 +1,15 @@
 package io.quorate.server.config;
 
-import java.util.stream.Collectors;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.Comparator;
 import java.util.List;
-import java.util.regex.Matcher;
-import org.jspecify.annotations.Nullable;
-import java.util.regex.Pattern;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The content of {@code /zookeeper/config}: a {@link ServerLine} for each server, then {@code
@@ -84,7 +85,8 @@ public record ServerList(List<ServerLine> servers, long version) {
   public ServerList requireValid() {
     List<PeerAddress> peers = peers();
     require(peers.stream().anyMatch(peer -> !peer.observer()), "at least one voter");
-    require(peers.stream().map(PeerAddress::id).distinct().count() == peers.size(), "every id once");
+    require(
+        peers.stream().map(PeerAddress::id).distinct().count() == peers.size(), "every id once");
     List<HostPort> addresses = peers.stream().map(PeerAddress::address).toList();
     require(Set.copyOf(addresses).size() == addresses.size(), "every address once");
     require(

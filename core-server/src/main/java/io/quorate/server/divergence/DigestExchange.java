@@ -273,7 +273,8 @@ public final class DigestExchange {
     closeRounds(nowNanos);
     if (nowNanos - nextRoundNanos >= 0) {
       nextRoundNanos = nowNanos + ROUND_NANOS;
-      DigestRound round = new DigestRound(++rounds, present.zxid(), nowNanos, port.membership().voterCount());
+      DigestRound round =
+          new DigestRound(++rounds, present.zxid(), nowNanos, port.membership().voterCount());
       open.add(round);
       answered(round, nodeId, ownAnswer(present), nowNanos);
       if (!over) {
@@ -335,8 +336,7 @@ public final class DigestExchange {
   }
 
   private void endAlarm(DigestRound round) {
-    StateDigest state =
-        Invariant.present(round.agreed(), "no majority");
+    StateDigest state = Invariant.present(round.agreed(), "no majority");
     if (alarmZxid != Zxid.NONE
         && round.startedNanos() - alarmNanos > 0
         && round.differing(state).isEmpty()) {
@@ -417,7 +417,8 @@ public final class DigestExchange {
       for (DigestRound round : open) {
         if (round.number() == answer.round() && round.zxid() == answer.state().zxid()) {
           boolean counts =
-              round.isAmong(port.membership()) && port.membership().counts(from, answer.incarnation());
+              round.isAmong(port.membership())
+                  && port.membership().counts(from, answer.incarnation());
           DigestRound.Answer given =
               new DigestRound.Answer(answer.state(), counts, answer.rebuilt());
           answered(round, from, given, nowNanos);

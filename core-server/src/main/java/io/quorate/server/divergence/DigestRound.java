@@ -1,7 +1,7 @@
 package io.quorate.server.divergence;
 
-import io.quorate.server.replication.Membership;
 import io.quorate.data.Zxid;
+import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.StateDigest;
 import java.util.List;
 import java.util.Map;

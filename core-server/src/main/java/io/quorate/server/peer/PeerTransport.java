@@ -1,7 +1,7 @@
 package io.quorate.server.peer;
 
-import java.util.List;
 import io.quorate.server.replication.Member;
+import java.util.List;
 
 /**
  * Links to the other servers, one to each. A link delivers messages in order and loses none while
@@ -12,8 +12,8 @@ import io.quorate.server.replication.Member;
  */
 public interface PeerTransport {
   /**
-   * Keeps links with these servers and closes all others. If a server occurs with several addresses,
-   * they are tried in turn. An open connection stays, even if its address is gone.
+   * Keeps links with these servers and closes all others. If a server occurs with several
+   * addresses, they are tried in turn. An open connection stays, even if its address is gone.
    */
   void connect(List<Member> peers);
 

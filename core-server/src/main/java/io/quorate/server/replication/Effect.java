@@ -15,7 +15,9 @@ public sealed interface Effect {
   /** Hand to the peer's link: first in, first out, lost with the link, never blocks. */
   record Send(int peer, Message message) implements Effect {}
 
-  /** Keep links with these servers, and with no others. A server may occur with several addresses. */
+  /**
+   * Keep links with these servers, and with no others. A server may occur with several addresses.
+   */
   record Connect(List<Member> peers) implements Effect {}
 
   /** Work for the log thread. */

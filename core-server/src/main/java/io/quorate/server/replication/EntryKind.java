@@ -13,8 +13,8 @@ public enum EntryKind {
    */
   COMMANDS(2),
   /**
-   * A new membership: the voters and observers, each with its incarnation. Majorities follow it
-   * as soon as it is in the log.
+   * A new membership: the voters and observers, each with its incarnation. Majorities follow it as
+   * soon as it is in the log.
    */
   MEMBERSHIP(3);
 

@@ -55,8 +55,8 @@ public record HardState(
   }
 
   /**
-   * The same with a newer committed membership. If it names none of a voter's lives, the voter
-   * has lost something that it had promised or acknowledged, and continues nothing.
+   * The same with a newer committed membership. If it names none of a voter's lives, the voter has
+   * lost something that it had promised or acknowledged, and continues nothing.
    */
   HardState withMembership(Membership committed, int id) {
     Member self = committed.member(id);

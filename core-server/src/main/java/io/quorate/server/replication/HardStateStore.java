@@ -76,7 +76,10 @@ final class HardStateStore {
     if (known != null && !committed.isConfiguredLike(known)) {
       node.remark("the members are now " + committed.describe());
     }
-    if (known != null && isNamedIn(known) && committed.isVoter(node.id()) && !isNamedIn(committed)) {
+    if (known != null
+        && isNamedIn(known)
+        && committed.isVoter(node.id())
+        && !isNamedIn(committed)) {
       node.notice(
           "this data directory is older than what server "
               + node.id()

@@ -48,7 +48,6 @@ final class Leader implements Role {
   private long nextHeartbeatNanos;
   private long refusedSinceNanos;
 
-
   Leader(NodeState node, long epoch, Membership electorate) {
     this.node = node;
     this.epoch = epoch;
@@ -155,7 +154,9 @@ final class Leader implements Role {
 
   @Override
   public void onMessage(int from, Message message) {
-    if (!(message instanceof Message.ToLeader toLeader) || toLeader.epoch() != epoch || !followers.contains(from)) {
+    if (!(message instanceof Message.ToLeader toLeader)
+        || toLeader.epoch() != epoch
+        || !followers.contains(from)) {
       return;
     }
     if (message instanceof Message.Ack ack) {
@@ -288,7 +289,8 @@ final class Leader implements Role {
 
   /** See {@link Input.Reconfigure}. */
   void reconfigure(Input.Reconfigure wish) {
-    Membership next = mayChangeMembership() ? reconfiguration.nextStep(wish, logTimeMillis()) : null;
+    Membership next =
+        mayChangeMembership() ? reconfiguration.nextStep(wish, logTimeMillis()) : null;
     if (next != null) {
       append(next);
     }

@@ -1,7 +1,7 @@
 package io.quorate.server.replication;
 
-import io.quorate.server.base.Invariant;
 import io.quorate.server.base.ByteWriter;
+import io.quorate.server.base.Invariant;
 import io.quorate.server.replication.quorum.Majority;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -97,9 +97,7 @@ public record Membership(
     return Majority.size(voterCount());
   }
 
-  /**
-   * Whether both name the same servers in the same roles. Their addresses may differ.
-   */
+  /** Whether both name the same servers in the same roles. Their addresses may differ. */
   public boolean isConfiguredLike(Membership other) {
     return roles().equals(other.roles());
   }

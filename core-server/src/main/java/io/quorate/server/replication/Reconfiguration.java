@@ -3,8 +3,8 @@ package io.quorate.server.replication;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Plans the steps from the current members to those that an operator wants. Each step is one
@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  * </ol>
  *
  * <p>A step changes at most one voter, so each majority before it overlaps each majority after it
- * (Ongaro, Consensus: Bridging Theory and Practice, section 4.1). A voter changes only if a majority
- * of the resulting voters has caught up, so that no step stops the writes.
+ * (Ongaro, Consensus: Bridging Theory and Practice, section 4.1). A voter changes only if a
+ * majority of the resulting voters has caught up, so that no step stops the writes.
  */
 final class Reconfiguration {
   /** Removed servers are forgotten when the wanted members have not changed for a day. */
@@ -99,7 +99,8 @@ final class Reconfiguration {
   private boolean hasWorkingMajority(Membership next) {
     long working =
         next.members().stream()
-            .filter(member -> hasCaughtUp(member) && next.counts(member.id(), incarnationOf(member)))
+            .filter(
+                member -> hasCaughtUp(member) && next.counts(member.id(), incarnationOf(member)))
             .count();
     return working >= next.majority();
   }

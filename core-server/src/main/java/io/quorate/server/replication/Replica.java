@@ -1,6 +1,5 @@
 package io.quorate.server.replication;
 
-import java.util.TreeMap;
 import io.quorate.data.Zxid;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.base.RandomSource;
@@ -233,7 +232,7 @@ public final class Replica {
   private void connect() {
     Membership committed = node.committed();
     Membership newest = node.membership();
-    if (committed == connectedCommitted && newest == connectedNewest) {
+    if (committed.equals(connectedCommitted) && newest.equals(connectedNewest)) {
       return;
     }
     connectedCommitted = committed;

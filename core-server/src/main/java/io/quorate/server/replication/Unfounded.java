@@ -5,8 +5,9 @@ import java.util.TreeMap;
 
 /**
  * Has no history. If the ensemble does not exist yet, it is founded when all configured voters are
- * connected and none of them has a history. If it exists and names this server as a member, the server takes its cluster id and
- * waits until a leader synchronizes it. Its votes do not count before that.
+ * connected and none of them has a history. If it exists and names this server as a member, the
+ * server takes its cluster id and waits until a leader synchronizes it. Its votes do not count
+ * before that.
  *
  * <p>The founder is the voter with the lowest id. It draws and saves a cluster id and offers it to
  * the others. Each of them saves it with an incarnation of its own, and answers with that. Then the

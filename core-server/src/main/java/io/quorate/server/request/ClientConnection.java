@@ -24,9 +24,9 @@ public interface ClientConnection {
   }
 
   /**
-   * Whether this client uses ZooKeeper's protocol. If so, all pages of a listing without a limit show
-   * the children at the time of the first page. The connection then has to request all pages, of one
-   * listing at a time.
+   * Whether this client uses ZooKeeper's protocol. If so, all pages of a listing without a limit
+   * show the children at the time of the first page. The connection then has to request all pages,
+   * of one listing at a time.
    */
   default boolean speaksZooKeeper() {
     return false;

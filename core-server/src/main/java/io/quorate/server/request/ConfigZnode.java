@@ -1,33 +1,36 @@
 package io.quorate.server.request;
 
-import io.quorate.server.access.Access;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorate.data.Acl;
 import io.quorate.data.ErrorCode;
-import io.quorate.server.config.HostPort;
 import io.quorate.data.Identity;
-import io.quorate.server.replication.Input;
-import java.util.List;
-import io.quorate.server.replication.Member;
-import io.quorate.server.replication.Membership;
-import org.jspecify.annotations.Nullable;
 import io.quorate.data.OpResult;
-import io.quorate.server.config.PeerAddress;
 import io.quorate.data.ReadOp;
-import io.quorate.server.session.Refusal;
+import io.quorate.data.WriteOp;
+import io.quorate.data.ZnodeStat;
+import io.quorate.server.access.Access;
+import io.quorate.server.config.HostPort;
+import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.ServerLine;
 import io.quorate.server.config.ServerList;
+import io.quorate.server.replication.Input;
+import io.quorate.server.replication.Member;
+import io.quorate.server.replication.Membership;
+import io.quorate.server.session.Refusal;
 import io.quorate.server.status.ServerState;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import io.quorate.data.WriteOp;
-import io.quorate.data.ZnodeStat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The znode {@code /zookeeper/config}, which lists the members. An operator changes them by writing
- * a new {@link ServerList} with the version of the old one. The leader then takes the necessary steps.
+ * a new {@link ServerList} with the version of the old one. The leader then takes the necessary
+ * steps.
  *
- * <p>The tree stores the list after a line with the cluster id. A restored backup has another cluster
- * id, so it ignores the list of its source. Until the first change, clients see the founding members.
+ * <p>The tree stores the list after a line with the cluster id. A restored backup has another
+ * cluster id, so it ignores the list of its source. Until the first change, clients see the
+ * founding members.
  */
 public final class ConfigZnode {
   /** As in ZooKeeper. The last line of the list has its real version. */
@@ -95,7 +98,9 @@ public final class ConfigZnode {
         0,
         servers.stream()
             .map(
-                one -> new Member(one.id(), !one.observer(), 0, one.address().host(), one.address().port()))
+                one ->
+                    new Member(
+                        one.id(), !one.observer(), 0, one.address().host(), one.address().port()))
             .toList());
   }
 
@@ -111,7 +116,8 @@ public final class ConfigZnode {
 
   private ServerLine lineOf(Member member) {
     HostPort configured = addressIn(config.ensemble().servers(), member.id());
-    HostPort address = configured != null ? configured : new HostPort(member.host(), member.peerPort());
+    HostPort address =
+        configured != null ? configured : new HostPort(member.host(), member.peerPort());
     return new ServerLine(
         new PeerAddress(member.id(), address, !member.voter()),
         0,
@@ -176,7 +182,9 @@ public final class ConfigZnode {
     return op instanceof WriteOp.SetData && op.path().equals(ServerList.PATH) ? 0 : -1;
   }
 
-  /** Returns whether a native client on this machine may make a change without an admin's rights. */
+  /**
+   * Returns whether a native client on this machine may make a change without an admin's rights.
+   */
   boolean isTrusted(ClientState connection, WriteOp op) {
     return !connection.client().speaksZooKeeper()
         && config.auth().trustsLocally(connection.identities())

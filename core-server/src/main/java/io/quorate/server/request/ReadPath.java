@@ -8,7 +8,6 @@ import io.quorate.data.WatchKind;
 import io.quorate.data.ZnodePath;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
-import io.quorate.server.config.ServerConfig;
 import io.quorate.server.statemachine.Caller;
 import io.quorate.server.status.ServerState;
 import io.quorate.server.status.Shortage;

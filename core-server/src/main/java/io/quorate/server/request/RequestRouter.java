@@ -643,7 +643,8 @@ public final class RequestRouter {
 
   /** Returns a view of this server, which is valid during this call of the node. */
   public ServerView view() {
-    return new ServerView(server, configZnode, connections, watches, proposals, readOnlyMode.isOn(), clock);
+    return new ServerView(
+        server, configZnode, connections, watches, proposals, readOnlyMode.isOn(), clock);
   }
 
   public ConfigZnode configZnode() {

@@ -1,8 +1,8 @@
 package io.quorate.server.request;
 
-import io.quorate.server.config.ServerList;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.NodeClock;
+import io.quorate.server.config.ServerList;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.status.ServerState;

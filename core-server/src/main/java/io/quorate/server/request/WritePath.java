@@ -1,15 +1,15 @@
 package io.quorate.server.request;
 
-import io.quorate.server.session.Refusal;
-import io.quorate.data.WriteOp;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
 import io.quorate.data.OpResult;
+import io.quorate.data.WriteOp;
 import io.quorate.data.Zxid;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.session.Refusal;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Caller;
@@ -127,7 +127,8 @@ final class WritePath {
       identities.add(Authenticator.SUPER);
     }
     try {
-      return accepted(connection, request, identities, configZnode.checked(connection, identities, op));
+      return accepted(
+          connection, request, identities, configZnode.checked(connection, identities, op));
     } catch (Refusal refusal) {
       OpResult.Failure why = refusal.answer();
       return refused(connection, request, why.code(), opIndex, why.expected(), why.found());

@@ -1,10 +1,10 @@
 package io.quorate.server.status;
 
-import io.quorate.server.replication.Membership;
 import io.quorate.data.Zxid;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.replication.DiskSpace;
+import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.Replica;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.replication.ReplicaStatus.Role;

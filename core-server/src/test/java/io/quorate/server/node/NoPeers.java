@@ -1,8 +1,8 @@
 package io.quorate.server.node;
 
-import java.util.List;
-import io.quorate.server.replication.Member;
 import io.quorate.server.peer.PeerTransport;
+import io.quorate.server.replication.Member;
+import java.util.List;
 
 /** Of a server that is alone. */
 final class NoPeers implements PeerTransport {

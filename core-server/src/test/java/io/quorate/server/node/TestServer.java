@@ -1,12 +1,12 @@
 package io.quorate.server.node;
 
-import io.quorate.server.replication.Member;
 import io.quorate.protocol.NativeCodec;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.server.base.RandomSource;
 import io.quorate.server.divergence.Divergence;
 import io.quorate.server.peer.PeerTransport;
 import io.quorate.server.replication.Effect;
+import io.quorate.server.replication.Member;
 import io.quorate.server.replication.Recovered;
 import io.quorate.server.replication.Replica;
 import io.quorate.server.replication.ReplicaConfig;

@@ -125,7 +125,9 @@ class ReplicaStartTest {
             new Recovered(hardState, null, new LogIdentifiers(0, 0), List.of(), List.of(), 0));
     assertThat(((Effect.Notice) effects.get(0)).text()).contains("3=c:3").contains("elsewhere:3");
     assertThat(replica.membership().isVoter(3)).isFalse();
-    assertThat(effects).as("the configured addresses").contains(new Effect.Connect(THREE.members().subList(1, 3)));
+    assertThat(effects)
+        .as("the configured addresses")
+        .contains(new Effect.Connect(THREE.members().subList(1, 3)));
   }
 
   @Test
@@ -136,8 +138,15 @@ class ReplicaStartTest {
     List<Effect> effects =
         start(
             replica,
-            new Recovered(new HardState(77, 5, 4, 1, changed), null, new LogIdentifiers(0, 0), List.of(), List.of(), 0));
-    assertThat(((Effect.Connect) effects.get(1)).peers()).contains(THREE.member(3), OTHER.member(3), removed);
+            new Recovered(
+                new HardState(77, 5, 4, 1, changed),
+                null,
+                new LogIdentifiers(0, 0),
+                List.of(),
+                List.of(),
+                0));
+    assertThat(((Effect.Connect) effects.get(1)).peers())
+        .contains(THREE.member(3), OTHER.member(3), removed);
   }
 
   @Test

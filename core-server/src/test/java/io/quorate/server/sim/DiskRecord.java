@@ -56,10 +56,7 @@ final class DiskRecord {
    */
   boolean disregards(DiskRecord other) {
     Membership membership = hardState == null ? null : hardState.membership();
-    return kept
-        && membership != null
-        && other.hardState != null
-        && !other.isNamedIn(membership);
+    return kept && membership != null && other.hardState != null && !other.isNamedIn(membership);
   }
 
   /** Whether that membership names the life that the disk is in, or one that this continues. */

@@ -382,7 +382,8 @@ final class Ghost {
       LogEntry entry = committed.get(i);
       if (entry.kind() == EntryKind.MEMBERSHIP) {
         Membership membership = Membership.decode(ByteBuffer.wrap(entry.payload()));
-        boolean namesOther = membership.isVoter(server) && !DiskRecord.names(membership, server, hardState);
+        boolean namesOther =
+            membership.isVoter(server) && !DiskRecord.names(membership, server, hardState);
         return namesOther ? entry : null;
       }
     }

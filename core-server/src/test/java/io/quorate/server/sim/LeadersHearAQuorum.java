@@ -44,7 +44,9 @@ final class LeadersHearAQuorum extends Checker {
     }
     ReplicaStatus status = machine.status();
     require(
-        heard >= fewestVoters / 2 + 1 || status == null || status.role() != ReplicaStatus.Role.LEADER,
+        heard >= fewestVoters / 2 + 1
+            || status == null
+            || status.role() != ReplicaStatus.Role.LEADER,
         machine.id(),
         "leads on, although it has heard of %d servers only, itself included",
         heard);

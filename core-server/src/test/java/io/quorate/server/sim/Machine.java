@@ -1,8 +1,5 @@
 package io.quorate.server.sim;
 
-import java.util.BitSet;
-import io.quorate.server.replication.Member;
-import io.quorate.server.node.RemovedException;
 import io.quorate.data.OpResult;
 import io.quorate.data.Zxid;
 import io.quorate.protocol.message.ClientMessage;
@@ -13,6 +10,7 @@ import io.quorate.server.divergence.Divergence;
 import io.quorate.server.node.DivergedException;
 import io.quorate.server.node.Node;
 import io.quorate.server.node.NodePorts;
+import io.quorate.server.node.RemovedException;
 import io.quorate.server.node.SnapshotPort;
 import io.quorate.server.node.SnapshotThread;
 import io.quorate.server.node.StorageWorker;
@@ -20,6 +18,7 @@ import io.quorate.server.replication.Effect;
 import io.quorate.server.replication.HardState;
 import io.quorate.server.replication.Input;
 import io.quorate.server.replication.LogEntry;
+import io.quorate.server.replication.Member;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.Recovered;
 import io.quorate.server.replication.Replica;
@@ -48,6 +47,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -858,7 +858,8 @@ final class Machine {
       throw new Violation("R32 OnlyRemovedServersStop", id, "stops although it is a member");
     }
     ReplicaStatus status = replica.status();
-    if (status.role() == Role.LEADER && status.epoch() == Zxid.epoch(simulation.ghost().lastZxid())) {
+    if (status.role() == Role.LEADER
+        && status.epoch() == Zxid.epoch(simulation.ghost().lastZxid())) {
       throw new Violation("R32 LeadersHandOver", id, "has led until its removal");
     }
     world.marks().hit(Mark.STOPPED_AS_REMOVED);

@@ -435,7 +435,9 @@ record MutantHunt(Mutant mutant, Preset preset) {
                       REPLICATION + "Reconfiguration.java",
                       "        .filter(this::hasWorkingMajority)\n",
                       "")
-                  .and("wanted.isVoter(member.id()) && hasCaughtUp(member)", "wanted.isVoter(member.id())"),
+                  .and(
+                      "wanted.isVoter(member.id()) && hasCaughtUp(member)",
+                      "wanted.isVoter(member.id())"),
               Preset.CALM),
           hunt(
               "demoted-leader-leads-on",

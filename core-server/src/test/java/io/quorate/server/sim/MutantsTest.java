@@ -1,6 +1,5 @@
 package io.quorate.server.sim;
 
-import org.junit.jupiter.params.provider.Arguments;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.mutant.Mutant;
@@ -12,6 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -48,24 +48,39 @@ class MutantsTest {
     assertThat(mutant.run(ScriptMain.class, List.of(scripts.split(" ")))).isZero();
   }
 
-  /** These mistakes need a crash within one round trip, which scripts hit and random runs rarely do. */
+  /**
+   * These mistakes need a crash within one round trip, which scripts hit and random runs rarely do.
+   */
   static Stream<Arguments> narrowMistakes() {
     String directory = "core-server/src/main/java/io/quorate/server/replication/";
     return Stream.of(
         Arguments.of(
-            new Mutant("observer-refuses-vote", directory + "Voter.java", "if (free && ", "if (free && node.isVoter() && "),
+            new Mutant(
+                "observer-refuses-vote",
+                directory + "Voter.java",
+                "if (free && ",
+                "if (free && node.isVoter() && "),
             "members-promotion-unknown"),
         Arguments.of(
-            new Mutant("demoted-voter-does-not-stand", directory + "Looking.java", "(ownVoteCounts() || isBeingDemoted)", "ownVoteCounts()"),
+            new Mutant(
+                "demoted-voter-does-not-stand",
+                directory + "Looking.java",
+                "(ownVoteCounts() || isBeingDemoted)",
+                "ownVoteCounts()"),
             "members-demotion-uncommitted"),
         Arguments.of(
-            new Mutant("learner-forgets-lives", directory + "HardState.java", "self == null || !self.voter() ? 0 :", "self == null ? 0 :"),
+            new Mutant(
+                "learner-forgets-lives",
+                directory + "HardState.java",
+                "self == null || !self.voter() ? 0 :",
+                "self == null ? 0 :"),
             "members-learner-restarts"));
   }
 
   @ParameterizedTest
   @MethodSource("narrowMistakes")
-  void narrowMistake_turnsItsScriptRed(Mutant mutant, String script) throws IOException, InterruptedException {
+  void narrowMistake_turnsItsScriptRed(Mutant mutant, String script)
+      throws IOException, InterruptedException {
     assertThat(mutant.run(ScriptMain.class, List.of(script))).isZero();
   }
 

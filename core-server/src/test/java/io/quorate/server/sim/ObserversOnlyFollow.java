@@ -21,7 +21,8 @@ final class ObserversOnlyFollow extends Checker {
   void statusChanged(Machine machine, ReplicaStatus before, ReplicaStatus after) {
     require(
         mayHaveVoted(machine)
-            || (after.role() != ReplicaStatus.Role.LEADER && after.role() != ReplicaStatus.Role.FOLLOWER),
+            || (after.role() != ReplicaStatus.Role.LEADER
+                && after.role() != ReplicaStatus.Role.FOLLOWER),
         machine.id(),
         "is " + after.role() + " of epoch " + after.epoch() + " though it is an observer");
     if (after.role() == ReplicaStatus.Role.OBSERVER && after.serving()) {

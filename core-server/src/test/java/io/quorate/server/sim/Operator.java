@@ -1,27 +1,28 @@
 package io.quorate.server.sim;
 
-import java.util.BitSet;
-import io.quorate.server.statemachine.ApplyResult;
-import java.util.ArrayList;
-import java.nio.ByteBuffer;
-import io.quorate.protocol.message.ClientMessage;
-import io.quorate.server.statemachine.Command;
-import io.quorate.server.request.ConfigZnode;
-import io.quorate.server.config.HostPort;
-import java.util.stream.IntStream;
-import java.util.List;
-import io.quorate.server.replication.Member;
-import io.quorate.server.replication.Membership;
-import io.quorate.protocol.NativeCodec;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorate.data.OpResult;
-import io.quorate.server.config.PeerAddress;
+import io.quorate.data.WriteOp;
+import io.quorate.protocol.NativeCodec;
 import io.quorate.protocol.ProtocolException;
+import io.quorate.protocol.message.ClientMessage;
+import io.quorate.protocol.message.ServerMessage;
+import io.quorate.server.config.HostPort;
+import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerLine;
 import io.quorate.server.config.ServerList;
-import io.quorate.protocol.message.ServerMessage;
+import io.quorate.server.replication.Member;
+import io.quorate.server.replication.Membership;
+import io.quorate.server.request.ConfigZnode;
+import io.quorate.server.statemachine.ApplyResult;
+import io.quorate.server.statemachine.Command;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import io.quorate.data.WriteOp;
 
 /**
  * Changes the members as {@code quorate member} does, and provides the machines. It also knows how
@@ -58,7 +59,9 @@ final class Operator extends Checker {
   }
 
   private void noteVoters() {
-    wanted.peers().stream().filter(peer -> !peer.observer()).forEach(peer -> everVoters.set(peer.id()));
+    wanted.peers().stream()
+        .filter(peer -> !peer.observer())
+        .forEach(peer -> everVoters.set(peer.id()));
   }
 
   boolean wasEverRemoved(int id) {
@@ -70,7 +73,8 @@ final class Operator extends Checker {
   }
 
   private static ServerLine line(int id, boolean voter) {
-    return new ServerLine(new PeerAddress(id, new HostPort("127.0.0." + id, PORT), !voter), 0, null);
+    return new ServerLine(
+        new PeerAddress(id, new HostPort("127.0.0." + id, PORT), !voter), 0, null);
   }
 
   Membership wanted() {
@@ -147,7 +151,9 @@ final class Operator extends Checker {
     }
     boolean isSmall = votersIn(list) <= 3;
     if (server.peer().observer() ? draw.chance(2, 3) : isSmall && draw.chance(2, 3)) {
-      return spare != 0 && !server.peer().observer() ? list.with(line(spare, true)) : list.with(line(id, true));
+      return spare != 0 && !server.peer().observer()
+          ? list.with(line(spare, true))
+          : list.with(line(id, true));
     }
     return draw.chance(1, 3) ? list.with(line(id, false)) : list.without(id);
   }
@@ -236,7 +242,8 @@ final class Operator extends Checker {
     @Override
     public void received(byte[] bytes) {
       try {
-        if (NativeCodec.decodeServer(ByteBuffer.wrap(bytes)) instanceof ServerMessage.SessionOpened) {
+        if (NativeCodec.decodeServer(ByteBuffer.wrap(bytes))
+            instanceof ServerMessage.SessionOpened) {
           WriteOp op = new WriteOp.SetData(ServerList.PATH, list.toBytes(), WriteOp.ANY_VERSION);
           send(new ClientMessage.Write(1, 1, 0, op));
         }

@@ -1,7 +1,7 @@
 package io.quorate.server.sim;
 
-import io.quorate.server.replication.Member;
 import io.quorate.server.peer.PeerTransport;
+import io.quorate.server.replication.Member;
 import io.quorate.server.transport.peer.DamagedStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -335,7 +335,9 @@ final class PeerNetwork {
       public void connect(List<Member> peers) {
         machine.setPeers(peers);
         for (Link link : links[id]) {
-          if (link != null && link.up[link.side(id)] && !machine.knows(link.ids[1 - link.side(id)])) {
+          if (link != null
+              && link.up[link.side(id)]
+              && !machine.knows(link.ids[1 - link.side(id)])) {
             world.after(0, () -> link.down(link.side(id), "no longer a member"));
           }
         }

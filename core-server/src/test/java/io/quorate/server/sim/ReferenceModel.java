@@ -152,7 +152,8 @@ final class ReferenceModel {
   ReferenceModel() {
     for (String builtIn :
         List.of(ZnodePath.ROOT, "/zookeeper", "/zookeeper/config", "/zookeeper/quota")) {
-      Terms terms = builtIn.endsWith("config") ? new Terms(Acl.READ_ONLY, 0, 0, 0, false) : Terms.USUAL;
+      Terms terms =
+          builtIn.endsWith("config") ? new Terms(Acl.READ_ONLY, 0, 0, 0, false) : Terms.USUAL;
       tree.put(builtIn, new Znode(null, 0, 0, 0, 0, 0, 0, 0, 0, 0, terms));
     }
     remember(new TreeMap<>());

@@ -182,7 +182,9 @@ final class Shrinker {
   private void fewerServers() {
     for (int servers = 1; servers < best.config().servers(); servers++) {
       Scenario fewer = limit("observer-ids", 0);
-      fewer = fewer.withConfig(Limits.with(Limits.with(fewer.config(), "spares", 0), "servers", servers));
+      fewer =
+          fewer.withConfig(
+              Limits.with(Limits.with(fewer.config(), "spares", 0), "servers", servers));
       List<Step> steps = new ArrayList<>(best.steps());
       int last = servers;
       steps.removeIf(step -> !step.isPossibleWith(last));

@@ -211,9 +211,9 @@ record SimConfig(
   public String toString() {
     return String.format(
         Locale.ROOT,
-        "preset=%s voters=%d observers=%d spares=%d clients=%d calls=%d pipeline=%d timeout=%dms segment=%dB"
-            + " snapshot-every=%d kept=%d tail=%dB history=%d slice=%dx%d sweeps=%d/%dms memory=%dB"
-            + " reserve=%dB net=%dus disk=%dus clock=%dppm safety=%ds %s",
+        "preset=%s voters=%d observers=%d spares=%d clients=%d calls=%d pipeline=%d timeout=%dms"
+            + " segment=%dB snapshot-every=%d kept=%d tail=%dB history=%d slice=%dx%d"
+            + " sweeps=%d/%dms memory=%dB reserve=%dB net=%dus disk=%dus clock=%dppm safety=%ds %s",
         preset.name().toLowerCase(Locale.ROOT).replace('_', '-'),
         voters(),
         Integer.bitCount(observerIds),

@@ -1,12 +1,9 @@
 package io.quorate.server.sim;
 
-import java.util.function.Predicate;
 import io.quorate.data.ReadOp;
 import io.quorate.server.node.Node;
 import io.quorate.server.replication.HardState;
 import io.quorate.server.replication.LogEntry;
-import io.quorate.server.replication.Member;
-import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.replication.SyncPlan;
 import io.quorate.server.status.NodeStatus;
@@ -16,6 +13,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -236,12 +234,18 @@ final class Simulation {
     List<Machine> core = chooseCore();
     if (application != null) {
       application.settle();
-      settle("L1 ApplicationSettles", SETTLE_NANOS_MAX, () -> {
- completeChange();
- return application.isSettled();
-});
+      settle(
+          "L1 ApplicationSettles",
+          SETTLE_NANOS_MAX,
+          () -> {
+            completeChange();
+            return application.isSettled();
+          });
     }
-    settle("L1 CoreComesToRest", SETTLE_NANOS_MAX, () -> completeChange() || isAtRest(core.stream().filter(Machine::isMember).toList()));
+    settle(
+        "L1 CoreComesToRest",
+        SETTLE_NANOS_MAX,
+        () -> completeChange() || isAtRest(core.stream().filter(Machine::isMember).toList()));
 
     phase(3);
     for (Machine machine : machines) {
@@ -420,7 +424,11 @@ final class Simulation {
     List<Machine> members = members();
     List<Machine> lost =
         members.stream()
-            .filter(one -> one.isUp() && members.stream().anyMatch(other -> other != one && !one.knows(other.id())))
+            .filter(
+                one ->
+                    one.isUp()
+                        && members.stream()
+                            .anyMatch(other -> other != one && !one.knows(other.id())))
             .toList();
     if (lost.isEmpty()) {
       lostSinceNanos = world.now();
@@ -717,7 +725,8 @@ final class Simulation {
           .anyMatch(each -> each != candidate && each.counts() && !each.hasRot());
     }
     return !operator.mayVote(candidate.id())
-        || (candidate.record().isKept() && lostDisks(one -> operator.mayVote(one.id())) < (operator.fewestVoters() - 1) / 2);
+        || (candidate.record().isKept()
+            && lostDisks(one -> operator.mayVote(one.id())) < (operator.fewestVoters() - 1) / 2);
   }
 
   /**
@@ -743,7 +752,8 @@ final class Simulation {
     for (Machine machine : machines) {
       boolean whole = machine.record().isKept() && !machine.hasRot() && !machine.isAltered();
       boolean known =
-          machines.stream().noneMatch(other -> other.isVoter() && other.record().disregards(machine.record()));
+          machines.stream()
+              .noneMatch(other -> other.isVoter() && other.record().disregards(machine.record()));
       lost += !among.test(machine) || (whole && known) ? 0 : 1;
     }
     return lost;

@@ -1,8 +1,5 @@
 package io.quorate.server;
 
-import io.quorate.server.status.NodeStatus;
-import io.quorate.server.replication.PeerStatus;
-import io.quorate.server.replication.ReplicaStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.Meter;
@@ -14,6 +11,9 @@ import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.metrics.NodeMeters;
 import io.quorate.server.node.RealClock;
+import io.quorate.server.replication.PeerStatus;
+import io.quorate.server.replication.ReplicaStatus;
+import io.quorate.server.status.NodeStatus;
 import io.quorate.server.transport.RecordedFaults;
 import io.quorate.server.zookeeper.ZooKeeperProtocol;
 import java.io.IOException;
@@ -108,10 +108,17 @@ class MetricsReferenceTest {
   }
 
   private static NodeStatus statusWithAPeer() {
-    List<PeerStatus> peers = List.of(new PeerStatus(2, true, true, PeerStatus.Sync.NONE, true, 0, 0));
+    List<PeerStatus> peers =
+        List.of(new PeerStatus(2, true, true, PeerStatus.Sync.NONE, true, 0, 0));
     return new NodeStatus(
         new ReplicaStatus(1, ReplicaStatus.Role.LOOKING, 0, 0, false, 0, 0, 0),
-        false, 0, 0, 0, 0, 0, 0,
+        false,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
         new NodeStatus.Detail(0, 0, 0, 0, 0, 0, 0, 0, "", 0, "", "", 0, 0, peers));
   }
 }

@@ -72,7 +72,11 @@ final class EnsembleLayout {
 
   /** Writes the configuration of one server to its directory. */
   static void write(
-      Path directory, int id, List<PeerAddress> servers, List<PeerAddress> clientAddresses, int adminPort)
+      Path directory,
+      int id,
+      List<PeerAddress> servers,
+      List<PeerAddress> clientAddresses,
+      int adminPort)
       throws IOException {
     Files.createDirectories(directory);
     Files.writeString(
@@ -97,7 +101,12 @@ final class EnsembleLayout {
   }
 
   private static int portOf(int id, List<PeerAddress> servers) {
-    return servers.stream().filter(server -> server.id() == id).findFirst().orElseThrow().address().port();
+    return servers.stream()
+        .filter(server -> server.id() == id)
+        .findFirst()
+        .orElseThrow()
+        .address()
+        .port();
   }
 
   /** Returns the wanted port or the next free one, and reports a busy port. */

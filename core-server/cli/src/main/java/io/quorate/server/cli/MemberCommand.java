@@ -1,30 +1,31 @@
 package io.quorate.server.cli;
 
-import java.util.ArrayList;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorate.client.BadArgumentsException;
 import io.quorate.client.BadVersionException;
+import io.quorate.client.NoAuthException;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateClientBuilder;
+import io.quorate.client.ServerStatus;
+import io.quorate.server.config.HostPort;
+import io.quorate.server.config.PeerAddress;
+import io.quorate.server.config.ServerLine;
+import io.quorate.server.config.ServerList;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import java.util.concurrent.ExecutionException;
-import io.quorate.server.config.HostPort;
-import java.util.LinkedHashSet;
-import java.util.List;
-import io.quorate.client.NoAuthException;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.quorate.server.config.PeerAddress;
-import java.util.function.Predicate;
-import io.quorate.client.QuorateClient;
-import io.quorate.client.QuorateClientBuilder;
-import io.quorate.server.config.ServerLine;
-import io.quorate.server.config.ServerList;
-import io.quorate.client.ServerStatus;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * {@code quorate member}. A change is one write to {@code /zookeeper/config}. The leader carries it
@@ -83,14 +84,16 @@ final class MemberCommand {
   void promote(@Parameters(paramLabel = "ID") int id) throws InterruptedException {
     ServerList before = read();
     ServerLine server = require(before, id);
-    ServerList wanted = write(before, before.with(server.with(new PeerAddress(id, server.peer().address()))));
+    ServerList wanted =
+        write(before, before.with(server.with(new PeerAddress(id, server.peer().address()))));
     Members members = await(wanted, now -> now.votes(id) && !now.hasSurplusVoters());
     quorate.print("Server " + id + " votes. " + members.summary());
   }
 
   @Command(
       name = "remove",
-      description = "Removes a server, and waits until it has left. The server then stops by itself.")
+      description =
+          "Removes a server, and waits until it has left. The server then stops by itself.")
   void remove(@Parameters(paramLabel = "ID") int id) throws InterruptedException {
     ServerList before = read();
     Members members = await(before, now -> true);
@@ -126,7 +129,8 @@ final class MemberCommand {
     PeerAddress given = PeerAddress.parse(server);
     if (given.id() == id) {
       throw new IllegalArgumentException(
-          "the new server needs another id than %d, so that it can catch up before it votes".formatted(id));
+          "the new server needs another id than %d, so that it can catch up before it votes"
+              .formatted(id));
     }
     ServerList before = read();
     boolean observer = require(before, id).peer().observer() || given.observer();
@@ -138,7 +142,8 @@ final class MemberCommand {
     ServerLine server = list.server(id);
     if (server == null) {
       throw new CommandFailure(
-          ExitCodes.FAILED, "server %d is not a member; the members are %s".formatted(id, list.peers()));
+          ExitCodes.FAILED,
+          "server %d is not a member; the members are %s".formatted(id, list.peers()));
     }
     return server;
   }
@@ -173,7 +178,8 @@ final class MemberCommand {
                 .formatted(id, id));
     // The list needs the present voters, or the server could found an ensemble of its own.
     ServerList listed = before.with(server);
-    printSetting(listed.peers(), "Start it with an empty data directory, server.id = " + id + " and:");
+    printSetting(
+        listed.peers(), "Start it with an empty data directory, server.id = " + id + " and:");
     members.leavingVoters().stream()
         .filter(voter -> listed.server(voter) == null)
         .forEach(voter -> quorate.print("Add server " + voter + " to this list. It still votes."));
@@ -214,7 +220,8 @@ final class MemberCommand {
               + " loopback to a server without authentication");
     } catch (BadArgumentsException e) {
       throw new CommandFailure(
-          ExitCodes.FAILED, "members on other machines need peer.secret or peer.tls on all servers");
+          ExitCodes.FAILED,
+          "members on other machines need peer.secret or peer.tls on all servers");
     }
   }
 
@@ -227,7 +234,8 @@ final class MemberCommand {
    *
    * @param endsWithSilence whether to return null if no server answers
    */
-  private @Nullable Members poll(ServerList wanted, Predicate<Members> done, boolean endsWithSilence)
+  private @Nullable Members poll(
+      ServerList wanted, Predicate<Members> done, boolean endsWithSilence)
       throws InterruptedException {
     long endNanos = System.nanoTime() + quorate.client.timeout.toNanos();
     while (true) {
@@ -249,8 +257,11 @@ final class MemberCommand {
     }
   }
 
-  /** Asks all known servers. Prefers the leader, then a server that serves; null if none answers. */
-  private @Nullable ServerStatus bestStatus(ServerList wanted, List<String> problems) throws InterruptedException {
+  /**
+   * Asks all known servers. Prefers the leader, then a server that serves; null if none answers.
+   */
+  private @Nullable ServerStatus bestStatus(ServerList wanted, List<String> problems)
+      throws InterruptedException {
     Set<String> addresses = new LinkedHashSet<>(List.of(quorate.client.servers.split("\\s*,\\s*")));
     wanted.servers().stream()
         .map(ServerLine::reachableClient)

@@ -1,16 +1,16 @@
 package io.quorate.server.cli;
 
-import java.util.ArrayList;
+import io.quorate.client.ServerStatus;
+import io.quorate.data.Zxid;
 import io.quorate.server.config.HostPort;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import io.quorate.server.config.ServerLine;
 import io.quorate.server.config.ServerList;
-import io.quorate.client.ServerStatus;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import io.quorate.data.Zxid;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the wanted members with those that a server reports.
@@ -108,7 +108,8 @@ record Members(ServerList wanted, ServerStatus status) {
     return switch (peer.state()) {
       case "snapshot" -> "receives a snapshot";
       case "stream" ->
-          "up, has %s of %s".formatted(Zxid.format(peer.matchZxid()), Zxid.format(status.committedZxid()));
+          "up, has %s of %s"
+              .formatted(Zxid.format(peer.matchZxid()), Zxid.format(status.committedZxid()));
       default -> "connected, but does not follow; see its log";
     };
   }

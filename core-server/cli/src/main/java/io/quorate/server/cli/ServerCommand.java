@@ -1,6 +1,5 @@
 package io.quorate.server.cli;
 
-import io.quorate.server.node.RemovedException;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
@@ -16,6 +15,7 @@ import io.quorate.server.config.ConfigParser;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.Need;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.node.RemovedException;
 import io.quorate.server.security.Security;
 import io.quorate.server.storage.file.RealDisk;
 import io.quorate.server.zookeeper.ZooKeeperProtocol;
@@ -38,8 +38,8 @@ import picocli.CommandLine.Option;
     name = "server",
     description = {
       "Runs a server until SIGTERM or Ctrl-C.",
-      "Exit codes: 0 after SIGTERM, Ctrl-C or its removal from the ensemble, 69 if a port or the data directory cannot be"
-          + " used,",
+      "Exit codes: 0 after SIGTERM, Ctrl-C or its removal from the ensemble, 69 if a port or the"
+          + " data directory cannot be used,",
       "70 if the server stopped itself, 78 if the configuration is invalid."
     })
 final class ServerCommand implements Callable<Integer> {

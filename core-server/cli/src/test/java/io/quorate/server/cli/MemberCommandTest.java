@@ -1,36 +1,37 @@
 package io.quorate.server.cli;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.stream.Collectors;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import io.quorate.server.embedded.FreePorts;
-import io.quorate.data.Identity;
-import java.util.stream.IntStream;
-import org.apache.zookeeper.KeeperException;
-import java.util.List;
-import java.util.Map;
-import java.nio.file.Path;
-import io.quorate.client.QuorateClient;
-import io.quorate.server.QuorateServer;
-import io.quorate.server.node.RemovedException;
-import io.quorate.server.config.ServerConfig;
-import io.quorate.server.config.ServerList;
-import io.quorate.server.ServerOptions;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import org.apache.zookeeper.data.Stat;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeUnit;
-import java.util.TreeMap;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import org.apache.zookeeper.WatchedEvent;
-import io.quorate.server.zookeeper.ZooKeeperProtocol;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.apache.zookeeper.admin.ZooKeeperAdmin;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
+import io.quorate.data.Identity;
+import io.quorate.server.QuorateServer;
+import io.quorate.server.ServerOptions;
+import io.quorate.server.config.ServerConfig;
+import io.quorate.server.config.ServerList;
+import io.quorate.server.embedded.FreePorts;
+import io.quorate.server.node.RemovedException;
+import io.quorate.server.zookeeper.ZooKeeperProtocol;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.WatchedEvent;
+import org.apache.zookeeper.admin.ZooKeeperAdmin;
+import org.apache.zookeeper.data.Stat;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Goal: operators and ZooKeeper's clients change the members of a running ensemble. Method: servers
@@ -62,7 +63,9 @@ class MemberCommandTest {
   }
 
   private String all() {
-    return IntStream.rangeClosed(1, MACHINES).mapToObj(this::client).collect(Collectors.joining(","));
+    return IntStream.rangeClosed(1, MACHINES)
+        .mapToObj(this::client)
+        .collect(Collectors.joining(","));
   }
 
   /** Starts a server whose configuration lists the servers 1 to {@code listed}. */
@@ -85,16 +88,19 @@ class MemberCommandTest {
         id,
         QuorateServer.start(
             config,
-            ServerOptions.of(ZooKeeperProtocol::new, (where, cause) -> stops.put(id, cause), meters)));
+            ServerOptions.of(
+                ZooKeeperProtocol::new, (where, cause) -> stops.put(id, cause), meters)));
   }
 
   private void found(int size) {
     IntStream.rangeClosed(1, size).forEach(id -> start(id, size));
-    ServerProcesses.await("all to serve", () -> servers.values().stream().allMatch(QuorateServer::serves));
+    ServerProcesses.await(
+        "all to serve", () -> servers.values().stream().allMatch(QuorateServer::serves));
   }
 
   private CommandRun member(String... args) {
-    return CommandRun.of(all(), Stream.concat(Stream.of("member"), Stream.of(args)).toArray(String[]::new));
+    return CommandRun.of(
+        all(), Stream.concat(Stream.of("member"), Stream.of(args)).toArray(String[]::new));
   }
 
   private String succeed(String... args) {
@@ -111,7 +117,8 @@ class MemberCommandTest {
 
   private void awaitRemoval(int id) {
     ServerProcesses.await("server " + id + " to stop", () -> stops.containsKey(id));
-    assertThat(stops.get(id)).hasMessageContaining("server " + id + " was removed from the ensemble");
+    assertThat(stops.get(id))
+        .hasMessageContaining("server " + id + " was removed from the ensemble");
     servers.remove(id).close();
   }
 
@@ -155,13 +162,24 @@ class MemberCommandTest {
   void deadServer_isRemoved_andStopsWhenItComesBack() {
     found(3);
     servers.remove(1).kill();
-    ServerProcesses.await("the others to notice", () -> member("list").out().contains("not connected"));
-    refuse(ExitCodes.FAILED, "too few voters that are up: expected at least 2, found 1", "remove", "2");
+    ServerProcesses.await(
+        "the others to notice", () -> member("list").out().contains("not connected"));
+    refuse(
+        ExitCodes.FAILED,
+        "too few voters that are up: expected at least 2, found 1",
+        "remove",
+        "2");
     refuse(ExitCodes.FAILED, "server 9 is not a member", "remove", "9");
     refuse(ExitCodes.FAILED, "the id is taken", "add", "2@127.0.0.1:1", "--client", client(4));
     refuse(ExitCodes.USAGE, "needs another id", "replace", "1", peer(1));
     refuse(ExitCodes.USAGE, "--client is missing", "add", peer(4));
-    refuse(ExitCodes.USAGE, "every address once", "add", "4" + peer(3).substring(1), "--client", client(4));
+    refuse(
+        ExitCodes.USAGE,
+        "every address once",
+        "add",
+        "4" + peer(3).substring(1),
+        "--client",
+        client(4));
     assertThat(succeed("remove", "1")).contains("ensemble.servers = " + peer(2) + ", " + peer(3));
     start(1, 3);
     awaitRemoval(1);
@@ -181,7 +199,8 @@ class MemberCommandTest {
   void wrongAddresses_doNotSeparateTheServers() throws InterruptedException {
     found(2);
     try (QuorateClient client = QuorateClient.builder(all()).build()) {
-      client.set(ServerList.PATH, "server.1=127.0.0.1:1\nserver.2=127.0.0.1:2\nversion=0".getBytes(UTF_8));
+      client.set(
+          ServerList.PATH, "server.1=127.0.0.1:1\nserver.2=127.0.0.1:2\nversion=0".getBytes(UTF_8));
     }
     succeed("add", peer(3) + ":observer"); // so the new addresses are committed
     servers.values().forEach(QuorateServer::kill);
@@ -205,7 +224,12 @@ class MemberCommandTest {
   @Test
   void reconfig_needsThePermission_andFiresWatches() throws Exception {
     settings =
-        new Object[] {"zookeeper.reconfig", "on", "auth.super.digest", Identity.digest(SUPER.getBytes(UTF_8)).id()};
+        new Object[] {
+          "zookeeper.reconfig",
+          "on",
+          "auth.super.digest",
+          Identity.digest(SUPER.getBytes(UTF_8)).id()
+        };
     found(3);
     refuse(ExitCodes.FAILED, "needs the role admin", "remove", "3");
     String joining = "server.4=%s:3888:participant;%s".formatted(peer(4).substring(2), client(4));
@@ -221,14 +245,20 @@ class MemberCommandTest {
           .isInstanceOf(KeeperException.BadArgumentsException.class);
       assertThatThrownBy(() -> admin.reconfigure(null, "1,2,3", null, -1, null))
           .isInstanceOf(KeeperException.BadArgumentsException.class);
-      assertThatThrownBy(() -> admin.multi(List.of(org.apache.zookeeper.Op.setData(ServerList.PATH, new byte[0], -1))))
+      assertThatThrownBy(
+              () ->
+                  admin.multi(
+                      List.of(org.apache.zookeeper.Op.setData(ServerList.PATH, new byte[0], -1))))
           .isInstanceOf(KeeperException.BadArgumentsException.class);
       assertThat(fired).isNotDone();
 
       start(4, 4);
       Stat stat = new Stat();
       String text = new String(admin.reconfigure(joining, "1", null, 0, stat), UTF_8);
-      assertThat(text).contains(joining).doesNotContain("server.1").endsWith("version=" + Long.toHexString(stat.getMzxid()));
+      assertThat(text)
+          .contains(joining)
+          .doesNotContain("server.1")
+          .endsWith("version=" + Long.toHexString(stat.getMzxid()));
       assertThat(fired.get(1, TimeUnit.MINUTES).getPath()).isEqualTo(ServerList.PATH);
       awaitRemoval(1);
     }

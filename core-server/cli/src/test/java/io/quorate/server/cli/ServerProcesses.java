@@ -1,7 +1,5 @@
 package io.quorate.server.cli;
 
-import java.util.SortedSet;
-import java.util.TreeSet;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.ServerStatus;
 import io.quorate.server.config.HostPort;
@@ -17,6 +15,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;

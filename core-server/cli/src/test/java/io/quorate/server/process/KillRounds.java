@@ -151,7 +151,8 @@ public final class KillRounds {
   }
 
   /** Compares what the clients were told with what the servers have. */
-  static List<String> problems(ServerProcesses servers, List<LoadClient> clients, PrintStream out) throws InterruptedException {
+  static List<String> problems(ServerProcesses servers, List<LoadClient> clients, PrintStream out)
+      throws InterruptedException {
     List<String> problems = new ArrayList<>();
     int acknowledged = 0;
     int unknown = 0;

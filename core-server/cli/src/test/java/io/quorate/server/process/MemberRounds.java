@@ -1,17 +1,17 @@
 package io.quorate.server.process;
 
-import java.util.ArrayList;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import java.nio.file.Files;
+import io.quorate.server.cli.ServerProcesses;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.locks.LockSupport;
-import java.nio.file.Path;
-import java.io.PrintStream;
-import io.quorate.server.cli.ServerProcesses;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Goal: all servers can be replaced under load, whatever is killed meanwhile. Method: three server
@@ -60,7 +60,8 @@ public final class MemberRounds {
             return ServerProcesses.LOOPBACK;
           }
         };
-    List<String> jvm = List.of("-Xms256m", "-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+    List<String> jvm =
+        List.of("-Xms256m", "-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
     List<String> problems;
     try (ServerProcesses servers = new ServerProcesses(directory, jvm, "", hosts)) {
       problems = new MemberRounds(servers, seed).run();
@@ -88,7 +89,8 @@ public final class MemberRounds {
       client.settle();
     }
     List<String> problems = KillRounds.problems(servers, clients, out);
-    out.printf(Locale.ROOT, "members %s; longest write gap %d ms%n", servers.members(), longestGapMillis);
+    out.printf(
+        Locale.ROOT, "members %s; longest write gap %d ms%n", servers.members(), longestGapMillis);
     if (longestGapMillis > GAP_MILLIS_MAX) {
       problems.add("a write gap exceeded " + GAP_MILLIS_MAX + " ms");
     }
@@ -102,7 +104,8 @@ public final class MemberRounds {
     if (joining != 0) {
       servers.prepare(joining);
       servers.start(joining);
-      ServerProcesses.await("server " + joining + " to start", () -> servers.statusOrNull(joining) != null);
+      ServerProcesses.await(
+          "server " + joining + " to start", () -> servers.statusOrNull(joining) != null);
     }
     int leader = servers.leader();
     int victim = steps++ % 2 == 0 ? leader : voters.get(random.nextInt(voters.size()));
@@ -117,7 +120,8 @@ public final class MemberRounds {
       servers.command("member", "promote", String.valueOf(joining), PATIENCE);
     }
     if (leaving != 0) {
-      ServerProcesses.await("server " + leaving + " to stop by itself", () -> !servers.isAlive(leaving));
+      ServerProcesses.await(
+          "server " + leaving + " to stop by itself", () -> !servers.isAlive(leaving));
       servers.members().remove(leaving);
     }
     servers.awaitAllServing();
@@ -151,7 +155,8 @@ public final class MemberRounds {
     long gapMillis = 0;
     for (LoadClient client : clients) {
       long before = client.acknowledged();
-      ServerProcesses.await("progress of client " + client.id(), () -> client.acknowledged() > before + 100);
+      ServerProcesses.await(
+          "progress of client " + client.id(), () -> client.acknowledged() > before + 100);
       gapMillis = Math.max(gapMillis, client.longestGapMillis());
     }
     return gapMillis;

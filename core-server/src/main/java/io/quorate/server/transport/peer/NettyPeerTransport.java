@@ -1,8 +1,5 @@
 package io.quorate.server.transport.peer;
 
-import java.util.stream.Collectors;
-import java.util.Map;
-import java.util.List;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -22,7 +19,6 @@ import io.quorate.server.metrics.ServerMeters;
 import io.quorate.server.peer.PeerInbox;
 import io.quorate.server.peer.PeerTransport;
 import io.quorate.server.replication.Member;
-import io.quorate.server.replication.Membership;
 import io.quorate.server.security.Security;
 import io.quorate.server.security.TlsPort;
 import io.quorate.server.transport.EventLoops;
@@ -34,8 +30,11 @@ import io.quorate.tls.TlsHandshake;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -155,7 +154,8 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     Map<Integer, List<Member>> byId = peers.stream().collect(Collectors.groupingBy(Member::id));
     for (int id : List.copyOf(links.keySet())) {
       if (!byId.containsKey(id)) {
-        links.remove(id).close("server " + id + " is no longer a member");
+        link(id).close("server " + id + " is no longer a member");
+        links.remove(id);
       }
     }
     byId.forEach(

@@ -159,7 +159,9 @@ final class PeerHandshake {
     }
     if (!isPeer.test(from)) {
       throw new LinkRefusedException(
-          LinkRefusal.UNKNOWN_PEER, "server %d is neither a known member nor in ensemble.servers of server %d; see quorate member add".formatted(from, self));
+          LinkRefusal.UNKNOWN_PEER,
+          "server %d is neither a known member nor in ensemble.servers of server %d; see quorate member add"
+              .formatted(from, self));
     }
     if (from < self) {
       throw new LinkRefusedException(

@@ -1,9 +1,9 @@
 package io.quorate.server.transport.peer;
 
-import java.util.List;
-import java.util.concurrent.Future;
 import io.quorate.server.config.Need;
 import io.quorate.server.replication.Member;
+import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +47,11 @@ final class PeerLink {
   }
 
   void setAddresses(List<Member> known) {
-    addresses = known.stream().map(one -> new Member(peer, false, 0, one.host(), one.peerPort())).distinct().toList();
+    addresses =
+        known.stream()
+            .map(one -> new Member(peer, false, 0, one.host(), one.peerPort()))
+            .distinct()
+            .toList();
   }
 
   /** Begins to connect without a pause, unless an attempt is under way. */

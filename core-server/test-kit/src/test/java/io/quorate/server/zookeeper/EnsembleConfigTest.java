@@ -1,10 +1,9 @@
 package io.quorate.server.zookeeper;
 
-import io.quorate.server.config.ServerList;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.server.config.ConfigParser;
+import io.quorate.server.config.ServerList;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.transport.Await;
 import io.quorate.server.zookeeper.protocol.ClientFrames;

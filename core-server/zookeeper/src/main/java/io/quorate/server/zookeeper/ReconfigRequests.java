@@ -1,23 +1,24 @@
 package io.quorate.server.zookeeper;
 
-import io.quorate.protocol.message.ClientMessage;
-import java.util.function.Consumer;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorate.data.ErrorCode;
-import java.util.List;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
+import io.quorate.data.WriteOp;
+import io.quorate.protocol.message.ClientMessage;
+import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.config.ServerLine;
 import io.quorate.server.config.ServerList;
-import io.quorate.protocol.message.ServerMessage;
-import java.util.stream.Stream;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import io.quorate.data.WriteOp;
 import io.quorate.server.zookeeper.protocol.ZooKeeperRequest;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Translates {@code reconfig} into a read of {@code /zookeeper/config} and a write of the changed
- * list. The checks have the same order as in ZooKeeper, except that the permission comes before
- * the quorum.
+ * list. The checks have the same order as in ZooKeeper, except that the permission comes before the
+ * quorum.
  */
 final class ReconfigRequests {
   private static final int IN_PROGRESS = -14;
@@ -45,7 +46,8 @@ final class ReconfigRequests {
     ReadOp get = new ReadOp.Get(ServerList.PATH);
     session.ask(
         request,
-        new ClientMessage.Read(session.nextXid(), get, ZooKeeperSession.NO_WATCH, !session.isReadOnly()),
+        new ClientMessage.Read(
+            session.nextXid(), get, ZooKeeperSession.NO_WATCH, !session.isReadOnly()),
         answered);
   }
 
@@ -121,7 +123,9 @@ final class ReconfigRequests {
   /** Answers with an error. ZooKeeper writes a refused reconfig to the log, too. */
   private void refuse(ZooKeeperSession.Request request, int error) {
     session.write(
-        request, Writes.ALWAYS_REFUSED, response -> session.reply(request.xid(), response.zxid(), error));
+        request,
+        Writes.ALWAYS_REFUSED,
+        response -> session.reply(request.xid(), response.zxid(), error));
     session.setBusy(false);
   }
 }

@@ -41,7 +41,8 @@ class ZooKeeperSessionTest {
 
             @Override
             public void end() {}
-          }, false);
+          },
+          false);
 
   private void receive(byte[] frame) {
     session.received(ByteBuffer.wrap(frame, Integer.BYTES, frame.length - Integer.BYTES).slice());

@@ -135,8 +135,7 @@ class NettyPeerTransportTest {
   @Test
   void newerConnection_replacesTheOlderOne() throws IOException {
     try (TestPeer one = peer(1)) {
-      one.start(
-          new Membership(0, List.of(TestPeer.member(1, 0), TestPeer.member(2, 1))));
+      one.start(new Membership(0, List.of(TestPeer.member(1, 0), TestPeer.member(2, 1))));
       try (RawPeer older = new RawPeer(one.address);
           RawPeer newer = new RawPeer(one.address)) {
         older.authenticate(2, 1, TestPeer.SECRET);
@@ -234,8 +233,7 @@ class NettyPeerTransportTest {
   void silentStranger_isClosedAtTheDeadline() throws IOException {
     try (TestPeer one =
         new TestPeer(TestPeer.config(1, "peer.handshake.timeout", "50ms"), faults)) {
-      one.start(
-          new Membership(0, List.of(TestPeer.member(1, 0), TestPeer.member(2, 1))));
+      one.start(new Membership(0, List.of(TestPeer.member(1, 0), TestPeer.member(2, 1))));
       try (RawPeer silent = new RawPeer(one.address)) {
         silent.awaitClosed();
       }
@@ -300,8 +298,7 @@ class NettyPeerTransportTest {
   void peerThatDoesNotRead_losesItsLinkRatherThanAMessage() throws IOException {
     ServerConfig config = TestPeer.config(1, "peer.outbound.bytes.max", 4 << 20);
     try (TestPeer one = new TestPeer(config, faults)) {
-      one.start(
-          new Membership(0, List.of(TestPeer.member(1, 0), TestPeer.member(2, 1))));
+      one.start(new Membership(0, List.of(TestPeer.member(1, 0), TestPeer.member(2, 1))));
       try (RawPeer lazy = new RawPeer(one.address)) {
         lazy.authenticate(2, 1, TestPeer.SECRET);
         one.expect("up 2");
@@ -326,8 +323,7 @@ class NettyPeerTransportTest {
   @Test
   void damagedFrame_closesTheLinkAndIsCounted() throws IOException {
     try (TestPeer one = peer(1)) {
-      one.start(
-          new Membership(0, List.of(TestPeer.member(1, 0), TestPeer.member(2, 1))));
+      one.start(new Membership(0, List.of(TestPeer.member(1, 0), TestPeer.member(2, 1))));
       try (RawPeer raw = new RawPeer(one.address)) {
         raw.authenticate(2, 1, TestPeer.SECRET);
         byte[] frame = RawPeer.frames("fine".getBytes(StandardCharsets.ISO_8859_1));
@@ -349,8 +345,7 @@ class NettyPeerTransportTest {
   void lengthDamagedOnItsWay_doesNotDeafenTheLinkForGood() throws IOException {
     ServerConfig config = TestPeer.config(1, "peer.silence.timeout", "400ms");
     try (TestPeer one = new TestPeer(config, faults)) {
-      one.start(
-          new Membership(0, List.of(TestPeer.member(1, 0), TestPeer.member(2, 1))));
+      one.start(new Membership(0, List.of(TestPeer.member(1, 0), TestPeer.member(2, 1))));
       try (RawPeer raw = new RawPeer(one.address)) {
         raw.authenticate(2, 1, TestPeer.SECRET);
         byte[] damaged = RawPeer.frames("fine".getBytes(StandardCharsets.ISO_8859_1));
@@ -366,8 +361,7 @@ class NettyPeerTransportTest {
   @Test
   void frameAboveTheLimit_closesTheLink() throws IOException {
     try (TestPeer one = peer(1)) {
-      one.start(
-          new Membership(0, List.of(TestPeer.member(1, 0), TestPeer.member(2, 1))));
+      one.start(new Membership(0, List.of(TestPeer.member(1, 0), TestPeer.member(2, 1))));
       try (RawPeer raw = new RawPeer(one.address)) {
         raw.authenticate(2, 1, TestPeer.SECRET);
         raw.write(new byte[] {0x7F, -1, -1, -1, 0, 0, 0, 0});

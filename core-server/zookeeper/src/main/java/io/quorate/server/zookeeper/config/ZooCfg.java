@@ -1,6 +1,5 @@
 package io.quorate.server.zookeeper.config;
 
-import io.quorate.server.config.ServerLine;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ConfigKey;
@@ -11,6 +10,7 @@ import io.quorate.server.config.HostPort;
 import io.quorate.server.config.Need;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.config.ServerLine;
 import io.quorate.server.config.Settings;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -498,7 +498,10 @@ public final class ZooCfg {
         READ_ONLY_MODE,
         "zookeeper.read.only",
         value -> value.equalsIgnoreCase("true") ? "on" : "off");
-    map("reconfigEnabled", "zookeeper.reconfig", value -> value.equalsIgnoreCase("true") ? "on" : "off");
+    map(
+        "reconfigEnabled",
+        "zookeeper.reconfig",
+        value -> value.equalsIgnoreCase("true") ? "on" : "off");
     String enforceQuota = take("enforceQuota");
     give(
         "zookeeper.enforce.quota",
@@ -529,9 +532,11 @@ public final class ZooCfg {
    */
   private void giveClientAddresses() {
     long local = servers.stream().filter(one -> one.peer().address().isLoopback()).count();
-    boolean all = servers.stream().allMatch(server -> server.client() != null && server.client().port() != 0);
+    boolean all =
+        servers.stream().allMatch(server -> server.client() != null && server.client().port() != 0);
     if (!servers.isEmpty() && all && (local == 0 || local == servers.size())) {
-      List<String> places = servers.stream().map(one -> one.id() + "@" + one.reachableClient()).toList();
+      List<String> places =
+          servers.stream().map(one -> one.id() + "@" + one.reachableClient()).toList();
       give("zookeeper.client.addresses", join(places), "server.*");
     }
   }

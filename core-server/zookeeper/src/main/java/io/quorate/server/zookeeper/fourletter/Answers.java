@@ -56,7 +56,11 @@ public final class Answers {
         traceMask = argument;
         yield Answer.of(String.valueOf(argument));
       }
-      case CONF -> whileServing(Answer.inTurn(Answer.of(SetupTexts.conf(info)), Answer.of((server, text) -> SetupTexts.membership(info, server, text))));
+      case CONF ->
+          whileServing(
+              Answer.inTurn(
+                  Answer.of(SetupTexts.conf(info)),
+                  Answer.of((server, text) -> SetupTexts.membership(info, server, text))));
       case DIRS -> whileServing(Answer.of(SetupTexts.dirs(info)));
       case CONS ->
           whileServing(Answer.inTurn(new ConnectionTexts(ConnectionTexts::full), Answer.of("\n")));

@@ -1,7 +1,7 @@
 package io.quorate.server.zookeeper.fourletter;
 
-import io.quorate.server.request.ServerView;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.request.ServerView;
 import io.quorate.server.transport.client.ServerInfo;
 import java.util.List;
 
