@@ -141,7 +141,7 @@ final class ServerLink {
    * @param refusal the answer of the server if it refused the session; otherwise null
    */
   void failed(String cause, SessionOutput.@Nullable Refusal refusal, long now) {
-    retryAtNanos = now + rotation.failed(server, cause, refusal);
+    retryAtNanos = now + rotation.failed(server, cause, refusal, stage != Stage.CONNECTING);
     goIdle(now);
   }
 

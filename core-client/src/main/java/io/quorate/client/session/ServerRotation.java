@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which server to try next, and when.
  *
- * <p>The order is random, so that clients spread over the servers. A round tries each server once
- * without a delay. After each round without success the client waits, with exponential backoff and
- * jitter.
+ * <p>The order is random, so that clients spread over the servers. The first round tries each
+ * server without a delay. Then the client waits between attempts, with exponential backoff and
+ * jitter. An address without a server causes no pause, except at the end of a round.
  */
 final class ServerRotation {
   private static final long BACKOFF_NANOS_FIRST = 20_000_000L;
@@ -69,14 +69,15 @@ final class ServerRotation {
    * attempt, in nanoseconds.
    *
    * @param said the answer of the server if it refused the session; otherwise null
+   * @param reached whether the server had accepted the connection
    */
-  long failed(String server, String cause, SessionOutput.@Nullable Refusal said) {
+  long failed(String server, String cause, SessionOutput.@Nullable Refusal said, boolean reached) {
     results.put(server, cause);
     if (said != null || (refusal != null && refusal.server().equals(server))) {
       refusal = said;
     }
     failures++;
-    if (failures < order.size()) {
+    if (failures < order.size() || (!reached && failures % order.size() != 0)) {
       return 0;
     }
     int round = rounds() - 1;
