@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -153,7 +154,15 @@ public final class SavedState {
    */
   boolean replay(List<HistoryReader> logs, Moment target) throws IOException {
     while (state.appliedZxid() != target.zxid()) {
-      List<LogEntry> entries = nextEntries(logs);
+      List<HistoryReader> preferred = new ArrayList<>();
+      List<LogEntry> entries = List.of();
+      for (Iterator<HistoryReader> rest = logs.iterator(); entries.isEmpty() && rest.hasNext(); ) {
+        HistoryReader log = rest.next();
+        entries = log.after(last, Long.MAX_VALUE);
+        if (entries.isEmpty() && log.continuesAfter(last.lastZxid())) {
+          preferred.add(log);
+        }
+      }
       if (entries.isEmpty()) {
         return false;
       }
@@ -161,19 +170,21 @@ public final class SavedState {
         if (!apply(entry, target)) {
           return true;
         }
+        if (hasNextEntry(preferred)) {
+          break; // the gap is filled, and the rest of this log may never have been committed
+        }
       }
     }
     return true;
   }
 
-  private List<LogEntry> nextEntries(List<HistoryReader> logs) throws IOException {
+  private boolean hasNextEntry(List<HistoryReader> logs) throws IOException {
     for (HistoryReader log : logs) {
-      List<LogEntry> entries = log.after(last, Long.MAX_VALUE);
-      if (!entries.isEmpty()) {
-        return entries;
+      if (!log.after(last, Long.MAX_VALUE).isEmpty()) {
+        return true;
       }
     }
-    return List.of();
+    return false;
   }
 
   /** Applies the part of an entry that the target includes, and returns whether that is all. */

@@ -179,10 +179,16 @@ public final class Survivors {
         membership.members().stream()
             .filter(Member::voter)
             .map(Member::id)
-            .filter(id -> servers.stream().noneMatch(server -> server.id() == id))
+            .filter(
+                id ->
+                    servers.stream()
+                        .noneMatch(
+                            server ->
+                                server.id() == id
+                                    && membership.counts(id, server.hardState().lives())))
             .toList();
     return membership.voterCount() - absent.size() >= membership.majority()
-        ? " These servers are a majority, so try to start them instead."
+        ? " These servers are a majority of the last known voters, so try to start them first."
         : " The absent servers %s may have acknowledged them.".formatted(absent);
   }
 }

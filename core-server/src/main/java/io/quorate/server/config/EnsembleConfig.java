@@ -20,7 +20,7 @@ public record EnsembleConfig(
             doc =
                 "All servers of the ensemble, with the addresses at which this server reaches them."
                     + " An :observer serves clients but does not vote. After the first start, only"
-                    + " quorate member changes ids and roles.")
+                    + " quorate member and reconfig change ids and roles.")
         List<PeerAddress> servers,
     @Setting(
             name = "peer.bind",

@@ -19,8 +19,8 @@ public record ServerConfig(
             min = "1",
             max = "255",
             doc =
-                "Id of this server in ensemble.servers. Never reuse the id of another"
-                    + " machine.")
+                "Id of this server in ensemble.servers. Reuse an id only after you have erased the"
+                    + " data directory of its old server.")
         int serverId,
     @Setting(
             name = "data.dir",

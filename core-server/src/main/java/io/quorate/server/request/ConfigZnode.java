@@ -141,10 +141,11 @@ public final class ConfigZnode {
     // The znode of a standalone ZooKeeper server is empty.
     boolean standalone =
         list.version() == 0 && list.servers().size() == 1 && list.servers().get(0).client() == null;
-    if (standalone && client.speaksZooKeeper()) {
+    boolean empty = standalone && client.speaksZooKeeper();
+    if (empty && storedZxid == 0) {
       return found;
     }
-    byte[] text = list.toBytes();
+    byte[] text = empty ? new byte[0] : list.toBytes();
     if (found instanceof OpResult.Data data) {
       return new OpResult.Data(text, shown(data.stat(), text.length));
     }

@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Lists and changes the servers of a running ensemble.",
       "A change needs the role admin, or a connection through loopback to a server without"
-          + " authentication. See docs/operations/members.md."
+          + " auth.required, roles or a super digest. See docs/operations/members.md."
     },
     synopsisSubcommandLabel = "<list|add|promote|remove|replace>")
 final class MemberCommand {
@@ -217,7 +217,7 @@ final class MemberCommand {
       throw new CommandFailure(
           ExitCodes.FAILED,
           "a change of the members needs the role admin (auth.admins), or a connection through"
-              + " loopback to a server without authentication");
+              + " loopback to a server without auth.required, roles or a super digest");
     } catch (BadArgumentsException e) {
       throw new CommandFailure(
           ExitCodes.FAILED,

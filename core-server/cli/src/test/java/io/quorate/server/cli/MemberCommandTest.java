@@ -15,6 +15,7 @@ import io.quorate.server.config.ServerList;
 import io.quorate.server.embedded.FreePorts;
 import io.quorate.server.node.RemovedException;
 import io.quorate.server.zookeeper.ZooKeeperProtocol;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -205,6 +206,32 @@ class MemberCommandTest {
     succeed("add", peer(3) + ":observer"); // so the new addresses are committed
     servers.values().forEach(QuorateServer::kill);
     found(2);
+  }
+
+  @Test
+  void recoveredEnsemble_ignoresTheMembersOfItsSource() throws Exception {
+    found(2);
+    succeed("add", peer(3), "--client", client(3));
+    servers.values().forEach(QuorateServer::close);
+    servers.clear();
+    Path data = directory.resolve("server-1");
+    Path old = Files.move(data, directory.resolve("old"));
+    CommandRun recover =
+        CommandRun.of(
+            "",
+            "recover",
+            old.toString(),
+            directory.resolve("server-2").toString(),
+            "--data-dir",
+            data.toString(),
+            "--accept-data-loss");
+    assertThat(recover.exitCode()).as(recover.err()).isZero();
+    settings = new Object[] {"zookeeper.client.addresses", List.of()};
+    found(1);
+    assertThat(succeed("list").lines()).hasSize(2);
+    try (ZooKeeperAdmin admin = new ZooKeeperAdmin(client(1), 10_000, event -> {})) {
+      assertThat(admin.getConfig(false, null)).isEmpty();
+    }
   }
 
   @Test

@@ -5,10 +5,19 @@ import static io.quorate.server.cli.ExitCodes.OK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.Zxid;
+import io.quorate.server.codec.CommandCodec;
+import io.quorate.server.replication.EntryKind;
+import io.quorate.server.replication.HardState;
+import io.quorate.server.replication.LogEntry;
 import io.quorate.server.replication.PeerStatus;
+import io.quorate.server.statemachine.Command;
 import io.quorate.server.status.NodeStatus;
+import io.quorate.server.storage.file.FileStorage;
+import io.quorate.server.storage.file.RealDisk;
+import io.quorate.server.storage.file.StorageOptions;
 import io.quorate.server.transport.Await;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The command {@code recover}, with real servers. */
@@ -82,5 +91,37 @@ class RecoverTest extends BackupFixture {
     assertThat(run(FAILED, "recover", path("old-1")).out())
         .contains("state at " + Zxid.format(damaged - 1), "follow a damaged or missing entry");
     run(ExitCodes.UNREADABLE, "diff", path("old-1"), path("old-1"));
+  }
+
+  @Test
+  void olderLog_fillsAGap_butAddsNoDiscardedEntries() throws Exception {
+    LogEntry first = session(0, Zxid.of(1, 1), "first");
+    LogEntry gap = session(first.chainHash(), Zxid.of(1, 2), "in-the-gap");
+    LogEntry shared = session(gap.chainHash(), Zxid.of(1, 3), "shared");
+    writeLog(1, first, gap, shared, session(shared.chainHash(), Zxid.of(2, 1), "acknowledged"));
+    writeLog(2, first, gap, shared, session(shared.chainHash(), Zxid.of(1, 4), "discarded"));
+    for (Path segment : segments("old-1")) {
+      damage(segment, "in-the-gap");
+    }
+
+    assertThat(run(FAILED, "recover", path("old-1"), path("old-2")).out())
+        .contains("state at 0x200000001");
+  }
+
+  private static LogEntry session(long previousHash, long zxid, String name) {
+    byte[] command =
+        CommandCodec.encode(new Command.OpenSession(1, zxid, new byte[32], 10_000, name));
+    return LogEntry.following(previousHash, zxid, 1, EntryKind.COMMANDS, command);
+  }
+
+  private void writeLog(int id, LogEntry... entries) throws Exception {
+    try (RealDisk disk = RealDisk.open(directory.resolve("old-" + id));
+        FileStorage storage =
+            new FileStorage(disk, id, new StorageOptions(1 << 16, 1), text -> {})) {
+      storage.recover();
+      storage.saveHardState(new HardState(77, id, 2, 0, null));
+      storage.append(List.of(entries));
+      storage.sync();
+    }
   }
 }

@@ -588,6 +588,13 @@ class ZooKeeperDataTest {
   }
 
   @Test
+  void electionsAfterTheLastWrite_raiseTheZxid() throws IOException {
+    Path data = copy();
+    Files.writeString(file(data, "acceptedEpoch"), "7");
+    assertThat(read(data).state().appliedZxid()).isGreaterThan(Zxid.of(7, 0));
+  }
+
+  @Test
   void snapshotsWithoutALog_askForIt() throws IOException {
     Path copy = copy();
     Path logDirectory = Files.createDirectories(directory.resolve("log").resolve("version-2"));

@@ -70,7 +70,7 @@ public final class StateImport {
 
   private StateImport(ZooKeeperData data) {
     tree = data.tree();
-    zxid = data.lastZxid() + 1;
+    zxid = data.highestZxid() + 1;
   }
 
   /**

@@ -22,6 +22,7 @@ public final class ZooKeeperData {
   private final List<String> remarks = new ArrayList<>();
   private SourceTree tree = SourceTree.initial();
   private long lastZxid = Zxid.NONE;
+  private long acceptedEpoch;
   private int transactions;
 
   /** The digest that {@link #tree} must have; null if the files contain none. */
@@ -69,6 +70,7 @@ public final class ZooKeeperData {
     data.readLogs(files.logs());
     data.checkLogCoversSnapshot();
     data.checkDigest();
+    data.acceptedEpoch = ZooKeeperFiles.acceptedEpoch(dataDirectory);
     return data;
   }
 
@@ -79,6 +81,13 @@ public final class ZooKeeperData {
   /** Returns the zxid of the newest transaction. */
   public long lastZxid() {
     return lastZxid;
+  }
+
+  /**
+   * Returns the highest zxid that a client can have seen. An election raises it without a write.
+   */
+  long highestZxid() {
+    return Math.max(lastZxid, Zxid.of(acceptedEpoch, 0));
   }
 
   /** Returns which files were read or skipped, one line each. */

@@ -1,5 +1,7 @@
 package io.quorate.server.zookeeper.migration;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +35,17 @@ record ZooKeeperFiles(List<Numbered> snapshots, List<Numbered> logs) {
     List<Numbered> snapshots = numbered(dataDirectory, SNAPSHOT);
     Collections.reverse(snapshots);
     return new ZooKeeperFiles(snapshots, numbered(logDirectory, LOG));
+  }
+
+  /** Returns the newest epoch that the server has accepted; 0 for a standalone server. */
+  static long acceptedEpoch(Path dataDirectory) throws IOException {
+    Path inner = dataDirectory.resolve(VERSION_DIRECTORY);
+    Path file = (Files.isDirectory(inner) ? inner : dataDirectory).resolve("acceptedEpoch");
+    String text = Files.exists(file) ? Files.readString(file, ISO_8859_1).strip() : "0";
+    if (!text.matches("[0-9]{1,9}")) {
+      throw new ImportException(file + ": expected the number of an epoch, found \"" + text + "\"");
+    }
+    return Long.parseLong(text);
   }
 
   boolean isEmpty() {
