@@ -15,6 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SimulatorTest {
   private static final long FIRST_SEED = 1_000;
@@ -41,6 +43,7 @@ class SimulatorTest {
           Mark.MENDED,
           Mark.OLD_IMAGE,
           Mark.OLD_COPY,
+          Mark.ONLY_READ,
           Mark.ZEROED_SECTOR,
           Mark.LOST_WRITE,
           Mark.MISDIRECTED_WRITE,
@@ -95,15 +98,16 @@ class SimulatorTest {
   }
 
   /** Rarer than the fixed seeds can promise, so that seeds are tried until one reaches it. */
-  @Test
-  void copiedDataDirectory_isReachedByOneOfTheFirstSeeds() {
-    long copies = 0;
-    for (long seed = 0; seed < 40 && copies == 0; seed++) {
-      RunResult result = Simulation.run(SimConfig.draw(Preset.DAMAGE, seed), seed, null);
+  @ParameterizedTest
+  @CsvSource({"DAMAGE, OLD_COPY", "LOW_DISK, ONLY_READ"})
+  void rareMark_isReachedByOneOfTheFirstSeeds(Preset preset, Mark mark) {
+    long times = 0;
+    for (long seed = 0; seed < 40 && times == 0; seed++) {
+      RunResult result = Simulation.run(SimConfig.draw(preset, seed), seed, null);
       assertThat(result.passed()).as("%s", result).isTrue();
-      copies = result.marks().count(Mark.OLD_COPY);
+      times = result.marks().count(mark);
     }
-    assertThat(copies).isPositive();
+    assertThat(times).isPositive();
   }
 
   @Test

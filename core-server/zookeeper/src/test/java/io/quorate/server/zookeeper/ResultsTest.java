@@ -20,7 +20,7 @@ class ResultsTest {
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
-      names = "QUOTA_EXCEEDED") // ZooKeeper itself answers with a number that kazoo does not know
+      names = {"QUOTA_EXCEEDED", "NEW_CONFIG_NO_QUORUM"}) // ZooKeeper itself answers with these
   void errors_areKnownToOldClients(ErrorCode code) {
     assertThat(KNOWN_TO_KAZOO).contains(Results.error(new OpResult.Failure(code, 0, 1, 2)));
   }
