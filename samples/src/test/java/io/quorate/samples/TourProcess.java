@@ -10,7 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The tour as a user runs it, in a process and a directory of its own. */
+/**
+ * Runs the tour as a user does, in a process and a directory of its own.
+ *
+ * <p>No other test may run at the same time. The tour has seven JVMs and sessions of 3 s, and a
+ * server that starts on an overloaded machine pauses for longer than that.
+ */
 abstract class TourProcess {
   @TempDir private Path directory;
 
@@ -19,6 +24,7 @@ abstract class TourProcess {
   final Process start(String... arguments) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(ProcessHandle.current().info().command().orElse("java"));
+    command.addAll(List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     command.addAll(List.of("-cp", ManagementFactory.getRuntimeMXBean().getClassPath()));
     command.addAll(
         List.of("io.quorate.samples.tour.TourMain", "--dir", directory.resolve("tour").toString()));
