@@ -208,6 +208,9 @@ final class Machine {
             random.between(0, 1_000_000) * SECOND,
             rate == 0 ? 0 : random.between(-rate, rate),
             random.between(-60_000, 60_000));
+    if (!spare && config.faults().nearLimits()) {
+      ageEpoch();
+    }
   }
 
   int id() {
@@ -401,9 +404,6 @@ final class Machine {
     peers.clear();
     alive = true;
     life++;
-    if (life == 1 && config.faults().nearLimits()) {
-      ageEpoch();
-    }
     stages = false;
     refusedWritesAtStart = disk.refusedWrites();
     alterNext = false;

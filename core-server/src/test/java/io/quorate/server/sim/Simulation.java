@@ -174,6 +174,8 @@ final class Simulation {
       }
     } catch (Violation e) {
       violation = e;
+    } catch (RuntimeException | AssertionError e) {
+      violation = new Violation("SimulatorWorks", 0, e.toString(), e);
     }
     return new RunResult(
         world.seed(),
