@@ -288,9 +288,9 @@ final class Leader implements Role {
   }
 
   /** See {@link Input.Reconfigure}. */
-  void reconfigure(Input.Reconfigure wish) {
+  void reconfigure(Input.Reconfigure request) {
     Membership next =
-        mayChangeMembership() ? reconfiguration.nextStep(wish, logTimeMillis()) : null;
+        mayChangeMembership() ? reconfiguration.nextStep(request, logTimeMillis()) : null;
     if (next != null) {
       append(next);
     }

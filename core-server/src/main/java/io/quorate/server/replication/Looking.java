@@ -2,6 +2,7 @@ package io.quorate.server.replication;
 
 import io.quorate.server.base.Invariant;
 import io.quorate.server.replication.quorum.VoteTally;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,6 +101,10 @@ final class Looking implements Role {
     return expected != NOBODY && expected != candidate && node.now() - expectedUntilNanos < 0;
   }
 
+  boolean hasVotedFor(int candidate) {
+    return expected == candidate;
+  }
+
   @Override
   public void begin() {
     if (stage == Stage.VOTE) {
@@ -165,6 +170,8 @@ final class Looking implements Role {
       if (node.founded()) {
         askAround();
       }
+    } else if (stage == Stage.VOTE) {
+      decide();
     }
   }
 
@@ -316,16 +323,24 @@ final class Looking implements Role {
   }
 
   private void note(int voter, boolean granted, long incarnation) {
-    if (!node.counts(electorate(), voter, incarnation)) {
-      return;
+    if (node.counts(electorate(), voter, incarnation)) {
+      tally.note(voter, granted);
+      decide();
     }
-    tally.note(voter, granted);
+  }
+
+  /** Does not wait for voters without a link, so that a split vote needs no timeout. */
+  private void decide() {
+    List<Integer> reachable =
+        electorate().members().stream()
+            .filter(Member::voter)
+            .map(Member::id)
+            .filter(id -> id == node.id() || node.peers.isUp(id))
+            .toList();
     if (tally.isWon()) {
       node.roles.becomeLeader(epoch, electorate(), tally.toString());
-    } else if (tally.isLost()) {
-      node.remark("lost the election of epoch " + epoch + ": votes " + tally);
-      stage = Stage.WAIT;
-      restartShort();
+    } else if (!tally.canBeWonWith(reachable)) {
+      node.roles.becomeSearching("lost the election of epoch " + epoch + ": votes " + tally);
     }
   }
 }

@@ -39,14 +39,14 @@ final class Reconfiguration {
   }
 
   /** Returns the membership after the next step; null if none is needed or possible now. */
-  @Nullable Membership nextStep(Input.Reconfigure wish, long logTimeMillis) {
+  @Nullable Membership nextStep(Input.Reconfigure request, long logTimeMillis) {
     if (node.now() - nextSampleNanos >= 0) {
       recentZxid = node.log.committedZxid();
       nextSampleNanos = node.now() + lagNanosMax();
     }
     Membership current = node.membership();
-    Membership wanted = wish.wanted();
-    boolean forgetsRemoved = logTimeMillis - wish.sinceMillis() > REMOVED_KEPT_MILLIS;
+    Membership wanted = request.wanted();
+    boolean forgetsRemoved = logTimeMillis - request.sinceMillis() > REMOVED_KEPT_MILLIS;
     Membership next = withWantedObservers(current, wanted, forgetsRemoved);
     if (!next.equals(current)) {
       return next;

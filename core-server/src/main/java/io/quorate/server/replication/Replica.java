@@ -104,9 +104,9 @@ public final class Replica {
       onPeerDown(down.peer(), down.reason());
     } else if (input instanceof Input.DiskMeasured measured) {
       onDiskMeasured(measured.space());
-    } else if (input instanceof Input.Reconfigure wish) {
+    } else if (input instanceof Input.Reconfigure request) {
       if (node.role() instanceof Leader leader) {
-        leader.reconfigure(wish);
+        leader.reconfigure(request);
       }
     } else if (input instanceof Input.Start start) {
       start(start.recovered());

@@ -26,6 +26,9 @@ final class Voter {
       // The leader has given up, perhaps because it does not hear the acknowledgements.
       node.roles.becomeSearching("leader " + from + " looks for a leader itself");
     }
+    if (node.role() instanceof Looking looking && looking.hasVotedFor(from)) {
+      node.roles.becomeSearching("server " + from + " lost the election");
+    }
     boolean hears = node.role().hearsOtherLeader(from);
     boolean outranked =
         !hears && node.role() instanceof Looking looking && looking.outranks(from, question);

@@ -2,6 +2,8 @@ package io.quorate.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,9 +34,7 @@ class ElectionBoundTest {
   /** One that leads and serves, other than {@code but}; 0 if there is none. */
   private static int leader(TestEnsemble ensemble, int but) {
     for (TestNode node : ensemble.nodes()) {
-      ReplicaStatus status = node.replica().status();
-      boolean leads = status.role() == ReplicaStatus.Role.LEADER && status.serving();
-      if (leads && node.id() != but) {
+      if (node.id() != but && leads(ensemble, node.id()) && node.replica().status().serving()) {
         return node.id();
       }
     }
@@ -87,6 +87,43 @@ class ElectionBoundTest {
     System.out.printf(
         "[election bound] %d servers, leader's messages %s lost: longest gap %d ms of %d%n",
         servers, outgoing ? "out" : "in", longest, BOUND_MILLIS);
+  }
+
+  /** The survivors have logs of different lengths, so several of them stand and split the vote. */
+  @ParameterizedTest
+  @CsvSource({"3", "4", "5", "7"})
+  void leaderKilledUnderLoad_isReplacedWithoutAnyTimeout(int servers) {
+    List<Long> leaderless = new ArrayList<>();
+    for (long seed = 1; seed <= 10 * SEEDS; seed++) {
+      TestEnsemble ensemble = started(servers, seed);
+      int former = leader(ensemble, 0);
+      for (int write = 0; write < 5; write++) {
+        ensemble.propose(former, "load");
+        interleave(ensemble, 2 * servers);
+      }
+      ensemble.crash(former);
+      interleave(ensemble, 200 * servers);
+      ensemble.settle();
+      if (leader(ensemble, former) == 0) {
+        leaderless.add(seed);
+      }
+    }
+    assertThat(leaderless).as("seeds without a leader").isEmpty();
+  }
+
+  /** Delivers messages and completes writes in a random order. No time passes. */
+  private static void interleave(TestEnsemble ensemble, int steps) {
+    for (int step = 0; step < steps; step++) {
+      List<Runnable> choices = new ArrayList<>();
+      ensemble.deliverable().forEach(link -> choices.add(() -> ensemble.deliver(link)));
+      for (TestNode node : ensemble.nodes()) {
+        if (node.isUp()) {
+          choices.add(() -> ensemble.store(node.id()));
+          choices.add(() -> ensemble.complete(node.id()));
+        }
+      }
+      choices.get(Math.floorMod(ensemble.random().nextLong(), choices.size())).run();
+    }
   }
 
   // --- a disk that hangs -------------------------------------------------------------------------

@@ -2,6 +2,7 @@ package io.quorate.server.replication.quorum;
 
 import io.quorate.server.base.Invariant;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 /** The votes of one ballot. The first answer of each voter counts. */
@@ -25,9 +26,10 @@ public final class VoteTally {
     return granted >= Majority.size(voters);
   }
 
-  /** Whether so many voters refused that a majority can't be reached any more. */
-  public boolean isLost() {
-    return voters - refused() < Majority.size(voters);
+  /** Whether a majority is still possible if only these voters can answer. */
+  public boolean canBeWonWith(List<Integer> reachable) {
+    long open = reachable.stream().filter(voter -> !answered.contains(voter)).count();
+    return granted + open >= Majority.size(voters);
   }
 
   private int refused() {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.server.base.InvariantViolation;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -66,7 +68,9 @@ class MajorityTest {
             tally.note(voter, voter <= granted);
           }
           assertThat(tally.isWon()).isEqualTo(granted >= Majority.size(voters));
-          assertThat(tally.isLost()).isEqualTo(voters - refused < Majority.size(voters));
+          List<Integer> all = IntStream.rangeClosed(1, voters).boxed().toList();
+          assertThat(tally.canBeWonWith(all)).isEqualTo(voters - refused >= Majority.size(voters));
+          assertThat(tally.canBeWonWith(List.of())).isEqualTo(tally.isWon());
         }
       }
     }
@@ -85,10 +89,10 @@ class MajorityTest {
     VoteTally tally = new VoteTally(3);
     tally.note(1, true);
     tally.note(1, true);
-    assertThat(tally.isWon() || tally.isLost()).isFalse();
+    assertThat(tally.isWon() || !tally.canBeWonWith(List.of(1, 2, 3))).isFalse();
     tally.note(2, false);
     tally.note(2, true);
-    assertThat(tally.isWon() || tally.isLost()).isFalse();
+    assertThat(tally.isWon() || !tally.canBeWonWith(List.of(1, 2, 3))).isFalse();
     tally.note(3, true);
     assertThat(tally.isWon()).isTrue();
   }
