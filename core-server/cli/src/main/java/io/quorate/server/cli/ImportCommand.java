@@ -2,15 +2,13 @@ package io.quorate.server.cli;
 
 import io.quorate.data.ZnodePath;
 import io.quorate.data.Zxid;
-import io.quorate.server.storage.file.ImportedHistory;
-import io.quorate.server.storage.file.RealDisk;
+import io.quorate.server.backup.NewEnsemble;
 import io.quorate.server.zookeeper.migration.StateImport;
 import io.quorate.server.zookeeper.migration.ZooKeeperData;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -125,8 +123,8 @@ final class ImportCommand implements Callable<Integer> {
     if (target == null && !dryRun) {
       throw new IllegalArgumentException("--data-dir or --dry-run is needed");
     }
-    if (target != null && Files.exists(target)) {
-      requireEmpty(target);
+    if (target != null) {
+      NewEnsemble.requireEmpty(target);
     }
     ZooKeeperData data = ZooKeeperData.read(source, zooKeeperLog, acceptGaps);
     data.remarks().forEach(context.out()::println);
@@ -135,17 +133,8 @@ final class ImportCommand implements Callable<Integer> {
     if (target == null) {
       context.out().println("newest transaction " + Zxid.format(data.lastZxid()));
     } else {
-      imported.write(target);
+      NewEnsemble.write(imported.state(), target);
       context.out().println("wrote " + target + "; start the server with the lowest id on it");
-    }
-  }
-
-  private static void requireEmpty(Path directory) throws IOException {
-    List<String> found = ImportedHistory.obstacles(RealDisk.openReadOnly(directory));
-    if (!found.isEmpty()) {
-      throw new CommandFailure(
-          ExitCodes.FAILED,
-          directory + ": expected a directory without the data of a server, found " + found);
     }
   }
 }

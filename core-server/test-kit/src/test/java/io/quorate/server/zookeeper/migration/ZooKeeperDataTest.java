@@ -8,6 +8,7 @@ import io.quorate.data.Identity;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.data.Zxid;
+import io.quorate.server.backup.NewEnsemble;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.statemachine.Caller;
 import io.quorate.server.statemachine.Command;
@@ -226,7 +227,7 @@ class ZooKeeperDataTest {
     Path ensembleDirectory = directory.resolve("ensemble");
     StateImport.Result imported =
         StateImport.of(ZooKeeperData.read(copy(), null, false), System.currentTimeMillis());
-    imported.write(ensembleDirectory.resolve("server-1"));
+    NewEnsemble.write(imported.state(), ensembleDirectory.resolve("server-1"));
     assertThat(imported.remarks())
         .anyMatch(line -> line.equals("kept 2 sessions with 1 ephemeral znodes"));
     try (EmbeddedEnsemble ensemble =

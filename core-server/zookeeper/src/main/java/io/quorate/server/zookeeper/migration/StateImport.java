@@ -6,25 +6,15 @@ import io.quorate.data.Identity;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
-import io.quorate.server.base.XxHash64;
-import io.quorate.server.codec.SnapshotCodec;
-import io.quorate.server.replication.EpochBoundary;
-import io.quorate.server.replication.Membership;
-import io.quorate.server.replication.SnapshotMeta;
 import io.quorate.server.request.SecretHash;
 import io.quorate.server.session.SessionImage;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.session.SessionLimits;
 import io.quorate.server.statemachine.StateBuilder;
 import io.quorate.server.statemachine.StateMachine;
-import io.quorate.server.statemachine.StateView;
-import io.quorate.server.storage.file.ImportedHistory;
-import io.quorate.server.storage.file.RealDisk;
 import io.quorate.server.tree.TreeLimits;
 import io.quorate.server.tree.ZnodeTerms;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -81,38 +71,6 @@ public final class StateImport {
   public record Result(StateMachine state, List<String> remarks) {
     public Result {
       remarks = List.copyOf(remarks);
-    }
-
-    /**
-     * Writes a data directory, with which a new ensemble starts. It is durable on return.
-     *
-     * @throws io.quorate.server.storage.StorageException if the directory is not empty or cannot be
-     *     used; it is unchanged then
-     */
-    public void write(Path directory) {
-      SecureRandom random = new SecureRandom();
-      long clusterId = random.nextLong();
-      while (clusterId == 0) {
-        clusterId = random.nextLong();
-      }
-      try (RealDisk disk = RealDisk.open(directory);
-          StateView view = state.view()) {
-        ImportedHistory.write(disk, meta(clusterId), SnapshotCodec.blocks(view));
-      }
-    }
-
-    private SnapshotMeta meta(long clusterId) {
-      long zxid = state.appliedZxid();
-      long hash = XxHash64.mix(state.digest(), clusterId);
-      return new SnapshotMeta(
-          clusterId,
-          zxid,
-          hash,
-          state.logTimeMillis(),
-          List.of(new EpochBoundary(zxid, hash)),
-          new Membership(0, List.of()),
-          state.version(),
-          state.digest());
     }
   }
 
