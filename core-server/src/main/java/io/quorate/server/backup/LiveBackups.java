@@ -5,7 +5,7 @@ import io.quorate.data.Zxid;
 import io.quorate.server.admin.BackupSource;
 import io.quorate.server.audit.AuditLog;
 import io.quorate.server.codec.SnapshotCodec;
-import io.quorate.server.node.AgreedState;
+import io.quorate.server.node.CapturedState;
 import io.quorate.server.node.NodeRunner;
 import io.quorate.server.node.SnapshotThread;
 import io.quorate.server.replication.SnapshotMeta;
@@ -44,7 +44,7 @@ public final class LiveBackups implements BackupSource {
   @Override
   public void write(List<Identity> client, OutputStream out) throws IOException {
     NodeRunner node = runner.get();
-    try (AgreedState state = awaitState(node)) {
+    try (CapturedState state = awaitState(node)) {
       SnapshotMeta meta = state.meta();
       audit.backupBegun(client, meta.zxid());
       SnapshotWriter writer = new SnapshotWriter(out, meta);
@@ -61,12 +61,12 @@ public final class LiveBackups implements BackupSource {
     }
   }
 
-  private static AgreedState awaitState(NodeRunner node) throws IOException {
+  private static CapturedState awaitState(NodeRunner node) throws IOException {
     NodeStatus status = node.status();
     if (!status.serving()) {
       throw new IOException("it does not serve: " + status.more().reason());
     }
-    CompletableFuture<AgreedState> state = new CompletableFuture<>();
+    CompletableFuture<CapturedState> state = new CompletableFuture<>();
     node.post(owned -> owned.backUp(state));
     try {
       return state.orTimeout(AGREEMENT_SECONDS_MAX, TimeUnit.SECONDS).join();

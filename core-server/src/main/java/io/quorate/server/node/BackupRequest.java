@@ -1,7 +1,6 @@
 package io.quorate.server.node;
 
 import io.quorate.server.replication.Replica;
-import io.quorate.server.replication.SnapshotMeta;
 import io.quorate.server.statemachine.StateMachine;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -12,13 +11,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class BackupRequest {
   /** Null if nobody waits. */
-  private @Nullable CompletableFuture<AgreedState> result;
+  private @Nullable CompletableFuture<CapturedState> result;
 
   /** The state that waits for the agreement; null if there is none. */
-  private @Nullable AgreedState taken;
+  private @Nullable CapturedState taken;
 
   /** Asks for the present state or a later one. Replaces an earlier request. */
-  void begin(CompletableFuture<AgreedState> wanted) {
+  void begin(CompletableFuture<CapturedState> wanted) {
     dropTaken();
     result = wanted;
   }
@@ -41,10 +40,7 @@ final class BackupRequest {
       return;
     }
     if (taken == null) {
-      SnapshotMeta meta =
-          replica.snapshotMetaAt(
-              state.appliedZxid(), state.logTimeMillis(), state.version(), state.digest());
-      taken = new AgreedState(meta, state.view());
+      taken = CapturedState.of(state, replica);
     }
     if (taken.meta().zxid() <= agreedZxid && result.complete(taken)) {
       taken = null;

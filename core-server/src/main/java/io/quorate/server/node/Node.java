@@ -262,7 +262,7 @@ public final class Node {
    * Completes the future with a state that contains all writes acknowledged before this call. That
    * never happens without a quorum, so the caller needs a timeout. One request at a time.
    */
-  public void backUp(CompletableFuture<AgreedState> result) {
+  public void backUp(CompletableFuture<CapturedState> result) {
     requests.sync(() -> !result.isDone(), () -> snapshots.backUp(result));
   }
 

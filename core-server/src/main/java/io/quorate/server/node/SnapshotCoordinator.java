@@ -4,7 +4,6 @@ import io.quorate.server.base.Invariant;
 import io.quorate.server.base.RandomSource;
 import io.quorate.server.config.StorageConfig;
 import io.quorate.server.replication.Replica;
-import io.quorate.server.replication.SnapshotMeta;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.statemachine.StateView;
 import io.quorate.server.status.NodeObserver;
@@ -44,10 +43,7 @@ final class SnapshotCoordinator {
   private long bytesLeft;
 
   /** The view that waits for the agreement of the other servers; null if there is none. */
-  private @Nullable StateView taken;
-
-  /** Of {@link #taken}. */
-  private @Nullable SnapshotMeta takenMeta;
+  private @Nullable CapturedState taken;
 
   private @Nullable StateView underWay;
   private boolean postponed;
@@ -70,7 +66,7 @@ final class SnapshotCoordinator {
   }
 
   /** Completes the future with the present state or a later one, when the servers agree on it. */
-  void backUp(CompletableFuture<AgreedState> result) {
+  void backUp(CompletableFuture<CapturedState> result) {
     backup.begin(result);
   }
 
@@ -102,9 +98,8 @@ final class SnapshotCoordinator {
   }
 
   /**
-   * Drops the waiting view, because the states of servers differ or another leader compares them
-   * now. A later agreement would not prove the view right, because the difference can be deleted by
-   * then. Another view is taken soon.
+   * Drops the waiting view after a change of the leader or a digest alarm. Another one is taken
+   * soon. A later agreement would not validate it, because a write may delete the differing data.
    */
   void dropWaiting() {
     backup.dropTaken();
@@ -115,9 +110,8 @@ final class SnapshotCoordinator {
   }
 
   private void dropTaken() {
-    StateView dropped = taken;
-    if (dropped != null) {
-      dropped.close();
+    if (taken != null) {
+      taken.close();
       taken = null;
     }
   }
@@ -144,18 +138,14 @@ final class SnapshotCoordinator {
     }
     postponed = false;
     if (taken == null && due) {
-      takenMeta =
-          replica.snapshotMetaAt(
-              state.appliedZxid(), state.logTimeMillis(), state.version(), state.digest());
-      taken = state.view();
+      taken = CapturedState.of(state, replica);
       restart();
     }
-    StateView view = taken;
-    SnapshotMeta meta = takenMeta;
-    if (view != null && meta != null && meta.zxid() <= agreedZxid) {
+    CapturedState agreed = taken;
+    if (agreed != null && agreed.meta().zxid() <= agreedZxid) {
       taken = null;
-      underWay = view;
-      port.write(view, meta);
+      underWay = agreed.view();
+      port.write(agreed.view(), agreed.meta());
       disk.snapshotBegun(neededBytes);
     }
   }

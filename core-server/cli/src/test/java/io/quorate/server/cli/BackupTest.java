@@ -13,7 +13,7 @@ import io.quorate.data.WriteOp;
 import io.quorate.data.Zxid;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.embedded.CertificateAuthority;
-import io.quorate.server.node.AgreedState;
+import io.quorate.server.node.CapturedState;
 import io.quorate.server.statemachine.StateDefect;
 import io.quorate.server.status.NodeStatus;
 import io.quorate.server.transport.Await;
@@ -169,17 +169,17 @@ class BackupTest extends BackupFixture {
 
     server(leader).peers().mute(follower.id(), true);
     long missed = client.create("/b", null).stat().czxid();
-    CompletableFuture<AgreedState> behind = new CompletableFuture<>();
+    CompletableFuture<CapturedState> behind = new CompletableFuture<>();
     follower.post(node -> node.backUp(behind));
     long askedNanos = System.nanoTime();
     Await.until(
         "a turn of the follower", () -> follower.status().more().atNanos() - askedNanos > 0);
     server(leader).peers().mute(follower.id(), false);
-    try (AgreedState state = behind.get(30, TimeUnit.SECONDS)) {
+    try (CapturedState state = behind.get(30, TimeUnit.SECONDS)) {
       assertThat(state.meta().zxid()).isGreaterThanOrEqualTo(missed);
     }
 
-    CompletableFuture<AgreedState> wrong = new CompletableFuture<>();
+    CompletableFuture<CapturedState> wrong = new CompletableFuture<>();
     long startedNanos = follower.status().more().startedNanos();
     awaitEqualStates();
     afterEntry =
