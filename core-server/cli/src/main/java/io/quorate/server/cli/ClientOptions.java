@@ -40,7 +40,7 @@ final class ClientOptions implements AutoCloseable {
       names = "--timeout",
       scope = ScopeType.INHERIT,
       paramLabel = "DURATION",
-      description = "Maximum time for the whole command, for example 500ms; default 10s.")
+      description = "Maximum time to wait for each request, for example 500ms; default 10s.")
   Duration timeout = Duration.ofSeconds(10);
 
   @Option(

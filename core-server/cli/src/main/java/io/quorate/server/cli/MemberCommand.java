@@ -103,8 +103,8 @@ final class MemberCommand {
     if (members.isLearner(id) && !members.leavingVoters().isEmpty()) {
       throw new CommandFailure(
           ExitCodes.FAILED,
-          "the voters %s wait for a learner to replace them, and would leave as well. To keep one, run quorate member replace %d ID@HOST:PORT with its id and address"
-              .formatted(members.leavingVoters(), id));
+          "server %d is to replace the voters %s, and they would leave with it. To cancel the replacement, run: quorate member replace %d OLD_ID@HOST:PORT"
+              .formatted(id, members.leavingVoters(), id));
     }
     ServerList wanted = write(before, before.without(id));
     // The server that answers may be the one that stops.
@@ -133,7 +133,12 @@ final class MemberCommand {
               .formatted(id));
     }
     ServerList before = read();
-    boolean observer = require(before, id).peer().observer() || given.observer();
+    boolean observer = require(before, id).peer().observer();
+    if (given.observer() && !observer) {
+      throw new IllegalArgumentException(
+          "server %d votes, so an observer cannot replace it. Use member add and member remove"
+              .formatted(id));
+    }
     PeerAddress peer = new PeerAddress(given.id(), given.address(), observer);
     announce(peer.id(), before, write(before, withNew(before, peer, client).without(id)));
   }
@@ -171,6 +176,10 @@ final class MemberCommand {
   private void announce(int id, ServerList before, ServerList wanted) throws InterruptedException {
     Members members = await(wanted, now -> now.contains(id));
     ServerLine server = require(wanted, id);
+    if (members.hasJoined(id)) {
+      quorate.print("Server " + id + " is a member. Keep its data directory.");
+      return;
+    }
     quorate.print(
         server.peer().observer()
             ? "Server " + id + " is an observer."
@@ -241,8 +250,11 @@ final class MemberCommand {
     while (true) {
       List<String> problems = new ArrayList<>();
       ServerStatus status = bestStatus(wanted, problems);
+      if (status == null && endsWithSilence) {
+        return null;
+      }
       Members members = status != null && status.serving() ? new Members(wanted, status) : null;
-      if (members != null ? done.test(members) : status == null && endsWithSilence) {
+      if (members != null && done.test(members)) {
         return members;
       }
       if (System.nanoTime() - endNanos >= 0) {

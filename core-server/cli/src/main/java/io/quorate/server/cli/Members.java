@@ -30,6 +30,12 @@ record Members(ServerList wanted, ServerStatus status) {
         : peer != null && peer.role().equals("voter");
   }
 
+  /** Returns whether a server votes or is connected, so that nobody needs to start it. */
+  boolean hasJoined(int id) {
+    ServerStatus.Peer peer = peer(id);
+    return votes(id) || id == status.serverId() || (peer != null && peer.linkUp());
+  }
+
   boolean isLearner(int id) {
     ServerLine server = wanted.server(id);
     return server != null && !server.peer().observer() && !votes(id);

@@ -143,7 +143,13 @@ class MemberCommandTest {
 
       succeed("replace", "1", peer(4), "--client", client(4));
       assertThat(succeed("list")).containsPattern("1 +leaving");
-      refuse(ExitCodes.FAILED, "the voters [1] wait for a learner", "remove", "4");
+      refuse(ExitCodes.FAILED, "server 4 is to replace the voters [1]", "remove", "4");
+      assertThat(succeed("replace", "4", peer(1), "--client", client(1)))
+          .contains("Keep its data directory")
+          .doesNotContain("empty");
+      refuse(
+          ExitCodes.USAGE, "an observer cannot replace it", "replace", "1", peer(4) + ":observer");
+      succeed("replace", "1", peer(4), "--client", client(4));
       start(4, 4);
       awaitRemoval(1);
       assertThat(client.exists("/mine")).isPresent();
@@ -184,6 +190,19 @@ class MemberCommandTest {
     assertThat(succeed("remove", "1")).contains("ensemble.servers = " + peer(2) + ", " + peer(3));
     start(1, 3);
     awaitRemoval(1);
+  }
+
+  @Test
+  void removedServer_learnsOfItsRemoval_fromMembersWhoseFilesNoLongerListIt() {
+    found(3);
+    servers.remove(3).kill();
+    succeed("remove", "3");
+    servers.values().forEach(QuorateServer::kill);
+    found(2);
+
+    start(3, 3);
+
+    awaitRemoval(3);
   }
 
   @Test
