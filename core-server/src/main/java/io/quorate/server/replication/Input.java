@@ -53,9 +53,8 @@ public sealed interface Input {
    * the driver repeats this input. Other roles ignore it.
    *
    * @param wanted from the newest applied state; the incarnations do not matter
-   * @param sinceMillis log time at which the operator asked for them
    */
-  record Reconfigure(Membership wanted, long sinceMillis) implements Input {}
+  record Reconfigure(Membership wanted) implements Input {}
 
   record HardStateSaved() implements Input {}
 

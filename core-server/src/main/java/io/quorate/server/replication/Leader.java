@@ -138,7 +138,6 @@ final class Leader implements Role {
 
   @Override
   public void onHello(int peer) {
-    followers.updateMembers(); // a later leader may have changed them
     if (followers.contains(peer) && followers.get(peer).mode == Sync.NONE) {
       ask(peer);
     }
@@ -288,9 +287,8 @@ final class Leader implements Role {
   }
 
   /** See {@link Input.Reconfigure}. */
-  void reconfigure(Input.Reconfigure request) {
-    Membership next =
-        mayChangeMembership() ? reconfiguration.nextStep(request, logTimeMillis()) : null;
+  void reconfigure(Membership wanted) {
+    Membership next = mayChangeMembership() ? reconfiguration.nextStep(wanted) : null;
     if (next != null) {
       append(next);
     }

@@ -34,9 +34,9 @@ final class Looking implements Role {
   private Stage stage = Stage.WAIT;
 
   /** The candidate that got this node's vote and may still become the leader. */
-  private int expected = NOBODY;
+  private int votedFor = NOBODY;
 
-  private long expectedUntilNanos;
+  private long voteBindsUntilNanos;
 
   /** Counts pre-votes; replies to earlier ones do not count. */
   private long round;
@@ -68,9 +68,9 @@ final class Looking implements Role {
 
   static Looking voterOf(NodeState node, int candidate, long epoch) {
     Looking looking = new Looking(node);
-    looking.expected = candidate;
+    looking.votedFor = candidate;
     looking.epoch = epoch;
-    looking.expectedUntilNanos = node.now() + node.config.electionTimeoutMinNanos();
+    looking.voteBindsUntilNanos = node.now() + node.config.electionTimeoutMinNanos();
     return looking;
   }
 
@@ -98,20 +98,24 @@ final class Looking implements Role {
     if (stage == Stage.VOTE) {
       return true;
     }
-    return expected != NOBODY && expected != candidate && node.now() - expectedUntilNanos < 0;
+    return votedFor != NOBODY && votedFor != candidate && node.now() - voteBindsUntilNanos < 0;
   }
 
-  boolean hasVotedFor(int candidate) {
-    return expected == candidate;
+  /** Stops waiting for a candidate that sends pre-votes again, because it has lost its election. */
+  void stopWaitingFor(int candidate) {
+    if (candidate == votedFor) {
+      votedFor = NOBODY;
+      restartShort();
+    }
   }
 
   @Override
   public void begin() {
     if (stage == Stage.VOTE) {
       stand();
-    } else if (expected != NOBODY) {
+    } else if (votedFor != NOBODY) {
       restartLong();
-      node.hardState.vote(epoch, expected, this::sendVote);
+      node.hardState.vote(epoch, votedFor, this::sendVote);
     } else {
       askAround();
     }
@@ -152,21 +156,21 @@ final class Looking implements Role {
       node.roles.becomeSearching("the founding came to nothing");
       return;
     }
-    expected = NOBODY;
+    votedFor = NOBODY;
     askAround();
   }
 
   @Override
   public void onReady() {
-    if (stage == Stage.WAIT && expected == NOBODY) {
+    if (stage == Stage.WAIT && votedFor == NOBODY) {
       askAround();
     }
   }
 
   @Override
   public void onPeerDown(int peer, String reason) {
-    if (peer == expected) {
-      expected = NOBODY;
+    if (peer == votedFor) {
+      votedFor = NOBODY;
       if (node.founded()) {
         askAround();
       }
@@ -183,7 +187,7 @@ final class Looking implements Role {
       sendPreVote(peer);
     } else if (stage == Stage.VOTE && node.hardState.durable().epoch() == epoch) {
       sendVoteRequest(peer);
-    } else if (stage == Stage.WAIT && expected == NOBODY) {
+    } else if (stage == Stage.WAIT && votedFor == NOBODY) {
       askAround();
     }
   }
@@ -291,10 +295,10 @@ final class Looking implements Role {
   }
 
   private void sendVote() {
-    if (expected != NOBODY) {
+    if (votedFor != NOBODY) {
       HardState durable = node.hardState.durable();
       node.send(
-          expected, new Message.VoteReply(epoch, true, durable.epoch(), durable.incarnation()));
+          votedFor, new Message.VoteReply(epoch, true, durable.epoch(), durable.incarnation()));
     }
   }
 
@@ -323,24 +327,39 @@ final class Looking implements Role {
   }
 
   private void note(int voter, boolean granted, long incarnation) {
-    if (node.counts(electorate(), voter, incarnation)) {
-      tally.note(voter, granted);
+    if (electorate().isVoter(voter)) {
+      tally.note(voter, granted && node.counts(electorate(), voter, incarnation));
       decide();
     }
   }
 
-  /** Does not wait for voters without a link, so that a split vote needs no timeout. */
+  /** Ends the election once it is won, or once the connected voters cannot form a majority. */
   private void decide() {
     List<Integer> reachable =
         electorate().members().stream()
             .filter(Member::voter)
             .map(Member::id)
-            .filter(id -> id == node.id() || node.peers.isUp(id))
+            .filter(id -> id == node.id() || node.sameCluster(id))
             .toList();
     if (tally.isWon()) {
       node.roles.becomeLeader(epoch, electorate(), tally.toString());
     } else if (!tally.canBeWonWith(reachable)) {
-      node.roles.becomeSearching("lost the election of epoch " + epoch + ": votes " + tally);
+      lose("lost the election of epoch " + epoch + ": votes " + tally);
+    }
+  }
+
+  /**
+   * Tries again at once, but at most once per election timeout. Otherwise it waits for a random
+   * time, so that two candidates cannot split the vote forever.
+   */
+  private void lose(String why) {
+    if (node.now() >= node.nextQuickRetryNanos) {
+      node.nextQuickRetryNanos = node.now() + node.config.electionTimeoutMinNanos();
+      node.roles.becomeSearching(why);
+    } else {
+      node.remark(why);
+      stage = Stage.WAIT;
+      restartShort();
     }
   }
 }

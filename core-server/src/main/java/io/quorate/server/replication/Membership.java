@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who belongs to the ensemble, as of one entry of the log.
+ * The members of the ensemble as of one log entry.
  *
- * @param zxid the entry that says so; 0 for a membership that is only configured
+ * @param zxid of that entry; 0 if the members come from the configuration
  * @param members sorted by id, no id twice
  * @param reconfigured whether an operator has changed the members since the founding. From then on,
  *     servers connect to these addresses as well as to those in their configuration
@@ -64,7 +64,7 @@ public record Membership(
     return member != null && member.voter();
   }
 
-  /** Whether votes and acks of that server's life count. */
+  /** Whether the server is a voter with this incarnation, so that its votes and acks count. */
   public boolean counts(int id, long incarnation) {
     Member member = member(id);
     return member != null
@@ -74,10 +74,9 @@ public record Membership(
   }
 
   /**
-   * Whether votes and acks of that server count: this names its present life, or one that the
-   * present life continues.
+   * Whether the server is a voter with one of these incarnations.
    *
-   * @param lives the present one and those that it continues
+   * @param lives the present incarnation and those that it continues
    */
   public boolean counts(int id, List<Long> lives) {
     for (long life : lives) {
@@ -157,8 +156,9 @@ public record Membership(
   }
 
   /**
-   * Reads what {@link #encode()} wrote and leaves {@code in} behind it; {@link
-   * IllegalArgumentException} for anything else.
+   * Reads an encoded membership and advances the buffer.
+   *
+   * @throws IllegalArgumentException if the bytes are invalid
    */
   public static Membership decode(ByteBuffer in) {
     try {
@@ -199,7 +199,7 @@ public record Membership(
     return value == 1;
   }
 
-  /** Strict: a host that is put right in silence is another one, and so is its membership. */
+  /** Rejects invalid UTF-8, because replacing bytes would change the host name. */
   private static String decodeHost(byte[] host) {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(host)).toString();

@@ -40,6 +40,9 @@ final class NodeState {
   /** See {@link Input.HandOver}. */
   boolean leaving;
 
+  /** From this time on, the server may repeat a lost election without a pause. */
+  long nextQuickRetryNanos;
+
   /** Null unless this node has stopped itself. */
   @Nullable String haltReason;
 

@@ -21,34 +21,36 @@ import org.jspecify.annotations.Nullable;
  * majority of the resulting voters has caught up, so that no step stops the writes.
  */
 final class Reconfiguration {
-  /** Removed servers are forgotten when the wanted members have not changed for a day. */
-  private static final long REMOVED_KEPT_MILLIS = 24 * 60 * 60 * 1_000L;
+  /** Removed servers are forgotten a day after the last removal or election. */
+  private static final long REMOVED_KEPT_NANOS = 24 * 60 * 60 * 1_000_000_000L;
 
   private final NodeState node;
   private final Followers followers;
 
-  /** A follower with this entry has caught up. It is the commit point of a moment ago. */
+  /** The commit zxid at the last sample. A follower that has this entry has caught up. */
   private long recentZxid;
 
   private long nextSampleNanos;
+  private long lastStepNanos;
 
   Reconfiguration(NodeState node, Followers followers) {
     this.node = node;
     this.followers = followers;
     nextSampleNanos = node.now();
+    lastStepNanos = node.now();
   }
 
   /** Returns the membership after the next step; null if none is needed or possible now. */
-  @Nullable Membership nextStep(Input.Reconfigure request, long logTimeMillis) {
+  @Nullable Membership nextStep(Membership wanted) {
     if (node.now() - nextSampleNanos >= 0) {
       recentZxid = node.log.committedZxid();
       nextSampleNanos = node.now() + lagNanosMax();
     }
     Membership current = node.membership();
-    Membership wanted = request.wanted();
-    boolean forgetsRemoved = logTimeMillis - request.sinceMillis() > REMOVED_KEPT_MILLIS;
+    boolean forgetsRemoved = node.now() - lastStepNanos > REMOVED_KEPT_NANOS;
     Membership next = withWantedObservers(current, wanted, forgetsRemoved);
     if (!next.equals(current)) {
+      lastStepNanos = node.now();
       return next;
     }
     return Stream.concat(promotions(current, wanted), demotions(current, wanted))
@@ -73,6 +75,7 @@ final class Reconfiguration {
     }
     for (Member member : current.members()) {
       if (wanted.member(member.id()) == null) {
+        // A voter stays until it is demoted.
         (member.voter() ? members : removed).add(member);
       }
     }

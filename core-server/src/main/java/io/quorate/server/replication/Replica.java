@@ -106,7 +106,7 @@ public final class Replica {
       onDiskMeasured(measured.space());
     } else if (input instanceof Input.Reconfigure request) {
       if (node.role() instanceof Leader leader) {
-        leader.reconfigure(request);
+        leader.reconfigure(request.wanted());
       }
     } else if (input instanceof Input.Start start) {
       start(start.recovered());
@@ -354,6 +354,10 @@ public final class Replica {
       node.notice(diagnosis.difference(from, hello));
     }
     if (node.sameCluster(from) && hello.membership().zxid() != 0) {
+      if (node.role() instanceof Leader && hello.membership().zxid() > node.membership().zxid()) {
+        // A later leader has committed them. Old acks must not count for their majority.
+        node.roles.becomeSearching("leadership lost: server " + from + " knows newer members");
+      }
       // What a peer knows to be committed is committed.
       node.hardState.learn(hello.membership());
     }

@@ -14,11 +14,12 @@ import io.quorate.server.base.Invariant;
  *   Unfounded   Follower    a leader of its ensemble asks for its position
  *   Looking     Leader      a quorum voted for it
  *   Looking     Follower    a leader of an epoch not below the promised one shows itself
- *   Looking     Looking     it gives its vote to another; it or its candidate lost the election
+ *   Looking     Looking     it gives its vote to another; it lost the election
  *   Looking     Unfounded   the founding came to nothing
  *   Follower    Looking     its leader is gone or silent; it gives its vote to another
  *   Follower    Follower    a leader of a higher epoch shows itself
- *   Leader      Looking     no quorum answers; a quorum promised a higher epoch; epoch roll
+ *   Leader      Looking     no quorum answers; a quorum promised a higher epoch; epoch roll;
+ *                           a peer knows newer members
  *   Leader      Follower    a leader of a higher epoch shows itself
  * </pre>
  */

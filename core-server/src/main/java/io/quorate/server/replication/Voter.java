@@ -26,8 +26,8 @@ final class Voter {
       // The leader has given up, perhaps because it does not hear the acknowledgements.
       node.roles.becomeSearching("leader " + from + " looks for a leader itself");
     }
-    if (node.role() instanceof Looking looking && looking.hasVotedFor(from)) {
-      node.roles.becomeSearching("server " + from + " lost the election");
+    if (node.role() instanceof Looking looking) {
+      looking.stopWaitingFor(from);
     }
     boolean hears = node.role().hearsOtherLeader(from);
     boolean outranked =
@@ -58,9 +58,7 @@ final class Voter {
         new Message.VoteReply(request.epoch(), false, durable.epoch(), durable.incarnation()));
   }
 
-  /**
-   * A quorum voted for that server in that epoch. So it also ends the leadership of a lower epoch.
-   */
+  /** Follows the winner of an epoch, unless this server has promised a higher one. */
   void onLeader(int from, long epoch) {
     Role role = node.role();
     HardState promised = node.hardState.current();

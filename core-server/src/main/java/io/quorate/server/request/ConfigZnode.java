@@ -87,9 +87,7 @@ public final class ConfigZnode {
   /** Returns the members that an operator has asked for; null if nobody has. */
   public Input.@Nullable Reconfigure wanted() {
     ServerList list = stored();
-    return list == null
-        ? null
-        : new Input.Reconfigure(membershipOf(list.peers()), znode().stat().mtimeMillis());
+    return list == null ? null : new Input.Reconfigure(membershipOf(list.peers()));
   }
 
   /** Converts servers of the configuration. They have no incarnations. */
@@ -225,8 +223,8 @@ public final class ConfigZnode {
   }
 
   /**
-   * Returns a write that is answered and audited like any other without the permission. It also
-   * fails if the permission is granted before it is applied.
+   * Returns a write that always fails, even if the permission is granted meanwhile. It takes the
+   * normal path, so it is answered and audited like any other denied write.
    */
   private static WriteOp failing(WriteOp op) {
     if (op instanceof WriteOp.Multi multi) {

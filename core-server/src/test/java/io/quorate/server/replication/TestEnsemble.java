@@ -113,7 +113,7 @@ final class TestEnsemble {
 
   /** Asks a leader for one step towards these members. */
   void reconfigure(int id, List<Member> wanted) {
-    step(id, new Input.Reconfigure(new Membership(0, wanted), wallMillis));
+    step(id, new Input.Reconfigure(new Membership(0, wanted)));
   }
 
   /** Adds a machine that is down. Its configuration lists the founders and itself. */
@@ -282,6 +282,15 @@ final class TestEnsemble {
     if (body != null) {
       step(link.to(), new Input.Receive(link.from(), PeerMessageCodec.decode(body)));
     }
+  }
+
+  /** Delivers the messages that blocked links hold now, but not the answers to them. */
+  void deliverHeldBack() {
+    List<Direction> due = new ArrayList<>();
+    for (Direction link : blocked) {
+      links.getOrDefault(link, new ArrayDeque<>()).forEach(message -> due.add(link));
+    }
+    due.forEach(this::deliver);
   }
 
   /** Loses the oldest message of a link that stays up: what a link must not do. */

@@ -74,7 +74,21 @@ class MutantsTest {
                 directory + "HardState.java",
                 "self == null || !self.voter() ? 0 :",
                 "self == null ? 0 :"),
-            "members-learner-restarts"));
+            "members-learner-restarts"),
+        Arguments.of(
+            new Mutant(
+                "majority-of-committed-members",
+                directory + "NodeState.java",
+                "return newest != null && ",
+                "return role() instanceof Leader && newest != null && "),
+            "members-promotion-uncommitted"),
+        Arguments.of(
+            new Mutant(
+                "deposed-leader-counts-new-members",
+                directory + "Replica.java",
+                "hello.membership().zxid() > node.membership().zxid()",
+                "false"),
+            "members-deposed-leader"));
   }
 
   @ParameterizedTest

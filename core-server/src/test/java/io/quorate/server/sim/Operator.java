@@ -68,6 +68,11 @@ final class Operator extends Checker {
     return everRemoved.get(id);
   }
 
+  /** Whether a server is a member and is not about to be removed. The leader ignores the others. */
+  boolean staysMember(int id) {
+    return wanted.server(id) != null && simulation.ghost().members().member(id) != null;
+  }
+
   boolean wasEverWantedAsVoter(int id) {
     return everVoters.get(id);
   }
