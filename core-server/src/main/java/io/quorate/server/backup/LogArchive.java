@@ -141,7 +141,10 @@ public final class LogArchive implements NodeObserver, AutoCloseable {
     thread.shutdown();
     try {
       if (!thread.awaitTermination(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
-        LOG.warn("The log archive falls behind: the server stops; server={}", config.serverId());
+        LOG.warn(
+            "The log archive falls behind: the server stops before the archive is complete;"
+                + " server={}",
+            config.serverId());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -149,18 +149,18 @@ public final class SavedState {
    * Applies entries until it reaches the target, or no log has the next one. Each entry must
    * continue the hash of the previous one, so entries of another history are never applied.
    *
-   * @param logs if several have a next entry, the first of them counts
+   * @param logs in the order of preference. A later log only fills the gaps of the earlier ones
    * @return whether the target was reached
    */
   boolean replay(List<HistoryReader> logs, Moment target) throws IOException {
     while (state.appliedZxid() != target.zxid()) {
-      List<HistoryReader> preferred = new ArrayList<>();
+      List<HistoryReader> logsWithGap = new ArrayList<>();
       List<LogEntry> entries = List.of();
       for (Iterator<HistoryReader> rest = logs.iterator(); entries.isEmpty() && rest.hasNext(); ) {
         HistoryReader log = rest.next();
         entries = log.after(last, Long.MAX_VALUE);
         if (entries.isEmpty() && log.continuesAfter(last.lastZxid())) {
-          preferred.add(log);
+          logsWithGap.add(log);
         }
       }
       if (entries.isEmpty()) {
@@ -170,7 +170,7 @@ public final class SavedState {
         if (!apply(entry, target)) {
           return true;
         }
-        if (hasNextEntry(preferred)) {
+        if (hasNextEntry(logsWithGap)) {
           break; // the gap is filled, and the rest of this log may never have been committed
         }
       }
@@ -187,7 +187,7 @@ public final class SavedState {
     return false;
   }
 
-  /** Applies the part of an entry that the target includes, and returns whether that is all. */
+  /** Applies an entry up to the target. Returns false if the target excludes any of it. */
   private boolean apply(LogEntry entry, Moment target) {
     if (entry.kind() == EntryKind.COMMANDS) {
       List<Command> commands = decode(entry);

@@ -5,11 +5,13 @@ import static io.quorate.server.cli.ExitCodes.OK;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.client.LogLines;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
 import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
+import io.quorate.server.backup.LogArchive;
 import io.quorate.server.status.NodeStatus;
 import io.quorate.server.storage.file.ArchiveWriter;
 import io.quorate.server.storage.file.StorageOptions;
@@ -187,11 +189,14 @@ class PointInTimeTest extends BackupFixture {
     createMany(client(leader), "/missed", 400);
     Await.until("a purge", () -> server(leader).status().replica().snapshotZxid() > archived + 200);
 
-    start("old", 3);
-    awaitEqualStates();
-    backup(3);
-    client(3).create("/after", null);
-    awaitArchived();
+    try (LogLines log = new LogLines(LogArchive.class)) {
+      start("old", 3);
+      awaitEqualStates();
+      backup(3);
+      client(3).create("/after", null);
+      awaitArchived();
+      assertThat(log.lines("WARN The log archive lacks the entries after")).hasSize(1);
+    }
     assertThat(directory.resolve("old-3").resolve("history-1")).doesNotExist();
   }
 
