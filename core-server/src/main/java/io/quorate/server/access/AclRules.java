@@ -84,7 +84,8 @@ public final class AclRules {
     return expanded;
   }
 
-  private static boolean isValid(Identity identity) {
+  /** Returns whether a list may store this identity. The scheme {@code auth} is never stored. */
+  public static boolean isValid(Identity identity) {
     String id = identity.id();
     if (!new String(id.getBytes(UTF_8), UTF_8).equals(id)) {
       return false; // it has an unpaired surrogate

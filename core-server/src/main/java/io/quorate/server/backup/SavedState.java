@@ -111,6 +111,11 @@ public final class SavedState {
               .formatted(target, position()));
     }
     List<HistoryReader> logs = archivedLogs(archives);
+    if (!archives.isEmpty() && areEmpty(logs)) {
+      throw new BackupException(
+          "Expected log segments in %s, found none. Leave out --archive to restore the backup alone."
+              .formatted(archives));
+    }
     if (replay(logs, target)) {
       return;
     }
@@ -126,6 +131,15 @@ public final class SavedState {
                   + " server, or leave out --at to restore all of them.")
               .formatted(position(), target));
     }
+  }
+
+  private static boolean areEmpty(List<HistoryReader> logs) throws IOException {
+    for (HistoryReader log : logs) {
+      if (log.continuesAfter(Zxid.NONE)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns the logs that the servers of this state's ensemble have written to the archives. */

@@ -92,9 +92,12 @@ final class Diagnosis {
   private String electing(Looking looking) {
     Membership electorate = node.membership();
     List<Integer> wiped = new ArrayList<>();
+    List<Integer> foreign = new ArrayList<>();
     int reachable = 0;
     for (Member member : electorate.members()) {
-      if (member.voter() && node.isReachable(member.id())) {
+      if (node.isOfOtherEnsemble(member.id())) {
+        foreign.add(member.id());
+      } else if (member.voter() && node.isReachable(member.id())) {
         reachable++;
         if (!counts(electorate, member.id())) {
           wiped.add(member.id());
@@ -103,6 +106,10 @@ final class Diagnosis {
     }
     int voters = electorate.voterCount();
     String present = reachable + " of " + voters + " voters reachable";
+    if (!foreign.isEmpty()) {
+      return "servers %s belong to another ensemble; %s. After a restore, start each server that has the old data with an empty data directory"
+          .formatted(foreign, present);
+    }
     if (voters - wiped.size() < electorate.majority()) {
       return "a majority of the voters lost its data (servers "
           + wiped

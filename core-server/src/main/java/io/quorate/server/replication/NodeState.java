@@ -226,6 +226,12 @@ final class NodeState {
     return id == id() || peers.hello(id) != null;
   }
 
+  /** Whether the peer said that it has the history of another ensemble. */
+  boolean isOfOtherEnsemble(int peer) {
+    Message.Hello hello = peers.hello(peer);
+    return hello != null && hello.founded() && hello.clusterId() != 0 && !sameCluster(peer);
+  }
+
   /** Whether the peer said that it belongs to this node's ensemble. */
   boolean sameCluster(int peer) {
     Message.Hello hello = peers.hello(peer);

@@ -338,7 +338,7 @@ public final class Replica {
               + " and wipe its directory");
     }
     long own = node.hardState.current().clusterId();
-    if (node.founded() && hello.clusterId() != 0 && hello.clusterId() != own && hello.founded()) {
+    if (node.founded() && node.isOfOtherEnsemble(from)) {
       node.notice(
           "server "
               + from

@@ -108,11 +108,8 @@ final class Unfounded implements Role {
       return false;
     }
     node.halt(
-        "this data directory holds an imported state, but "
-            + why
-            + " without it; an import belongs to server "
-            + lowestVoter()
-            + ", which founds the ensemble, and the others start with empty data directories");
+        "this data directory holds a restored or imported state, but %s without it. Only server %d may have such a state. Stop all other servers, and start them with empty data directories"
+            .formatted(why, lowestVoter()));
     return true;
   }
 

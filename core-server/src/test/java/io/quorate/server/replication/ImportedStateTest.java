@@ -71,8 +71,8 @@ class ImportedStateTest {
     ensemble.run(3_000);
 
     assertThat(ensemble.node(2).halted())
-        .contains("holds an imported state")
-        .contains("an import belongs to server 1");
+        .contains("holds a restored or imported state")
+        .contains("Only server 1 may have such a state");
     assertThat(ensemble.committed()).isEmpty();
   }
 
@@ -87,6 +87,28 @@ class ImportedStateTest {
     ensemble.run(1_000);
 
     assertThat(ensemble.node(3).halted()).contains("belongs to an ensemble that exists");
+  }
+
+  @Test
+  void oldServerBesideARestoredEnsemble_doesNotAdviseToUndoTheRestore() {
+    TestEnsemble ensemble = ensemble();
+    startAll(ensemble);
+    ensemble.run(3_000);
+    FakeDisk old = ensemble.node(3).disk().copy();
+    for (int id = 1; id <= 3; id++) {
+      ensemble.crash(id);
+      ensemble.wipe(id);
+    }
+    ensemble.node(1).disk().importState(imported(CLUSTER, 5));
+    startAll(ensemble);
+    ensemble.run(3_000);
+    ensemble.crash(3);
+    ensemble.node(3).disk().restore(old);
+    ensemble.start(3);
+    ensemble.run(1_000);
+
+    assertThat(ensemble.node(3).replica().whyNotServing())
+        .startsWith("servers [1, 2] belong to another ensemble");
   }
 
   /** Its promises are lost: as the same voter it could help to elect a leader without them. */

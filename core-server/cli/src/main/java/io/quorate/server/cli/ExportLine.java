@@ -12,7 +12,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.client.ZnodeLifetime;
 import io.quorate.data.Acl;
 import io.quorate.data.DataLimits;
+import io.quorate.data.Identity;
 import io.quorate.data.ZnodePath;
+import io.quorate.server.access.AclRules;
 import io.quorate.server.access.AclText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -134,10 +136,14 @@ record ExportLine(String path, ZnodeContent content) {
       return Acl.OPEN;
     }
     expect(entries.isArray() && !entries.isEmpty(), "an array with entries as acl", entries);
-    return entries
-        .valueStream()
-        .map(entry -> AclText.parseEntry(text(entry, "acl entry")))
-        .toList();
+    List<Acl> acl =
+        entries.valueStream().map(entry -> AclText.parseEntry(text(entry, "acl entry"))).toList();
+    for (Acl entry : acl) {
+      Identity identity = entry.identity();
+      boolean valid = identity.scheme().equals(Identity.AUTH) || AclRules.isValid(identity);
+      expect(valid, "known schemes with valid ids as acl", entries);
+    }
+    return acl;
   }
 
   private static ZnodeLifetime lifetime(JsonNode line) {

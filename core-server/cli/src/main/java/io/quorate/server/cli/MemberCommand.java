@@ -100,7 +100,7 @@ final class MemberCommand {
     if (!members.contains(id)) { // else an earlier removal may still be under way
       require(before, id);
     }
-    if (members.isLearner(id) && !members.leavingVoters().isEmpty()) {
+    if (members.isNeededAsReplacement(id)) {
       throw new CommandFailure(
           ExitCodes.FAILED,
           "server %d is to replace the voters %s, and they would leave with it. To cancel the replacement, run: quorate member replace %d OLD_ID@HOST:PORT"
@@ -111,14 +111,15 @@ final class MemberCommand {
     boolean askedItself = members.status().serverId() == id;
     Members after = poll(wanted, now -> !now.contains(id), askedItself);
     quorate.print("Server " + id + " is removed." + (after == null ? "" : " " + after.summary()));
-    printSetting(wanted.peers(), "Update the configuration of the remaining servers:");
+    printSettings(wanted, "Update the configuration of the remaining servers:");
   }
 
   @Command(
       name = "replace",
       description = {
         "Adds a server in place of another one, and with its role.",
-        "A voter is removed when the new server has caught up and votes."
+        "A voter is removed when the new server has caught up and votes.",
+        "With the same id, only changes the address of the server."
       })
   void replace(
       @Parameters(index = "0", paramLabel = "ID", description = "The server that leaves.") int id,
@@ -127,12 +128,17 @@ final class MemberCommand {
           @Nullable String client)
       throws InterruptedException {
     PeerAddress given = PeerAddress.parse(server);
-    if (given.id() == id) {
-      throw new IllegalArgumentException(
-          "the new server needs another id than %d, so that it can catch up before it votes"
-              .formatted(id));
-    }
     ServerList before = read();
+    if (given.id() == id) {
+      move(before, given.address(), id, client);
+      return;
+    }
+    if (before.server(given.id()) != null && await(before, now -> true).votes(given.id())) {
+      throw new CommandFailure(
+          ExitCodes.FAILED,
+          "server %d votes already, so it cannot replace server %d. Use a new id, or member remove"
+              .formatted(given.id(), id));
+    }
     boolean observer = require(before, id).peer().observer();
     if (given.observer() && !observer) {
       throw new IllegalArgumentException(
@@ -141,6 +147,15 @@ final class MemberCommand {
     }
     PeerAddress peer = new PeerAddress(given.id(), given.address(), observer);
     announce(peer.id(), before, write(before, withNew(before, peer, client).without(id)));
+  }
+
+  /** Changes the addresses of a server. It keeps its id, its role and its data. */
+  private void move(ServerList before, HostPort address, int id, @Nullable String client)
+      throws InterruptedException {
+    PeerAddress peer = new PeerAddress(id, address, require(before, id).peer().observer());
+    ServerList wanted = write(before, before.with(lineFor(before, peer, client)));
+    printSettings(
+        wanted, "Server " + id + " has a new address. Update the configuration of all servers:");
   }
 
   private static ServerLine require(ServerList list, int id) {
@@ -159,6 +174,10 @@ final class MemberCommand {
       throw new CommandFailure(
           ExitCodes.FAILED, "the id is taken by " + existing.peer() + "; choose a new one");
     }
+    return list.with(lineFor(list, peer, client));
+  }
+
+  private static ServerLine lineFor(ServerList list, PeerAddress peer, @Nullable String client) {
     // Curator would connect only to those servers whose addresses it finds.
     boolean othersHaveOne = list.servers().stream().anyMatch(server -> server.client() != null);
     if (othersHaveOne && client == null) {
@@ -169,7 +188,7 @@ final class MemberCommand {
       throw new IllegalArgumentException(
           "--client is not allowed, because the other members have no addresses for clients");
     }
-    return list.with(new ServerLine(peer, 0, client == null ? null : HostPort.parse(client)));
+    return new ServerLine(peer, 0, client == null ? null : HostPort.parse(client));
   }
 
   /** Waits until a new server is a member, and says how to start it. */
@@ -187,16 +206,25 @@ final class MemberCommand {
                 .formatted(id, id));
     // The list needs the present voters, or the server could found an ensemble of its own.
     ServerList listed = before.with(server);
-    printSetting(
-        listed.peers(), "Start it with an empty data directory, server.id = " + id + " and:");
+    printSettings(listed, "Start it with an empty data directory, server.id = " + id + " and:");
     members.leavingVoters().stream()
         .filter(voter -> listed.server(voter) == null)
         .forEach(voter -> quorate.print("Add server " + voter + " to this list. It still votes."));
   }
 
-  private void printSetting(List<PeerAddress> servers, String instruction) {
+  private void printSettings(ServerList list, String instruction) {
     quorate.print(instruction);
-    quorate.print("  ensemble.servers = " + PeerAddress.print(servers));
+    quorate.print("  ensemble.servers = " + PeerAddress.print(list.peers()));
+    List<PeerAddress> clientAddresses =
+        list.servers().stream()
+            .filter(server -> server.reachableClient() != null)
+            .map(
+                server ->
+                    new PeerAddress(server.id(), Objects.requireNonNull(server.reachableClient())))
+            .toList();
+    if (!clientAddresses.isEmpty()) {
+      quorate.print("  zookeeper.client.addresses = " + PeerAddress.print(clientAddresses));
+    }
   }
 
   private QuorateClient client() throws InterruptedException {

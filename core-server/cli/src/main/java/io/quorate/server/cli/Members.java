@@ -41,6 +41,12 @@ record Members(ServerList wanted, ServerStatus status) {
     return server != null && !server.peer().observer() && !votes(id);
   }
 
+  /** Returns whether a voter would leave without a successor if this learner were removed. */
+  boolean isNeededAsReplacement(int id) {
+    long otherLearners = ids().stream().filter(other -> other != id && isLearner(other)).count();
+    return isLearner(id) && otherLearners < leavingVoters().size();
+  }
+
   List<Integer> leavingVoters() {
     return ids().stream().filter(id -> votes(id) && wanted.server(id) == null).toList();
   }

@@ -48,6 +48,10 @@ final class RestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Moment target = at == null ? Moment.END : Moment.parse(at);
+    if (at != null && ensemble.archives.isEmpty()) {
+      throw new IllegalArgumentException(
+          "--at needs --archive, because a backup has only one state");
+    }
     ensemble.check(!dryRun);
     SavedState saved = read(backup, context);
     saved.rollForward(ensemble.archives, target);

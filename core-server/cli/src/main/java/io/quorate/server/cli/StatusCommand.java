@@ -182,7 +182,7 @@ final class StatusCommand implements Callable<Integer> {
             peer.ackAgeMillis() < 0 ? "never" : peer.ackAgeMillis() + " ms ago",
             peer.counts() || peer.role().equals("observer")
                 ? ""
-                : "; does not vote yet: it lost its data");
+                : "; does not vote yet: it lost its data, or has that of another ensemble");
   }
 
   /** A follower serves only while it hears its leader, which may not be among the answers. */

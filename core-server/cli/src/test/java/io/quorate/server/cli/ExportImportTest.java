@@ -168,7 +168,7 @@ class ExportImportTest {
         {"path":"/n-0000000007","acl":["%s"]}
         """;
 
-    CommandRun refused = importText(text.formatted("magic:x:r"), "/r", "-");
+    CommandRun refused = importText(text.formatted("auth::r"), "/r", "-");
 
     assertThat(refused.exitCode()).isEqualTo(ExitCodes.FAILED);
     assertThat(refused.err()).contains("standard input:2: ", "The import is incomplete");
@@ -228,6 +228,7 @@ class ExportImportTest {
           {"path":"/x","container":true,"ttlMillis":1} | expected either container or ttlMillis
           {"path":"/x","ttlMillis":0}                  | expected a whole number above 0
           {"path":"/x","ttlMillis":2000000000000}      | time to live must be in
+          {"path":"/x","acl":["bogus:a:r"]}            | expected known schemes
           {"path":"/x","expiresAt":"soon"}             | expected a time such as
           {"path":"/x","expiresAt":"9999-01-01T00:00:00Z"} | expiry must be in
           """)

@@ -178,7 +178,12 @@ class MemberCommandTest {
         "2");
     refuse(ExitCodes.FAILED, "server 9 is not a member", "remove", "9");
     refuse(ExitCodes.FAILED, "the id is taken", "add", "2@127.0.0.1:1", "--client", client(4));
-    refuse(ExitCodes.USAGE, "needs another id", "replace", "1", peer(1));
+    refuse(
+        ExitCodes.FAILED, "server 2 votes already", "replace", "1", peer(2), "--client", client(2));
+    assertThat(succeed("replace", "1", "1@127.0.0.1:7", "--client", client(5)))
+        .contains("ensemble.servers = 1@127.0.0.1:7, " + peer(2))
+        .contains("zookeeper.client.addresses = 1@" + client(5) + ", 2@" + client(2));
+    assertThat(succeed("list")).containsPattern("1 +voter +127.0.0.1:7 ");
     refuse(ExitCodes.USAGE, "--client is missing", "add", peer(4));
     refuse(
         ExitCodes.USAGE,

@@ -158,6 +158,11 @@ class PointInTimeTest extends BackupFixture {
     dryRun(OK, "--at", Zxid.format(last - 1));
     Files.delete(two.get(1));
     assertThat(dryRun(FAILED, "--at", Zxid.format(last - 1)).err()).contains("missing or damaged");
+
+    for (Path segment : segments("archive")) {
+      Files.delete(segment);
+    }
+    assertThat(dryRun(FAILED).err()).contains("Expected log segments");
   }
 
   @Test
