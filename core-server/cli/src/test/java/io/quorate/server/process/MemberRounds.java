@@ -60,8 +60,16 @@ public final class MemberRounds {
             return ServerProcesses.LOOPBACK;
           }
         };
+    // The heap and the collector of bin/quorate. The quick compiler leaves the cores to the
+    // servers.
     List<String> jvm =
-        List.of("-Xms256m", "-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+        List.of(
+            "-Xms128m",
+            "-Xmx512m",
+            "-XX:+UseG1GC",
+            "-XX:G1HeapRegionSize=4m",
+            "-XX:MaxGCPauseMillis=50",
+            "-XX:TieredStopAtLevel=1");
     List<String> problems;
     try (ServerProcesses servers = new ServerProcesses(directory, jvm, "", hosts)) {
       problems = new MemberRounds(servers, seed).run();
