@@ -129,9 +129,13 @@ final class DiskGauge {
   /**
    * Whether there is room for a snapshot of about that size. A snapshot may be started below the
    * reserve, because older snapshots and log files can be deleted afterwards.
+   *
+   * @param ensemble the room that a majority has
    */
-  boolean holdsSnapshot(long bytes) {
-    return !known || leftBytes() - bytes >= limits.scarceBelowBytes();
+  boolean holdsSnapshot(long bytes, Level ensemble) {
+    // While the others keep writing, only a snapshot can stop the log from filling a scarce disk.
+    boolean fillsAnyway = space.level() == Level.SCARCE && ensemble != Level.SCARCE;
+    return !known || leftBytes() - bytes >= (fillsAnyway ? 0 : limits.scarceBelowBytes());
   }
 
   /** A snapshot of about that size is written from now on. */

@@ -132,7 +132,7 @@ final class SnapshotCoordinator {
     }
     boolean due = commandsLeft <= 0 || bytesLeft <= 0;
     long neededBytes = state.stateBytes();
-    if ((due || taken != null) && !disk.holdsSnapshot(neededBytes)) {
+    if ((due || taken != null) && !disk.holdsSnapshot(neededBytes, replica.room().level())) {
       postpone(neededBytes);
       return;
     }
