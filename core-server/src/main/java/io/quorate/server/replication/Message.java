@@ -32,7 +32,8 @@ public sealed interface Message {
    * @param earlier lives that this one continues, oldest first
    * @param founded whether the sender has a history or knows a membership in force
    * @param epoch greatest epoch that it has promised, durably
-   * @param membership in force if founded, else as configured
+   * @param membership the newest committed one; before that, the founding or configured members
+   *     with zxid 0
    */
   record Hello(
       long clusterId,

@@ -301,14 +301,14 @@ public final class Replica {
 
   private Message.Hello hello() {
     HardState durable = node.hardState.durable();
-    Membership known = durable.membership();
+    Membership known = node.hardState.current().membership();
     return new Message.Hello(
         durable.clusterId(),
         durable.incarnation(),
         durable.earlier(),
         node.founded(),
         durable.epoch(),
-        known == null ? node.config.configured() : known);
+        known == null ? node.committed().at(0) : known);
   }
 
   /** Greets all peers again when a fact about this node has changed, other than the epoch. */

@@ -93,13 +93,15 @@ final class Unfounded implements Role {
   }
 
   private void join(Message.Hello member) {
-    if (node.hardState.current().clusterId() != member.clusterId()) {
-      node.hardState.save(identity(member.clusterId()), () -> {});
+    if (node.hardState.current().clusterId() == member.clusterId()) {
+      return;
     }
+    HardState joined = identity(member.clusterId());
     if (member.membership().reconfigured()) {
-      // The log begins with memberships that may not name this server.
-      node.hardState.learn(member.membership());
+      // Older memberships may not name this server, and must not look like its removal.
+      joined = joined.withMembership(member.membership(), node.id());
     }
+    node.hardState.save(joined, () -> {});
   }
 
   /** An imported state would be lost in an ensemble that is founded without it. */

@@ -88,7 +88,9 @@ class MutantsTest {
                 directory + "Replica.java",
                 "hello.membership().zxid() > node.membership().zxid()",
                 "false"),
-            "members-deposed-leader"));
+            "members-deposed-leader"),
+        Arguments.of(
+            MutantHunt.of("newcomer-trusts-old-members").mutant(), "members-newcomer-crashes"));
   }
 
   @ParameterizedTest
