@@ -130,11 +130,11 @@ final class DiskGauge {
    * Whether there is room for a snapshot of about that size. A snapshot may be started below the
    * reserve, because older snapshots and log files can be deleted afterwards.
    *
-   * @param ensemble the room that a majority has
+   * @param othersKeepWriting whether another server leads and still accepts writes
    */
-  boolean holdsSnapshot(long bytes, Level ensemble) {
-    // While the others keep writing, only a snapshot can stop the log from filling a scarce disk.
-    boolean fillsAnyway = space.level() == Level.SCARCE && ensemble != Level.SCARCE;
+  boolean holdsSnapshot(long bytes, boolean othersKeepWriting) {
+    // Then only a snapshot can stop the log from filling a scarce disk.
+    boolean fillsAnyway = space.level() == Level.SCARCE && othersKeepWriting;
     return !known || leftBytes() - bytes >= (fillsAnyway ? 0 : limits.scarceBelowBytes());
   }
 

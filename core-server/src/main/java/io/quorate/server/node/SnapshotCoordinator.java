@@ -3,7 +3,9 @@ package io.quorate.server.node;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.base.RandomSource;
 import io.quorate.server.config.StorageConfig;
+import io.quorate.server.replication.DiskSpace;
 import io.quorate.server.replication.Replica;
+import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.statemachine.StateView;
 import io.quorate.server.status.NodeObserver;
@@ -132,7 +134,7 @@ final class SnapshotCoordinator {
     }
     boolean due = commandsLeft <= 0 || bytesLeft <= 0;
     long neededBytes = state.stateBytes();
-    if ((due || taken != null) && !disk.holdsSnapshot(neededBytes, replica.room().level())) {
+    if ((due || taken != null) && !disk.holdsSnapshot(neededBytes, othersKeepWriting(replica))) {
       postpone(neededBytes);
       return;
     }
@@ -148,6 +150,13 @@ final class SnapshotCoordinator {
       port.write(agreed.view(), agreed.meta());
       disk.snapshotBegun(neededBytes);
     }
+  }
+
+  private static boolean othersKeepWriting(Replica replica) {
+    ReplicaStatus status = replica.status();
+    return status.leaderId() != 0
+        && status.leaderId() != status.nodeId()
+        && replica.room().level() != DiskSpace.Level.SCARCE;
   }
 
   private void postpone(long neededBytes) {

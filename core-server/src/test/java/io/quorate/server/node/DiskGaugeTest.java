@@ -75,9 +75,9 @@ class DiskGaugeTest {
   @Test
   void roomOfASnapshotUnderWay_isNotLoggedInto() {
     measure(0, 900_000);
-    assertThat(gauge.holdsSnapshot(600_000, Level.LOW)).isTrue();
+    assertThat(gauge.holdsSnapshot(600_000, true)).isTrue();
     gauge.snapshotBegun(600_000);
-    assertThat(gauge.holdsSnapshot(100_000, Level.LOW)).as("another one beside it").isFalse();
+    assertThat(gauge.holdsSnapshot(100_000, true)).as("another one beside it").isFalse();
 
     assertThat(log(40_000)).as("a quarter of the reserve is left").isFalse();
     assertThat(log(20_000)).as("nothing of the snapshot is written yet").isTrue();
@@ -89,9 +89,9 @@ class DiskGaugeTest {
   void scarceDisk_takesASnapshotOnlyWhileTheOthersKeepWriting() {
     measure(0, 100_000);
 
-    assertThat(gauge.holdsSnapshot(90_000, Level.LOW)).isTrue();
-    assertThat(gauge.holdsSnapshot(110_000, Level.LOW)).isFalse();
-    assertThat(gauge.holdsSnapshot(90_000, Level.SCARCE)).isFalse();
+    assertThat(gauge.holdsSnapshot(90_000, true)).isTrue();
+    assertThat(gauge.holdsSnapshot(110_000, true)).isFalse();
+    assertThat(gauge.holdsSnapshot(90_000, false)).isFalse();
   }
 
   @Test

@@ -47,16 +47,15 @@ record MutantHunt(Mutant mutant, Preset preset) {
           hunt(
               "snapshot-labelled-late",
               SERVER + "node/SnapshotCoordinator.java",
-              "    SnapshotMeta meta = takenMeta;\n",
+              "port.write(agreed.view(), agreed.meta());",
               """
-              SnapshotMeta meta =
-                  view == null
-                      ? null
-                      : replica.snapshotMetaAt(
-                          state.appliedZxid(),
-                          state.logTimeMillis(),
-                          view.version(),
-                          view.digest());
+              port.write(
+                  agreed.view(),
+                  replica.snapshotMetaAt(
+                      state.appliedZxid(),
+                      state.logTimeMillis(),
+                      agreed.view().version(),
+                      agreed.view().digest()));
               """,
               Preset.CRASH),
           hunt(
