@@ -98,7 +98,11 @@ final class Operator extends Checker {
   }
 
   boolean hasChanged() {
-    return wanted.version() != 0;
+    return hasChangedAfter(0);
+  }
+
+  boolean hasChangedAfter(long zxid) {
+    return wanted.version() > zxid;
   }
 
   /** Whether the committed members are the wanted ones. */

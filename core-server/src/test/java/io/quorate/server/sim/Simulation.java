@@ -265,6 +265,7 @@ final class Simulation {
       }
     }
     long epoch = leader().status().epoch();
+    long restedZxid = ghost.lastZxid();
     settle("M4 WhatIsDueGoes", SWEPT_NANOS_MAX, this::isSwept);
     clients.get(random.below(clients.size())).fallSilent();
     expiryNotTooLate.begin();
@@ -274,7 +275,9 @@ final class Simulation {
     finalReads();
     settle("L1 ReadsAreAnswered", SETTLE_NANOS_MAX, () -> isAtRest(members()));
 
-    requireSameEpoch(epoch);
+    if (!operator.hasChangedAfter(restedZxid)) { // a late request may have removed the leader
+      requireSameEpoch(epoch);
+    }
 
     phase(4);
     for (Machine machine : machines) {

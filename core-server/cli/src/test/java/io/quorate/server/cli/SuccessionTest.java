@@ -251,7 +251,7 @@ class SuccessionTest {
     Files.writeString(occupied.resolve("superblock"), "mine");
     CommandRun refused = run("import", "--zookeeper-data", source, "--data-dir", occupied);
     assertThat(refused.exitCode()).isEqualTo(ExitCodes.FAILED);
-    assertThat(refused.err()).contains("data of a server, found [superblock]");
+    assertThat(refused.err()).contains("contains the data of a server: [superblock]");
 
     try (Stream<Path> files = Files.list(source.resolve("version-2"))) {
       Path log = files.filter(file -> file.toString().contains("log.")).findFirst().orElseThrow();
