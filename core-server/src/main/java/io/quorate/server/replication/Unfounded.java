@@ -110,7 +110,7 @@ final class Unfounded implements Role {
       return false;
     }
     node.halt(
-        "this data directory holds a restored or imported state, but %s without it. Only server %d may have such a state. Stop all other servers, and start them with empty data directories"
+        "this data directory holds a restored or imported state, but %s without it. Only server %d may have such a state, and only in a new ensemble. See docs/operations/backup.md"
             .formatted(why, lowestVoter()));
     return true;
   }

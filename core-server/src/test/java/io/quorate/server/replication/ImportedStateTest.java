@@ -86,7 +86,9 @@ class ImportedStateTest {
     ensemble.start(3);
     ensemble.run(1_000);
 
-    assertThat(ensemble.node(3).halted()).contains("belongs to an ensemble that exists");
+    assertThat(ensemble.node(3).halted())
+        .contains("belongs to an ensemble that exists")
+        .doesNotContain("empty data directories");
   }
 
   @Test
