@@ -1111,7 +1111,7 @@ final class Machine {
           for (Checker checker : simulation.checkers()) {
             checker.peerHeard(this, peer);
           }
-          if (leads() && simulation.operator().staysMember(peer)) {
+          if (leads() && simulation.operator().isHeardByLeader(peer)) {
             SignsOfLife.in(body, replica.status().epoch(), this::hear);
           }
           node.peerMessage(peer, body);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.data.OpResult;
 import io.quorate.data.WriteOp;
+import io.quorate.data.Zxid;
 import io.quorate.protocol.NativeCodec;
 import io.quorate.protocol.ProtocolException;
 import io.quorate.protocol.message.ClientMessage;
@@ -44,6 +45,7 @@ final class Operator extends Checker {
 
   private final BitSet everVoters = new BitSet();
   private final BitSet everRemoved = new BitSet();
+  private long demotedLeaderEpoch;
 
   Operator(Simulation simulation, SimConfig config) {
     super("R32");
@@ -68,9 +70,10 @@ final class Operator extends Checker {
     return everRemoved.get(id);
   }
 
-  /** Whether a server is a member and is not about to be removed. The leader ignores the others. */
-  boolean staysMember(int id) {
-    return wanted.server(id) != null && simulation.ghost().members().member(id) != null;
+  /** Whether the leader listens to a server. It may be removing an unwanted observer. */
+  boolean isHeardByLeader(int id) {
+    Member member = simulation.ghost().members().member(id);
+    return member != null && (member.voter() || wanted.server(id) != null);
   }
 
   boolean wasEverWantedAsVoter(int id) {
@@ -98,11 +101,12 @@ final class Operator extends Checker {
   }
 
   boolean hasChanged() {
-    return hasChangedAfter(0);
+    return wanted.version() > 0;
   }
 
-  boolean hasChangedAfter(long zxid) {
-    return wanted.version() > zxid;
+  /** Whether the leader of this epoch has committed its own demotion. */
+  boolean hasDemotedLeaderOf(long epoch) {
+    return demotedLeaderEpoch == epoch;
   }
 
   /** Whether the committed members are the wanted ones. */
@@ -145,6 +149,9 @@ final class Operator extends Checker {
     if (voters > 0 && !next.equals(wanted) && simulation.mayHaveVoters(voters)) {
       open.add(next);
       new Request(server, next);
+      if (draw.chance(1, 4)) { // a second operator, whose change must fail
+        new Request(server, next);
+      }
     }
   }
 
@@ -211,6 +218,9 @@ final class Operator extends Checker {
         mark(Mark.ADDED);
         machine.replaceByNewOne(random.between(1, 500) * SimConfig.MILLI);
       }
+    }
+    if (before.isVoter(leader) && !after.isVoter(leader)) {
+      demotedLeaderEpoch = Zxid.epoch(after.zxid());
     }
     require(changedVoters <= 1, leader, "one entry changes %d voters", changedVoters);
     if (isDone() && after.zxid() > wanted.version()) {

@@ -265,7 +265,6 @@ final class Simulation {
       }
     }
     long epoch = leader().status().epoch();
-    long restedZxid = ghost.lastZxid();
     settle("M4 WhatIsDueGoes", SWEPT_NANOS_MAX, this::isSwept);
     clients.get(random.below(clients.size())).fallSilent();
     expiryNotTooLate.begin();
@@ -274,10 +273,7 @@ final class Simulation {
     healed = true;
     finalReads();
     settle("L1 ReadsAreAnswered", SETTLE_NANOS_MAX, () -> isAtRest(members()));
-
-    if (!operator.hasChangedAfter(restedZxid)) { // a late request may have removed the leader
-      requireSameEpoch(epoch);
-    }
+    requireSameEpoch(epoch);
 
     phase(4);
     for (Machine machine : machines) {
@@ -319,12 +315,13 @@ final class Simulation {
         .noneMatch(removed -> members().stream().anyMatch(member -> removed.knows(member.id())));
   }
 
-  /** While nothing fails there is no reason for an election, but for counters and disk space. */
+  /** Without faults, only counters, disk space and a demotion of the leader end an epoch. */
   private void requireSameEpoch(long epoch) {
     Machine leader = leader();
     boolean mayChange =
         config.faults().nearLimits()
             || config.diskReserveBytes() > 0
+            || operator.hasDemotedLeaderOf(epoch)
             || machines.stream().anyMatch(Machine::wasAltered);
     if (!mayChange && (leader == null || leader.status().epoch() != epoch)) {
       throw new Violation(
