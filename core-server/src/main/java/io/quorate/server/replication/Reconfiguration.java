@@ -31,13 +31,13 @@ final class Reconfiguration {
   private long recentZxid;
 
   private long nextSampleNanos;
-  private long lastStepNanos;
+  private long forgetRemovedAtNanos;
 
   Reconfiguration(NodeState node, Followers followers) {
     this.node = node;
     this.followers = followers;
     nextSampleNanos = node.now();
-    lastStepNanos = node.now();
+    forgetRemovedAtNanos = node.now() + REMOVED_KEPT_NANOS;
   }
 
   /** Returns the membership after the next step; null if none is needed or possible now. */
@@ -47,10 +47,10 @@ final class Reconfiguration {
       nextSampleNanos = node.now() + lagNanosMax();
     }
     Membership current = node.membership();
-    boolean forgetsRemoved = node.now() - lastStepNanos > REMOVED_KEPT_NANOS;
+    boolean forgetsRemoved = node.now() - forgetRemovedAtNanos > 0;
     Membership next = withWantedObservers(current, wanted, forgetsRemoved);
     if (!next.equals(current)) {
-      lastStepNanos = node.now();
+      forgetRemovedAtNanos = node.now() + REMOVED_KEPT_NANOS;
       return next;
     }
     return Stream.concat(promotions(current, wanted), demotions(current, wanted))
