@@ -27,26 +27,26 @@ final class ChildServer {
     this.process = process;
   }
 
-  /** Returns the command that started this JVM, with its options and its class path. */
-  static List<String> thisJvm() {
+  /** Returns the command that started this program, without its arguments. */
+  static List<String> thisProgram() {
     List<String> command = new ArrayList<>();
     command.add(ProcessHandle.current().info().command().orElse("java"));
     command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
     command.add("-cp");
     command.add(ManagementFactory.getRuntimeMXBean().getClassPath());
+    command.add(QuorateMain.class.getName());
     return command;
   }
 
   /**
    * Starts the server whose configuration, data and log are in {@code directory}.
    *
-   * @param jvm the command that starts a JVM, with its class path
+   * @param program the command that runs {@code quorate}
    */
-  static ChildServer start(Path directory, List<String> jvm) throws IOException {
+  static ChildServer start(Path directory, List<String> program) throws IOException {
     Path config = directory.resolve(EnsembleLayout.CONFIG_FILE);
     Path log = directory.resolve("server.log");
-    List<String> command = new ArrayList<>(jvm);
-    command.add(QuorateMain.class.getName());
+    List<String> command = new ArrayList<>(program);
     command.addAll(List.of("server", "--config", config.toString()));
     command.add("--until-input-ends");
     Process process =

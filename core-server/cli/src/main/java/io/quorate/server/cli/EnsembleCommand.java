@@ -81,7 +81,7 @@ final class EnsembleCommand implements Callable<Integer> {
     List<ChildServer> children = new ArrayList<>();
     try {
       for (Path each : directories) {
-        ChildServer child = ChildServer.start(each, ChildServer.thisJvm());
+        ChildServer child = ChildServer.start(each, ChildServer.thisProgram());
         children.add(child);
         context.out().println(child.describe());
       }

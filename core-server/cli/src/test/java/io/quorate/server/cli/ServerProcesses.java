@@ -79,6 +79,16 @@ public final class ServerProcesses implements AutoCloseable {
       return System.getProperty("java.class.path");
     }
 
+    /** Returns the command that runs {@code quorate} for a server. */
+    default List<String> program(int server, List<String> jvmOptions) {
+      List<String> command = new ArrayList<>(runner(server));
+      command.add(javaTool("java"));
+      command.addAll(jvmOptions);
+      command.add("-Dquorate.log=" + System.getProperty("quorate.servers.log", "INFO"));
+      command.addAll(List.of("-cp", classPath(server), QuorateMain.class.getName()));
+      return command;
+    }
+
     /** Returns additional lines for each configuration file. */
     default String configuration() {
       return "";
@@ -204,12 +214,7 @@ public final class ServerProcesses implements AutoCloseable {
   }
 
   public void start(int id) throws IOException {
-    List<String> jvm = new ArrayList<>(hosts.runner(id));
-    jvm.add(javaTool("java"));
-    jvm.addAll(jvmOptions);
-    jvm.add("-Dquorate.log=" + System.getProperty("quorate.servers.log", "INFO"));
-    jvm.addAll(List.of("-cp", hosts.classPath(id)));
-    processes.put(id, ChildServer.start(home(id), jvm));
+    processes.put(id, ChildServer.start(home(id), hosts.program(id, jvmOptions)));
   }
 
   /** Returns the path of a program of the JDK. */

@@ -44,7 +44,7 @@ public final class MemberRounds {
     Path directory = Files.createTempDirectory("quorate-member-rounds");
     System.out.println("seed " + seed + ", data in " + directory);
     ServerProcesses.Hosts hosts =
-        new ServerProcesses.Hosts() {
+        new Distribution() {
           @Override
           public int count() {
             return MACHINES;
@@ -54,24 +54,9 @@ public final class MemberRounds {
           public int founders() {
             return ServerProcesses.SERVERS;
           }
-
-          @Override
-          public String ofPeer(int server) {
-            return ServerProcesses.LOOPBACK;
-          }
         };
-    // The heap and the collector of bin/quorate. The quick compiler leaves the cores to the
-    // servers.
-    List<String> jvm =
-        List.of(
-            "-Xms128m",
-            "-Xmx512m",
-            "-XX:+UseG1GC",
-            "-XX:G1HeapRegionSize=4m",
-            "-XX:MaxGCPauseMillis=50",
-            "-XX:TieredStopAtLevel=1");
     List<String> problems;
-    try (ServerProcesses servers = new ServerProcesses(directory, jvm, "", hosts)) {
+    try (ServerProcesses servers = new ServerProcesses(directory, List.of(), "", hosts)) {
       problems = new MemberRounds(servers, seed).run();
     }
     problems.forEach(System.out::println);

@@ -37,12 +37,6 @@ import java.util.stream.IntStream;
  * <p>Argument of {@link #main}: heap of each server in MiB (default 512, as in bin/quorate).
  */
 public final class Sizing {
-  /** The options of bin/quorate. The heap is resident from the start, to show what comes on top. */
-  private static final String JVM =
-      "-Xms%1$dm -Xmx%1$dm -XX:+AlwaysPreTouch -XX:+UseG1GC -XX:G1HeapRegionSize=4m"
-          + " -XX:MaxGCPauseMillis=50 -XX:MaxInlineLevel=9 -XX:InlineSmallCode=1000"
-          + " -XX:FreqInlineSize=150";
-
   private static final int CLIENTS = 15;
   private static final int ROUNDS = 3;
   private static final int DATA_BYTES = 100;
@@ -65,8 +59,10 @@ public final class Sizing {
     int heapMib = args.length > 0 ? Integer.parseInt(args[0]) : 512;
     Path directory = Files.createTempDirectory("quorate-sizing");
     System.out.println("data in " + directory);
-    try (ServerProcesses servers =
-        new ServerProcesses(directory, List.of(JVM.formatted(heapMib).split(" ")), "")) {
+    // The heap is resident from the start, to show how much memory comes on top.
+    List<String> jvm =
+        List.of("-Xms" + heapMib + "m", "-Xmx" + heapMib + "m", "-XX:+AlwaysPreTouch");
+    try (ServerProcesses servers = new ServerProcesses(directory, jvm, "", new Distribution())) {
       servers.awaitAllServing();
       Sizing sizing = new Sizing(servers, heapMib);
       sizing.printMemory("empty");
