@@ -25,6 +25,7 @@
     <module>core-server/zookeeper</module>
     <module>core-server/test-kit</module>
     <module>recipes</module>
+    <module>core-server/console</module>
     <module>core-server/cli</module>
     <!-- What users take: the above, with Netty and protobuf inside, where they meet no others. -->
     <module>recipes/all</module>
@@ -54,6 +55,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <kerby.version>2.1.2</kerby.version>
     <picocli.version>4.7.7</picocli.version>
+    <java-diff-utils.version>4.18</java-diff-utils.version>
     <h2.version>2.3.232</h2.version>
     <postgresql.version>42.7.13</postgresql.version>
     <jackson.version>2.21.8</jackson.version>
@@ -76,6 +78,8 @@
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.4.2</archunit.version>
     <zookeeper.version>3.9.4</zookeeper.version>
+    <selenium.version>4.53.0</selenium.version>
+    <axe.version>4.11.1</axe.version>
     <curator.version>5.9.0</curator.version>
     <!-- Only their interfaces, for the pages that say how to replace them. -->
     <redisson.version>4.8.0</redisson.version>
@@ -156,6 +160,11 @@
         <artifactId>quorate-recipes</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-console</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.quorate</groupId>
@@ -261,6 +270,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.java-diff-utils</groupId>
+        <artifactId>java-diff-utils</artifactId>
+        <version>${java-diff-utils.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

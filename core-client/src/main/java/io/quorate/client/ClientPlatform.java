@@ -20,11 +20,12 @@ record ClientPlatform(
 
   /** Returns the clock and the random numbers of the JVM, and connections through sockets. */
   static ClientPlatform ofJvm(ConnectionSecurity security) {
+    return ofJvm(new ClientIo("quorate-client", security));
+  }
+
+  static ClientPlatform ofJvm(SessionIo io) {
     long origin = System.nanoTime();
     return new ClientPlatform(
-        () -> System.nanoTime() - origin,
-        () -> ThreadLocalRandom.current().nextLong(),
-        new ClientIo("quorate-client", security),
-        null);
+        () -> System.nanoTime() - origin, () -> ThreadLocalRandom.current().nextLong(), io, null);
   }
 }

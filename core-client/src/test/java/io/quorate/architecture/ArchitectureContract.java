@@ -62,7 +62,10 @@ public abstract class ArchitectureContract {
 
   /** What puts the parts together. */
   private static final String[] COMPOSITION = {
-    "io.quorate.server", "io.quorate.server.embedded..", "io.quorate.server.cli..",
+    "io.quorate.server",
+    "io.quorate.server.console",
+    "io.quorate.server.embedded..",
+    "io.quorate.server.cli..",
   };
 
   private static final String[] PORTS = {"io.quorate.server.storage", "io.quorate.server.peer"};
@@ -95,6 +98,7 @@ public abstract class ArchitectureContract {
           "io.quorate.server.backup",
           "io.quorate.server.audit",
           "io.quorate.server.storage.file..",
+          "io.quorate.server.console",
           "io.quorate.server.embedded..",
           "io.quorate.server.cli..",
           "io.quorate.client.dispatch..",

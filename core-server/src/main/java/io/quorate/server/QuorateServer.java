@@ -4,7 +4,8 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorate.server.admin.AdminPages;
 import io.quorate.server.admin.AdminServer;
-import io.quorate.server.audit.AuditLog;
+import io.quorate.server.admin.WebConsole;
+import io.quorate.server.audit.JournalRecorder;
 import io.quorate.server.backup.LiveBackups;
 import io.quorate.server.backup.LogArchive;
 import io.quorate.server.config.ClientConfig;
@@ -32,6 +33,7 @@ import io.quorate.server.transport.client.ClientListener;
 import io.quorate.server.transport.client.PortMeters;
 import io.quorate.server.transport.client.ServerInfo;
 import io.quorate.server.transport.peer.NettyPeerTransport;
+import io.quorate.server.transport.peer.PeerInquiries;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -39,6 +41,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -69,10 +72,11 @@ public final class QuorateServer implements AutoCloseable {
   private volatile Running running;
 
   // These continue during a rebuild.
-  private final AuditLog audit;
+  private final JournalRecorder recorder;
   private final LogArchive archive;
   private final Security security;
   private final @Nullable AdminServer admin;
+  private volatile @Nullable WebConsole console;
 
   /** The sockets of a server, all bound. */
   private record Sockets(
@@ -87,7 +91,8 @@ public final class QuorateServer implements AutoCloseable {
    *
    * @param opened closed in reverse order
    */
-  private record Running(Sockets sockets, NodeRunner node, List<AutoCloseable> opened) {
+  private record Running(
+      Sockets sockets, NodeRunner node, PeerInquiries inquiries, List<AutoCloseable> opened) {
     void close() {
       closeReversed(opened);
     }
@@ -106,11 +111,11 @@ public final class QuorateServer implements AutoCloseable {
     List<AutoCloseable> lasting = new ArrayList<>();
     boolean started = false;
     try {
-      audit = new AuditLog(config, options.clock());
-      lasting.add(audit);
+      recorder = new JournalRecorder(config, options.clock());
+      lasting.add(recorder);
       archive = new LogArchive(config);
       lasting.add(archive);
-      security = new Security(this.config, audit::loginFailed);
+      security = new Security(this.config, recorder::loginFailed);
       lasting.add(security);
       admin = config.admin().isOn() ? bindAdmin() : null;
       if (admin != null) {
@@ -126,7 +131,7 @@ public final class QuorateServer implements AutoCloseable {
       }
     }
     if (admin != null) {
-      admin.start(pages(), new LiveBackups(() -> running.node(), audit));
+      admin.start(pages(), new LiveBackups(() -> running.node(), recorder));
     }
     LOG.info(
         "started; server={} version={} clients={} peers={} admin={} data={} servers={}",
@@ -181,8 +186,7 @@ public final class QuorateServer implements AutoCloseable {
   private AdminPages pages() {
     Supplier<String> scrape =
         options.meters() instanceof PrometheusMeterRegistry prometheus ? prometheus::scrape : null;
-    return new AdminPages(
-        this::status, () -> running.node().logBusyNanos(), options.clock(), scrape);
+    return new AdminPages(this::status, this::logBusyNanos, options.clock(), scrape);
   }
 
   /** Opens and starts everything. Closes it again if a part fails. */
@@ -213,19 +217,20 @@ public final class QuorateServer implements AutoCloseable {
                   new NodeLog(at.serverId()),
                   log,
                   meters,
-                  audit,
+                  recorder,
                   archive,
                   new StorageMeters(options.meters(), at.serverId()),
                   options.observer()));
       opened.add(node);
       node.start(sockets.peers(), rebuilt);
-      sockets.peers().start(node);
+      PeerInquiries inquiries = new PeerInquiries(sockets.peers(), node, this::answerPeer);
+      sockets.peers().start(inquiries);
       sockets.clients().start(node, options.protocol().apply(info), options.faults());
       if (at.storage().diskReserveBytes() > 0) {
         patient.waitForRoom(node::waitsForRoom);
       }
       started = true;
-      return new Running(sockets, node, opened);
+      return new Running(sockets, node, inquiries, opened);
     } finally {
       if (!started) {
         closeReversed(opened);
@@ -295,7 +300,7 @@ public final class QuorateServer implements AutoCloseable {
     meters.gauge(
         "quorate.server.audit.lost",
         "Lines that the audit log has lost since the start.",
-        audit::lostLines);
+        recorder::lostLines);
     meters.gauge(
         "quorate.server.archive.lag.seconds",
         "Time since the log archive last had all applied entries; NaN without an archive.",
@@ -384,7 +389,7 @@ public final class QuorateServer implements AutoCloseable {
     return status().serving();
   }
 
-  /** For tests: calls the node on its thread, soon; never if the server is closed before. */
+  /** Calls the node on its thread, soon; never if the server is closed before. Must not throw. */
   public void post(Consumer<Node> call) {
     running.node().post(call);
   }
@@ -392,6 +397,43 @@ public final class QuorateServer implements AutoCloseable {
   /** For tests: the connections with the other servers, which a test can cut. */
   public NettyPeerTransport peers() {
     return running.sockets().peers();
+  }
+
+  // ---- for the console -------------------------------------------------------------------------
+
+  /** Serves a console on the admin port, and closes it with this server. */
+  public void serve(WebConsole webConsole) {
+    console = webConsole;
+    if (admin != null) {
+      admin.serve(webConsole);
+    }
+  }
+
+  private CompletableFuture<byte[]> answerPeer(byte[] question) {
+    WebConsole present = console;
+    return present == null ? new CompletableFuture<>() : present.answerPeer(question);
+  }
+
+  public ServerConfig config() {
+    return config;
+  }
+
+  public ServerOptions options() {
+    return options;
+  }
+
+  public JournalRecorder recorder() {
+    return recorder;
+  }
+
+  /** Returns the way to ask the consoles of the other servers. A rebuild replaces it. */
+  public PeerInquiries inquiries() {
+    return running.inquiries();
+  }
+
+  /** Returns how long the log thread has waited for the disk; 0 if it does not. */
+  public long logBusyNanos() {
+    return running.node().logBusyNanos();
   }
 
   // ---- its end ---------------------------------------------------------------------------------
@@ -441,10 +483,13 @@ public final class QuorateServer implements AutoCloseable {
         if (admin != null) {
           admin.close();
         }
+        if (console != null) {
+          console.close();
+        }
         ending.accept(running);
         archive.close();
         security.close();
-        audit.close();
+        recorder.close();
         ServerMeters.removeAll(options.meters(), id());
       }
     }

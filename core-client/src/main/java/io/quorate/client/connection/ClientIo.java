@@ -35,7 +35,7 @@ import javax.net.ssl.SSLContext;
  * name again, because its addresses can change. An attempt tries all addresses in turn. The next
  * one starts with the address after the last, because a name can stand for several servers.
  */
-public final class ClientIo implements SessionIo {
+public class ClientIo implements SessionIo {
   private final MultiThreadIoEventLoopGroup group;
   private final EventLoop loop;
   private final Bootstrap bootstrap;

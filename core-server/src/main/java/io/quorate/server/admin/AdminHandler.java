@@ -1,5 +1,6 @@
 package io.quorate.server.admin;
 
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -14,9 +15,9 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.QueryStringDecoder;
 import io.quorate.data.Credential;
 import io.quorate.data.Identity;
-import io.quorate.server.admin.AdminPages.Page;
 import io.quorate.server.config.Need;
 import io.quorate.server.config.UserRole;
 import io.quorate.server.security.Remote;
@@ -26,8 +27,12 @@ import io.quorate.tls.TlsHandshake;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,12 +42,19 @@ import org.slf4j.LoggerFactory;
 final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static final Logger LOG = LoggerFactory.getLogger(AdminHandler.class);
 
+  /** Lets a page load only files of this server, and keeps it out of the frames of other sites. */
+  private static final String CONTENT_SECURITY_POLICY =
+      "default-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
+
   private final AdminPages pages;
   private final BackupPage backups;
+  private final @Nullable WebConsole console;
   private final Security security;
   private boolean answered;
 
-  AdminHandler(AdminPages pages, BackupPage backups, Security security) {
+  AdminHandler(
+      AdminPages pages, BackupPage backups, @Nullable WebConsole console, Security security) {
+    this.console = console;
     this.backups = backups;
     this.pages = pages;
     this.security = security;
@@ -64,17 +76,53 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       answer(context, new Page(400, AdminPages.TEXT, "this port requires TLS: use https://\n"));
       return;
     }
+    String path = request.uri().split("\\?", 2)[0];
+    String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION);
     HttpMethod method = request.method();
-    if (!method.equals(HttpMethod.GET) && !method.equals(HttpMethod.HEAD)) {
+    if (console != null && (path.equals("/") || path.startsWith("/console/"))) {
+      askConsole(context, console, request, authorization);
+    } else if (method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD)) {
+      authorize(context, path, authorization);
+    } else {
       answer(context, new Page(405, AdminPages.TEXT, "expected GET or HEAD\n"));
+    }
+  }
+
+  private void askConsole(
+      ChannelHandlerContext context,
+      WebConsole target,
+      FullHttpRequest request,
+      @Nullable String authorization) {
+    QueryStringDecoder uri = new QueryStringDecoder(request.uri());
+    Map<String, String> parameters = new HashMap<>();
+    try {
+      uri.parameters().forEach((name, values) -> parameters.put(name, values.get(0)));
+    } catch (IllegalArgumentException e) {
+      answer(context, new Page(400, AdminPages.TEXT, "expected a query in URL encoding\n"));
       return;
     }
-    String uri = request.uri();
-    int query = uri.indexOf('?');
-    authorize(
-        context,
-        query < 0 ? uri : uri.substring(0, query),
-        request.headers().get(HttpHeaderNames.AUTHORIZATION));
+    Map<String, String> headers = new HashMap<>();
+    request
+        .headers()
+        .forEach(
+            header -> headers.put(header.getKey().toLowerCase(Locale.ROOT), header.getValue()));
+    String method = request.method().name();
+    byte[] body = ByteBufUtil.getBytes(request.content());
+    Consumer<List<Identity>> ask =
+        identities -> {
+          var unused =
+              target
+                  .answer(
+                      new WebConsole.Request(
+                          method, uri.rawPath(), parameters, headers, body, identities))
+                  .thenAccept(page -> answer(context, page));
+        };
+    if (authorization == null) {
+      ask.accept(Remote.identities(context.channel()));
+    } else {
+      // Not 401, for which the browser would open a dialog of its own.
+      logIn(context, authorization, ask, reason -> new Page(403, AdminPages.TEXT, reason));
+    }
   }
 
   /**
@@ -94,6 +142,19 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       answer(context, unauthorized("expected a token, a password or a certificate"));
       return;
     }
+    logIn(context, authorization, all -> serve(context, path, all), AdminHandler::unauthorized);
+  }
+
+  /**
+   * @param accepted gets the identities of the connection and of the login
+   * @param refusal makes the answer from the reason
+   */
+  private void logIn(
+      ChannelHandlerContext context,
+      String authorization,
+      Consumer<List<Identity>> accepted,
+      Function<String, Page> refusal) {
+    List<Identity> identities = Remote.identities(context.channel());
     String[] parts = authorization.strip().split("\\s+", 2);
     String credential = parts[parts.length - 1];
     boolean basic = parts[0].equalsIgnoreCase("Basic");
@@ -103,9 +164,8 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             context.channel(),
             basic ? Credential.PASSWORD : Credential.TOKEN,
             basic ? decodeBase64(credential) : credential.getBytes(StandardCharsets.UTF_8),
-            user ->
-                serve(context, path, Stream.concat(identities.stream(), Stream.of(user)).toList()),
-            reason -> answer(context, unauthorized(reason)));
+            user -> accepted.accept(Stream.concat(identities.stream(), Stream.of(user)).toList()),
+            reason -> answer(context, refusal.apply(reason)));
   }
 
   private void serve(ChannelHandlerContext context, String path, List<Identity> identities) {
@@ -154,7 +214,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
   /** Sends a page and closes the connection. Any thread. */
   static void answer(Channel channel, Page page) {
-    byte[] body = page.body().getBytes(StandardCharsets.UTF_8);
+    byte[] body = page.body();
     FullHttpResponse response =
         new DefaultFullHttpResponse(
             HttpVersion.HTTP_1_1,
@@ -165,6 +225,8 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         .set(HttpHeaderNames.CONTENT_TYPE, page.contentType())
         .setInt(HttpHeaderNames.CONTENT_LENGTH, body.length)
         .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
+        .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, CONTENT_SECURITY_POLICY)
+        .set("x-content-type-options", "nosniff")
         .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
     if (page.httpStatus() == HttpResponseStatus.METHOD_NOT_ALLOWED.code()) {
       response.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD");

@@ -19,9 +19,6 @@ public final class AdminPages {
   private static final int NOT_FOUND = 404;
   private static final int UNAVAILABLE = 503;
 
-  /** One page. */
-  record Page(int httpStatus, String contentType, String body) {}
-
   private final Supplier<NodeStatus> status;
   private final LongSupplier logBusyNanos;
   private final NodeClock clock;

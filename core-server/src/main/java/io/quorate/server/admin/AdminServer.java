@@ -27,17 +27,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The HTTP port for probes, metrics, status and backups, with a thread of its own. Each connection
- * gets one answer from {@link AdminPages} and is closed. Only the owner calls the methods.
+ * The HTTP port for probes, metrics, status, backups and the console, with a thread of its own.
+ * Each connection gets one answer and is closed. Only the owner calls the methods.
  */
 public final class AdminServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
 
-  private static final int LINE_BYTES_MAX = 1 << 10;
+  private static final int LINE_BYTES_MAX = 8 << 10;
   private static final int HEADER_BYTES_MAX = 8 << 10;
 
-  /** A small body is read and ignored. */
-  private static final int BODY_BYTES_MAX = 1 << 10;
+  /** Holds a value that is edited in the console. */
+  private static final int BODY_BYTES_MAX = 128 << 10;
 
   private static final long CLOSE_MILLIS_MAX = 1_000;
 
@@ -67,6 +67,7 @@ public final class AdminServer implements AutoCloseable {
   /** Null until {@link #start}. */
   private volatile @Nullable Supplier<AdminHandler> handlers;
 
+  private volatile @Nullable WebConsole console;
   private @Nullable Channel listener;
 
   /**
@@ -114,8 +115,13 @@ public final class AdminServer implements AutoCloseable {
   /** Begins to answer requests. Called once, after {@link #bind}. */
   public void start(AdminPages pages, BackupSource source) {
     BackupPage backups = new BackupPage(source, opened);
-    handlers = () -> new AdminHandler(pages, backups, security);
+    handlers = () -> new AdminHandler(pages, backups, console, security);
     Invariant.present(listener, "the port is not open").config().setAutoRead(true);
+  }
+
+  /** Lets a console answer the requests for its paths. */
+  public void serve(WebConsole webConsole) {
+    console = webConsole;
   }
 
   private void accept(SocketChannel channel) {

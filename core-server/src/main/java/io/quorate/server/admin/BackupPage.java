@@ -13,7 +13,6 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.quorate.data.Identity;
-import io.quorate.server.admin.AdminPages.Page;
 import io.quorate.server.transport.PendingConnections;
 import io.quorate.server.transport.Unwatched;
 import java.io.IOException;

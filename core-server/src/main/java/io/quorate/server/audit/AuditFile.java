@@ -16,19 +16,18 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the lines of the audit log on a thread of its own, and rotates the file.
+ * Copies entries from the journal to the audit log on a thread of its own, and rotates the file.
  *
  * <p>The server never waits for this file. If the disk is too slow or full, lines are lost, and a
  * line with the operation {@code gap} counts them. Thread-safe.
@@ -36,7 +35,6 @@ import org.slf4j.LoggerFactory;
 final class AuditFile implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);
 
-  private static final long WAITING_BYTES_MAX = 32 << 20;
   private static final long INTERVAL_MILLIS = 50;
   private static final int BATCH_CHARS = 64 << 10;
 
@@ -48,14 +46,13 @@ final class AuditFile implements AutoCloseable {
   private final ScheduledExecutorService thread;
   private final AuditLine.Position last;
 
-  // Guarded by this.
-  private List<AuditLine> waiting = new ArrayList<>();
-  private long waitingBytes;
-  private long lost;
-  private long lostInAll;
-  private @Nullable AuditLine lastLost;
+  private final Journal journal;
+  private final AtomicLong lostInAll = new AtomicLong();
 
   // Confined to the thread.
+  private long taken;
+  private long lost;
+  private AuditLine.Position newest;
   private final LogLimit logLimit = new LogLimit(1, TimeUnit.MINUTES.toNanos(1));
 
   /**
@@ -63,7 +60,8 @@ final class AuditFile implements AutoCloseable {
    *
    * @throws UncheckedIOException if it cannot be written
    */
-  AuditFile(Path file, AuditConfig config, String threadName) {
+  AuditFile(Path file, AuditConfig config, Journal journal, String threadName) {
+    this.journal = journal;
     this.file = file;
     this.config = config;
     try {
@@ -78,6 +76,7 @@ final class AuditFile implements AutoCloseable {
       throw new UncheckedIOException(
           new IOException("audit.file " + file + " cannot be written: " + e, e));
     }
+    newest = last;
     thread =
         Executors.newSingleThreadScheduledExecutor(
             task -> {
@@ -107,77 +106,61 @@ final class AuditFile implements AutoCloseable {
     }
   }
 
-  synchronized void add(AuditLine line) {
-    if (waitingBytes > WAITING_BYTES_MAX) {
-      lose(1, line);
-    } else {
-      boolean sameCaller =
-          !waiting.isEmpty() && waiting.get(waiting.size() - 1).caller().equals(line.caller());
-      waitingBytes += line.bytes() + (sameCaller ? 0 : line.callerBytes());
-      waiting.add(line);
-    }
-  }
-
-  private synchronized void lose(long lines, AuditLine newest) {
-    lost += lines;
-    lostInAll += lines;
-    lastLost = newest;
-  }
-
   /** Returns the number of lost lines since the start. */
-  synchronized long lostLines() {
-    return lostInAll;
-  }
-
-  private synchronized List<AuditLine> takeWaiting() {
-    List<AuditLine> taken = waiting;
-    waiting = new ArrayList<>();
-    waitingBytes = 0;
-    return taken;
+  long lostLines() {
+    return lostInAll.get();
   }
 
   private void writeWaiting() {
-    List<AuditLine> lines = takeWaiting();
+    Journal.Unread unread;
+    do {
+      unread = journal.auditedAfter(taken);
+      taken += unread.lost() + unread.entries().size();
+      lose(unread.lost());
+      write(unread.entries());
+    } while (unread.lost() > 0 || !unread.entries().isEmpty());
+  }
+
+  private void lose(long lines) {
+    lost += lines;
+    lostInAll.addAndGet(lines);
+  }
+
+  private void write(List<JournalEntry> entries) {
     int written = 0;
     try {
+      writeGap();
       StringBuilder batch = new StringBuilder();
-      for (int i = 0; i < lines.size(); i++) {
-        batch.append(lines.get(i).toJson());
-        if (batch.length() >= Math.min(BATCH_CHARS, config.fileBytes()) || i == lines.size() - 1) {
+      for (int i = 0; i < entries.size(); i++) {
+        batch.append(AuditLine.of(entries.get(i)));
+        if (batch.length() >= Math.min(BATCH_CHARS, config.fileBytes())
+            || i == entries.size() - 1) {
           append(batch.toString());
           batch.setLength(0);
           written = i + 1;
         }
       }
-      writeGap();
     } catch (IOException e) {
-      if (written < lines.size()) {
-        lose(lines.size() - written, lines.get(lines.size() - 1));
-      }
+      lose(entries.size() - written);
       if (logLimit.permits(System.nanoTime())) {
         LOG.error(
             "The audit log loses lines, because {} cannot be written: {}", file, e.toString());
       }
     }
+    if (!entries.isEmpty()) {
+      JournalEntry entry = entries.get(entries.size() - 1);
+      newest = new AuditLine.Position(entry.timeMillis(), entry.zxid());
+    }
   }
 
   private void writeGap() throws IOException {
-    long count;
-    AuditLine newest;
-    synchronized (this) {
-      count = lost;
-      newest = lastLost;
-    }
-    if (count > 0 && newest != null) {
+    if (lost > 0) {
+      String detail = lost + " lines were lost, because the disk was too slow or full";
       append(
-          AuditLine.gap(
-                  newest.timeMillis(),
-                  newest.zxid(),
-                  count + " lines were lost, because the disk was too slow or full")
-              .toJson());
-      synchronized (this) {
-        lost -= count;
-      }
+          AuditLine.of(
+              JournalEntry.ofEnsemble(
+                  newest.timeMillis(), newest.zxid(), JournalEntry.GAP, detail)));
+      lost = 0;
     }
   }
 

@@ -3,7 +3,7 @@ package io.quorate.server.backup;
 import io.quorate.data.Identity;
 import io.quorate.data.Zxid;
 import io.quorate.server.admin.BackupSource;
-import io.quorate.server.audit.AuditLog;
+import io.quorate.server.audit.JournalRecorder;
 import io.quorate.server.codec.SnapshotCodec;
 import io.quorate.server.node.CapturedState;
 import io.quorate.server.node.NodeRunner;
@@ -31,14 +31,14 @@ public final class LiveBackups implements BackupSource {
   private static final long AGREEMENT_SECONDS_MAX = 5;
 
   private final Supplier<NodeRunner> runner;
-  private final AuditLog audit;
+  private final JournalRecorder recorder;
 
   /**
    * @param runner returns the present node, which a rebuild replaces
    */
-  public LiveBackups(Supplier<NodeRunner> runner, AuditLog audit) {
+  public LiveBackups(Supplier<NodeRunner> runner, JournalRecorder recorder) {
     this.runner = runner;
-    this.audit = audit;
+    this.recorder = recorder;
   }
 
   @Override
@@ -46,7 +46,7 @@ public final class LiveBackups implements BackupSource {
     NodeRunner node = runner.get();
     try (CapturedState state = awaitState(node)) {
       SnapshotMeta meta = state.meta();
-      audit.backupBegun(client, meta.zxid());
+      recorder.backupBegun(client, meta.zxid());
       SnapshotWriter writer = new SnapshotWriter(out, meta);
       for (Iterator<ByteBuffer> blocks = SnapshotCodec.blocks(state.view()); blocks.hasNext(); ) {
         writer.write(blocks.next());
@@ -80,6 +80,6 @@ public final class LiveBackups implements BackupSource {
 
   @Override
   public void denied(List<Identity> client) {
-    audit.backupDenied(client);
+    recorder.backupDenied(client);
   }
 }

@@ -6,7 +6,7 @@ public record AdminConfig(
             name = "admin.bind",
             value = "127.0.0.1",
             doc =
-                "Address of the HTTP endpoints for health, metrics and status. Metrics and"
+                "Address of the console and of the HTTP endpoints. The console, metrics and"
                     + " status need the role viewer.")
         String bind,
     @Setting(
@@ -14,7 +14,9 @@ public record AdminConfig(
             value = "9181",
             min = "off",
             max = "65535",
-            doc = "Port of /live, /ready, /metrics, /status and /backup; 0 for any free port.")
+            doc =
+                "Port of the console and of /live, /ready, /metrics, /status and /backup; 0 for any"
+                    + " free port.")
         int port) {
 
   /** Whether there is an admin port. */

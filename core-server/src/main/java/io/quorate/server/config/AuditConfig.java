@@ -5,8 +5,17 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The audit log and its filters. */
+/** The journal, the audit log and its filters. */
 public record AuditConfig(
+    @Setting(
+            name = "journal.bytes.max",
+            value = "32MiB",
+            min = "1MiB",
+            max = "64GiB",
+            doc =
+                "Memory for the newest changes, which the console shows and the audit log reads. At"
+                    + " most an eighth of the memory budget.")
+        long journalBytesMax,
     @Setting(name = "audit.file", doc = "File of the audit log. Without it, there is no audit log.")
         @Nullable Path file,
     @Setting(

@@ -164,6 +164,7 @@ final class ApplyLoop {
   }
 
   private void apply(StateMachine live, long zxid, long timeMillis, Command command) {
+    ports.observers().forEach(each -> each.commandApplying(command, live));
     ApplyResult result = live.apply(zxid, timeMillis, command);
     ports.observers().forEach(each -> each.commandApplied(zxid, timeMillis, command, result));
     duties.applied(zxid, command);

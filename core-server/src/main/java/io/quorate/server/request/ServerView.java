@@ -1,5 +1,6 @@
 package io.quorate.server.request;
 
+import io.quorate.data.Identity;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.ServerList;
@@ -7,13 +8,14 @@ import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.status.ServerState;
 import io.quorate.server.watch.WatchRegistry;
-import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Shows a server to operators and monitors. Long lists come in pages, so that each call takes about
@@ -51,6 +53,8 @@ public final class ServerView {
   public record ConnectionInfo(
       long id,
       String remoteAddress,
+      boolean speaksZooKeeper,
+      List<Identity> identities,
       long sessionId,
       long timeoutMillis,
       int waiting,
@@ -85,7 +89,12 @@ public final class ServerView {
     return server.status().toMessage(0, clock);
   }
 
-  /** The replicated state. Only if {@link #service} is not {@link Service#NONE}. */
+  /** Whether there is a {@link #state}. There is none while a snapshot is loaded. */
+  public boolean hasState() {
+    return !server.isLoading();
+  }
+
+  /** The replicated state. Only if {@link #hasState}, which any {@link #service} implies. */
   public StateMachine state() {
     return server.state();
   }
@@ -137,21 +146,37 @@ public final class ServerView {
 
   /** Returns up to {@code max} connections with higher ids than this one, in their order. */
   public List<ConnectionInfo> connectionsAfter(long id, int max) {
-    List<ConnectionInfo> page = new ArrayList<>();
-    for (ClientState connection : connections.after(id, max)) {
-      long sessionId = connection.isBound() ? connection.sessionId() : 0;
-      SessionInfo info = sessionId == 0 ? null : state().session(sessionId);
-      page.add(
-          new ConnectionInfo(
-              connection.connectionId(),
-              connection.client().remoteAddress(),
-              sessionId,
-              info == null ? 0 : info.timeoutMillis(),
-              connection.requestCount(),
-              wallMillis(connection.firstArrivedNanos()),
-              connection.traffic()));
-    }
-    return page;
+    return connections.after(id, max).stream().map(this::infoOf).toList();
+  }
+
+  /** Returns the connection of a session; null if it has none to this server. */
+  public @Nullable ConnectionInfo connectionOf(long sessionId) {
+    ClientState connection = connections.ofSession(sessionId);
+    return connection == null ? null : infoOf(connection);
+  }
+
+  private ConnectionInfo infoOf(ClientState connection) {
+    long sessionId = connection.isBound() ? connection.sessionId() : 0;
+    SessionInfo info = sessionId == 0 ? null : state().session(sessionId);
+    return new ConnectionInfo(
+        connection.connectionId(),
+        connection.client().remoteAddress(),
+        connection.client().speaksZooKeeper(),
+        connection.identities(),
+        sessionId,
+        info == null ? 0 : info.timeoutMillis(),
+        connection.requestCount(),
+        wallMillis(connection.firstArrivedNanos()),
+        connection.traffic());
+  }
+
+  /** Returns up to {@code max} sessions of this server that watch a path. */
+  public List<Long> watchersOf(String path, int max) {
+    return watches.watchersOf(path, max).stream()
+        .map(connections::withId)
+        .filter(Objects::nonNull)
+        .map(ClientState::sessionId)
+        .toList();
   }
 
   /** Converts a time of the node's monotonic clock to milliseconds since 1970. */

@@ -9,6 +9,7 @@ import io.quorate.server.session.Refusal;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.session.SessionLimits;
 import io.quorate.server.session.SessionTable;
+import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.ZnodeChange;
 import io.quorate.server.tree.ZnodeTree;
 import java.util.ArrayList;
@@ -191,6 +192,11 @@ public final class StateMachine {
   /** Answers a read of the server itself, which has all permissions. */
   public OpResult read(ReadOp op) {
     return read(op, Caller.ENSEMBLE);
+  }
+
+  /** Finds a znode; null if there is none. The result is valid until the next command. */
+  public @Nullable FoundZnode znode(String path) {
+    return tree.at(path);
   }
 
   /** The newest applied or skipped entry; 0 before the first. */

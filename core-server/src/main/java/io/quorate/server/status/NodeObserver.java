@@ -12,6 +12,7 @@ import io.quorate.server.replication.SyncPlan;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Caller;
 import io.quorate.server.statemachine.Command;
+import io.quorate.server.statemachine.StateMachine;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,9 @@ public interface NodeObserver {
   default void proposed(int commands) {}
 
   // --- state -------------------------------------------------------------------------------------
+
+  /** A command is about to be applied to this state, which the observer may read. */
+  default void commandApplying(Command command, StateMachine state) {}
 
   /** A command was applied at that log time, with this result; {@link #applied} follows. */
   default void commandApplied(long zxid, long timeMillis, Command command, ApplyResult result) {}

@@ -38,6 +38,11 @@ public final class ZnodeCursor {
     if (slot instanceof InnerZnode parent) {
       above.push(new Level(path, pages.all(parent.children)));
     }
+    return skipSubtree();
+  }
+
+  /** Moves to the next znode that is not below the current one; false if there is none. */
+  public boolean skipSubtree() {
     while (!above.isEmpty()) {
       Level level = above.element();
       if (level.children.hasNext()) {

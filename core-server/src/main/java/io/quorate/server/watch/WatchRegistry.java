@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -425,11 +426,35 @@ public final class WatchRegistry {
     return byPath.size() + recursiveByPath.size();
   }
 
-  /** Returns the paths that a connection watches, in the order of registration. */
-  public Set<String> pathsOf(long connectionId) {
-    Set<String> paths = new LinkedHashSet<>();
-    watchesOf(connectionId).forEach(watch -> paths.add(watch.path()));
-    return paths;
+  /** Returns the paths of up to {@code max} watches of a connection, the oldest first. */
+  public List<String> pathsOf(long connectionId, int max) {
+    Holder holder = holders.get(connectionId);
+    return holder == null
+        ? List.of()
+        : holder.watches.values().stream().limit(max).map(watch -> watch.path).toList();
+  }
+
+  /** Returns up to {@code max} connections that watch a path, directly or from an ancestor. */
+  public List<Long> watchersOf(String path, int max) {
+    List<NavigableMap<Long, Watch>> found = new ArrayList<>();
+    found.add(byPath.get(path));
+    for (String above = path; !above.equals(ZnodePath.ROOT); above = ZnodePath.parent(above)) {
+      found.add(recursiveByPath.get(above));
+    }
+    found.add(recursiveByPath.get(ZnodePath.ROOT));
+    return found.stream()
+        .filter(Objects::nonNull)
+        .flatMap(watches -> watches.values().stream())
+        .limit(max)
+        .map(watch -> watch.holder.connectionId)
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the number of watches of a connection. */
+  public int countOf(long connectionId) {
+    Holder holder = holders.get(connectionId);
+    return holder == null ? 0 : holder.watches.size();
   }
 
   /**

@@ -89,7 +89,7 @@ class AdminAccessTest {
           new Bootstrap()
               .group(loop)
               .channelFactory(remote)
-              .handler(new AdminHandler(pages, backups, security))
+              .handler(new AdminHandler(pages, backups, null, security))
               .connect(listener.getLocalSocketAddress());
       try (Socket socket = listener.accept()) {
         socket

@@ -61,6 +61,15 @@ public record Instance(
     return new Instance(host + ":" + port, host, port, "http", "", 1, Health.UP, false, Map.of());
   }
 
+  /**
+   * Reads the data of an instance's znode, as Quorate, Curator or Spring Cloud write it.
+   *
+   * @throws io.quorate.recipes.CodecException if the data is no instance
+   */
+  public static Instance parse(String id, byte[] data) {
+    return InstancePayload.decode(id, data);
+  }
+
   public Instance id(String newId) {
     return new Instance(newId, host, port, scheme, zone, weight, health, draining, attributes);
   }

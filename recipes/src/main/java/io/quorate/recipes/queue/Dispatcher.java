@@ -19,6 +19,7 @@ import io.quorate.client.ZnodeEvent;
 import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.Codec;
+import io.quorate.recipes.internal.Envelope;
 import io.quorate.recipes.internal.Ephemeral;
 import io.quorate.recipes.internal.Settled;
 import io.quorate.recipes.internal.ZnodeGrant;

@@ -7,6 +7,7 @@ import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.Subscription;
 import io.quorate.recipes.ForwardingGrant;
 import io.quorate.recipes.GrantLoss;
+import io.quorate.recipes.internal.Envelope;
 import io.quorate.recipes.internal.Ephemeral;
 import io.quorate.recipes.internal.Settled;
 import io.quorate.recipes.internal.ZnodeGrant;

@@ -11,6 +11,7 @@ import io.quorate.client.Znode;
 import io.quorate.client.ZnodeEvent;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.internal.Backoff;
+import io.quorate.recipes.internal.Envelope;
 import io.quorate.recipes.internal.Settled;
 import java.time.Duration;
 import java.util.ArrayList;

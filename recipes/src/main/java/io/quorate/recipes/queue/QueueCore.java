@@ -9,6 +9,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.data.CreateMode;
 import io.quorate.recipes.internal.Backoff;
+import io.quorate.recipes.internal.Envelope;
 import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.Problem;
 import io.quorate.recipes.internal.RecipeMeters;

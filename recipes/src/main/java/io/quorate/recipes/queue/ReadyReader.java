@@ -1,6 +1,7 @@
 package io.quorate.recipes.queue;
 
 import io.quorate.data.ZnodePath;
+import io.quorate.recipes.internal.Envelope;
 import io.quorate.recipes.internal.SequentialNames;
 import io.quorate.recipes.internal.Settled;
 import java.time.Duration;

@@ -7,6 +7,7 @@ import io.quorate.client.UnavailableException;
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.Codec;
+import io.quorate.recipes.internal.Envelope;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.Settled;

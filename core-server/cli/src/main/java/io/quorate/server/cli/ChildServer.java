@@ -65,6 +65,10 @@ final class ChildServer {
     return config.client().bind() + ":" + config.client().port();
   }
 
+  String consoleUrl() {
+    return "http://" + config.admin().bind() + ":" + config.admin().port();
+  }
+
   long pid() {
     return process.pid();
   }
@@ -75,13 +79,12 @@ final class ChildServer {
 
   /** Describes the server in one line. */
   String describe() {
-    return "server %d: clients %s, peers %s, admin http://%s:%d, pid %d, data %s, log %s"
+    return "server %d: clients %s, peers %s, admin %s, pid %d, data %s, log %s"
         .formatted(
             id(),
             clientAddress(),
             config.self().address(),
-            config.admin().bind(),
-            config.admin().port(),
+            consoleUrl(),
             pid(),
             config.dataDir(),
             log);

@@ -78,6 +78,7 @@ final class Cli {
             new RecoverCommand(context),
             new DiffCommand(quorate),
             new CheckCommand(context),
+            new DemoCommand(context),
             new EnsembleCommand(context),
             new ExportCommand(quorate),
             new ImportCommand(quorate),
@@ -86,7 +87,8 @@ final class Cli {
         commands.stream().filter(command -> List.of(args).contains(name(command))).toList();
     CommandLine line = new CommandLine(quorate);
     (named.isEmpty() ? commands : named).forEach(line::addSubcommand);
-    for (String local : List.of("check", "ensemble", "recover", "restore", "server", "user")) {
+    for (String local :
+        List.of("check", "demo", "ensemble", "recover", "restore", "server", "user")) {
       hide(line, local, "--connect", "--timeout", "--auth", "--auth-file", "--token-file", "--tls");
     }
     hide(line, "backup", "--connect"); // these two take the URL of an admin port

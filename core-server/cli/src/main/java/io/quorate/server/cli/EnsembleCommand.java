@@ -1,15 +1,10 @@
 package io.quorate.server.cli;
 
-import io.quorate.client.QuorateClient;
-import io.quorate.client.ServerStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -24,13 +19,6 @@ import picocli.CommandLine.Option;
 final class EnsembleCommand implements Callable<Integer> {
   private static final int SERVERS_MAX = 9;
   private static final int BASE_PORT_MAX = 58_000;
-
-  /** Time for the servers to shut down. This process itself has 5 s. */
-  private static final Duration CLOSE_MAX = Duration.ofMillis(4_500);
-
-  private static final Duration POLL = Duration.ofMillis(50);
-  private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
-  private static final Duration READY_PATIENCE = Duration.ofSeconds(30);
 
   private final CliContext context;
 
@@ -73,90 +61,31 @@ final class EnsembleCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     requireWithin("--servers", 1, SERVERS_MAX, servers);
     requireWithin("--observers", 0, SERVERS_MAX - servers, observers);
-    requireWithin("--base-port", 1, BASE_PORT_MAX, basePort);
+    requireBasePort(basePort);
     List<Path> directories =
         EnsembleLayout.prepare(
             directory.toAbsolutePath().normalize(), servers, observers, basePort, context.err());
-    context.stop().arm();
-    List<ChildServer> children = new ArrayList<>();
-    try {
-      for (Path each : directories) {
-        ChildServer child = ChildServer.start(each, ChildServer.thisProgram());
-        children.add(child);
-        context.out().println(child.describe());
+    try (LocalEnsemble ensemble = new LocalEnsemble(context)) {
+      ensemble.start(directories);
+      long startNanos = System.nanoTime();
+      if (ensemble.awaitReady()) {
+        long millis = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
+        context.out().println("connect " + ensemble.connectString());
+        context.out().println("ready after " + millis + " ms; Ctrl-C ends all servers");
+        ensemble.awaitStop();
       }
-      return watch(children);
-    } finally {
-      endAll(children);
     }
+    return ExitCodes.OK;
+  }
+
+  static void requireBasePort(int port) {
+    requireWithin("--base-port", 1, BASE_PORT_MAX, port);
   }
 
   private static void requireWithin(String option, int min, int max, int found) {
     if (found < min || found > max) {
       throw new IllegalArgumentException(
           "%s: expected %d to %d, found %d".formatted(option, min, max, found));
-    }
-  }
-
-  private int watch(List<ChildServer> children) throws IOException, InterruptedException {
-    long startNanos = System.nanoTime();
-    boolean ready = false;
-    boolean late = false;
-    List<ChildServer> up = new ArrayList<>(children);
-    while (!context.stop().await(POLL)) {
-      for (ChildServer child : List.copyOf(up)) {
-        if (!child.isAlive()) {
-          child.explainEnd(context.err());
-          up.remove(child);
-        }
-      }
-      if (up.isEmpty()) {
-        context.err().println("quorate ensemble: every server has ended");
-        return ExitCodes.UNAVAILABLE;
-      }
-      Duration since = Duration.ofNanos(System.nanoTime() - startNanos);
-      if (!ready && serves(up)) {
-        ready = true;
-        context.out().println("connect " + connectString(children));
-        context.out().println("ready after " + since.toMillis() + " ms; Ctrl-C ends all servers");
-      } else if (!ready && !late && since.compareTo(READY_PATIENCE) > 0) {
-        late = true;
-        context.err().println("no leader after 30 s; the logs may say why");
-      }
-    }
-    return ExitCodes.OK;
-  }
-
-  private static String connectString(List<ChildServer> children) {
-    return String.join(",", children.stream().map(ChildServer::clientAddress).toList());
-  }
-
-  /** Returns whether all servers serve clients and one of them leads. */
-  private static boolean serves(List<ChildServer> children) throws InterruptedException {
-    List<CompletableFuture<ServerStatus>> asked = new ArrayList<>();
-    for (ChildServer child : children) {
-      asked.add(QuorateClient.statusAsync(child.clientAddress(), STATUS_TIMEOUT));
-    }
-    boolean leader = false;
-    for (CompletableFuture<ServerStatus> each : asked) {
-      try {
-        ServerStatus status = each.get();
-        if (!status.serving()) {
-          return false;
-        }
-        leader |= status.role().equals("leader");
-      } catch (ExecutionException e) {
-        return false;
-      }
-    }
-    return leader;
-  }
-
-  private static void endAll(List<ChildServer> children) throws InterruptedException {
-    long end = System.nanoTime() + CLOSE_MAX.toNanos();
-    children.forEach(ChildServer::askToEnd);
-    for (ChildServer child : children) {
-      child.awaitEnd(Duration.ofNanos(end - System.nanoTime()));
     }
   }
 }

@@ -15,6 +15,7 @@ import io.quorate.server.config.ConfigParser;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.Need;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.console.Console;
 import io.quorate.server.node.RemovedException;
 import io.quorate.server.security.Security;
 import io.quorate.server.storage.file.RealDisk;
@@ -100,6 +101,7 @@ final class ServerCommand implements Callable<Integer> {
     }
     context.stop().arm();
     try (QuorateServer server = start(settings)) {
+      Console.attachTo(server);
       boolean stopped = awaitRole(server);
       context.out().println(startLine(server, settings));
       if (!stopped) {

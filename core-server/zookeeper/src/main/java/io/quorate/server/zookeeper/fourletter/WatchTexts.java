@@ -3,6 +3,7 @@ package io.quorate.server.zookeeper.fourletter;
 import io.quorate.server.request.ServerView;
 import io.quorate.server.request.ServerView.ConnectionInfo;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -66,7 +67,7 @@ final class WatchTexts {
         return false;
       }
       lastId = next.get(0).id();
-      paths = server.watches().pathsOf(lastId).iterator();
+      paths = new LinkedHashSet<>(server.watches().pathsOf(lastId, Integer.MAX_VALUE)).iterator();
       if (paths.hasNext()) {
         text.append("0x").append(Long.toHexString(next.get(0).sessionId())).append('\n');
       }

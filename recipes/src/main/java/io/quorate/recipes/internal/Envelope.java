@@ -1,4 +1,4 @@
-package io.quorate.recipes.queue;
+package io.quorate.recipes.internal;
 
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodePath;
@@ -7,17 +7,17 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What a znode of an item holds. Layout, big-endian: 'Q', version 1, priority byte, flags byte (1:
- * has a place in {@code room}), attempts int, length short and id, length short and reason, both in
- * UTF-8, and then the payload.
+ * The data of an item in a work queue. Layout, big-endian: 'Q', version 1, priority byte, flags
+ * byte (1: has a place in {@code room}), attempts int, length short and id, length short and
+ * reason, both in UTF-8, and then the payload.
  *
  * @param id the same from put to acknowledgement, names its znodes outside of {@code ready}
  * @param attempts deliveries that have begun
  * @param reason of the last failure; empty if there was none
  */
-record Envelope(
+public record Envelope(
     String id, int priority, boolean roomed, int attempts, String reason, byte[] payload) {
-  static final int PRIORITY_MAX = 9;
+  public static final int PRIORITY_MAX = 9;
 
   private static final byte MAGIC = 'Q';
   private static final byte VERSION = 1;
@@ -25,32 +25,32 @@ record Envelope(
   private static final int REASON_CHARS_MAX = 300;
 
   /** Longest header, so that a payload can be measured before it is put. */
-  static final int HEADER_BYTES_MAX = 2048;
+  public static final int HEADER_BYTES_MAX = 2048;
 
-  Envelope attempt(int count) {
+  public Envelope attempt(int count) {
     return new Envelope(id, priority, roomed, count, reason, payload);
   }
 
-  Envelope named(String newId) {
+  public Envelope named(String newId) {
     return new Envelope(newId, priority, roomed, attempts, reason, payload);
   }
 
   /** As it is after it was taken: its place in {@code room} was given up. */
-  Envelope outOfRoom() {
+  public Envelope outOfRoom() {
     return new Envelope(id, priority, false, attempts, reason, payload);
   }
 
-  Envelope because(String why) {
+  public Envelope because(String why) {
     String brief = why.length() > REASON_CHARS_MAX ? why.substring(0, REASON_CHARS_MAX) : why;
     return new Envelope(id, priority, roomed, attempts, brief, payload);
   }
 
   /** The data of a znode, without the difference between none and empty. */
-  static byte[] bytes(Znode znode) {
+  public static byte[] bytes(Znode znode) {
     return znode.data() == null ? new byte[0] : znode.data();
   }
 
-  byte[] encode() {
+  public byte[] encode() {
     byte[] name = id.getBytes(StandardCharsets.UTF_8);
     byte[] why = reason.getBytes(StandardCharsets.UTF_8);
     ByteBuffer out =
@@ -71,7 +71,7 @@ record Envelope(
   /**
    * @throws IllegalArgumentException for bytes that are no item
    */
-  static Envelope decode(byte[] bytes) {
+  public static Envelope decode(byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes);
     try {
       if (in.get() != MAGIC || in.get() != VERSION) {

@@ -1,0 +1,69 @@
+package io.quorate.server.cli;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code quorate demo}. */
+@Command(
+    name = "demo",
+    description = {
+      "Runs three servers and a small web shop on this machine, and prints the address of the"
+          + " console.",
+      "The shop takes locks, elects leaders, registers services and uses queues. Now and then a"
+          + " part of it fails.",
+      "Ctrl-C ends everything and deletes the data."
+    })
+final class DemoCommand implements Callable<Integer> {
+  private static final int SERVERS = 3;
+
+  private final CliContext context;
+
+  @Option(
+      names = "--base-port",
+      paramLabel = "P",
+      description = "First client port, as in quorate ensemble; default ${DEFAULT-VALUE}.")
+  private int basePort = 2181;
+
+  DemoCommand(CliContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    EnsembleCommand.requireBasePort(basePort);
+    Path directory = Files.createTempDirectory("quorate-demo");
+    try (LocalEnsemble ensemble = new LocalEnsemble(context)) {
+      ensemble.start(EnsembleLayout.prepare(directory, SERVERS, 0, basePort, context.err()));
+      if (ensemble.awaitReady()) {
+        try (DemoShop shop = new DemoShop(ensemble.connectString(), context.out())) {
+          context.out().println("connect " + ensemble.connectString());
+          context.out().println();
+          context.out().println("Open the console: " + ensemble.consoleUrl());
+          context
+              .out()
+              .println("To see an election, kill the process of a server. Ctrl-C ends the demo.");
+          context.out().println();
+          shop.start();
+          ensemble.awaitStop();
+        }
+      }
+    } finally {
+      delete(directory);
+    }
+    return ExitCodes.OK;
+  }
+
+  private static void delete(Path directory) throws IOException {
+    try (Stream<Path> paths = Files.walk(directory)) {
+      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(path);
+      }
+    }
+  }
+}

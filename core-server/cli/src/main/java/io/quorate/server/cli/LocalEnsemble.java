@@ -1,0 +1,120 @@
+package io.quorate.server.cli;
+
+import io.quorate.client.QuorateClient;
+import io.quorate.client.ServerStatus;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+
+/** The server processes of {@code quorate ensemble} and {@code quorate demo}. */
+final class LocalEnsemble implements AutoCloseable {
+  /** Time for the servers to shut down. This process itself has 5 s. */
+  private static final Duration CLOSE_MAX = Duration.ofMillis(4_500);
+
+  private static final Duration POLL = Duration.ofMillis(50);
+  private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
+  private static final Duration READY_PATIENCE = Duration.ofSeconds(30);
+
+  private final CliContext context;
+  private final List<ChildServer> all = new ArrayList<>();
+  private final List<ChildServer> up = new ArrayList<>();
+
+  LocalEnsemble(CliContext context) {
+    this.context = context;
+  }
+
+  /** Starts a server in each directory, and prints a line about it. */
+  void start(List<Path> directories) throws IOException {
+    context.stop().arm();
+    for (Path directory : directories) {
+      ChildServer child = ChildServer.start(directory, ChildServer.thisProgram());
+      all.add(child);
+      up.add(child);
+      context.out().println(child.describe());
+    }
+  }
+
+  String connectString() {
+    return String.join(",", all.stream().map(ChildServer::clientAddress).toList());
+  }
+
+  /** Returns the address of the first server's console. */
+  String consoleUrl() {
+    return all.get(0).consoleUrl();
+  }
+
+  /** Waits until the servers serve clients. Returns false if the command is stopped before. */
+  boolean awaitReady() throws IOException, InterruptedException {
+    long lateNanos = System.nanoTime() + READY_PATIENCE.toNanos();
+    boolean late = false;
+    while (continues()) {
+      if (serves()) {
+        return true;
+      }
+      if (!late && System.nanoTime() - lateNanos > 0) {
+        late = true;
+        context.err().println("no leader after 30 s; the logs may say why");
+      }
+    }
+    return false;
+  }
+
+  /** Waits until the command is stopped. */
+  void awaitStop() throws IOException, InterruptedException {
+    boolean running = true;
+    while (running) {
+      running = continues();
+    }
+  }
+
+  /** Waits a moment and reports the servers that have ended. Returns false after a stop. */
+  private boolean continues() throws IOException, InterruptedException {
+    if (context.stop().await(POLL)) {
+      return false;
+    }
+    for (ChildServer child : List.copyOf(up)) {
+      if (!child.isAlive()) {
+        child.explainEnd(context.err());
+        up.remove(child);
+      }
+    }
+    if (up.isEmpty()) {
+      throw new CommandFailure(ExitCodes.UNAVAILABLE, "every server has ended");
+    }
+    return true;
+  }
+
+  /** Returns whether all servers serve clients and one of them leads. */
+  private boolean serves() throws InterruptedException {
+    List<CompletableFuture<ServerStatus>> asked = new ArrayList<>();
+    for (ChildServer child : up) {
+      asked.add(QuorateClient.statusAsync(child.clientAddress(), STATUS_TIMEOUT));
+    }
+    boolean leader = false;
+    for (CompletableFuture<ServerStatus> each : asked) {
+      try {
+        ServerStatus status = each.get();
+        if (!status.serving()) {
+          return false;
+        }
+        leader |= status.role().equals("leader");
+      } catch (ExecutionException e) {
+        return false;
+      }
+    }
+    return leader;
+  }
+
+  @Override
+  public void close() throws InterruptedException {
+    long end = System.nanoTime() + CLOSE_MAX.toNanos();
+    all.forEach(ChildServer::askToEnd);
+    for (ChildServer child : all) {
+      child.awaitEnd(Duration.ofNanos(end - System.nanoTime()));
+    }
+  }
+}

@@ -1,0 +1,153 @@
+package io.quorate.server.console;
+
+import io.quorate.data.Acl;
+import io.quorate.data.ZnodePath;
+import io.quorate.data.Zxid;
+import io.quorate.server.access.AclText;
+import io.quorate.server.audit.Actor;
+import io.quorate.server.audit.Journal;
+import io.quorate.server.audit.JournalEntry;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The changes of znodes in the journal, with the elections and the gaps between them. */
+record Changes(ReadableTree tree, Journal journal) {
+  private static final int PAGE_MAX = 100;
+
+  /**
+   * @param session empty for a change by the servers
+   * @param before the beginning of the old data; null if it was not kept
+   * @param after the beginning of the new data; null if it was not kept
+   */
+  record Row(
+      long timeMillis,
+      String zxid,
+      String operation,
+      String path,
+      String session,
+      String name,
+      String address,
+      List<String> identities,
+      String detail,
+      @Nullable String before,
+      @Nullable String after) {}
+
+  /**
+   * @param more whether there are older rows
+   * @param truncatedAtMillis before this time, the journal has dropped its entries; 0 if it has not
+   */
+  record Rows(List<Row> rows, boolean more, long truncatedAtMillis) {}
+
+  /**
+   * @param difference null if a value was not kept
+   * @param oldData null if it was not kept
+   */
+  record Detail(Row row, @Nullable List<String> difference, byte @Nullable [] oldData) {}
+
+  /**
+   * Returns the newest changes. The filters are {@code path} (a subtree, or the znode alone with
+   * {@code exact}), {@code who}, {@code operation}, {@code minutes} and {@code before} (a zxid).
+   */
+  Rows all(Query query) {
+    String root = query.text("path").isEmpty() ? ZnodePath.ROOT : query.path();
+    boolean exact = !query.text("exact").isEmpty();
+    long before = query.number("before", Long.MAX_VALUE);
+    long minutes = query.number("minutes", 0);
+    long fromMillis =
+        minutes == 0 ? 0 : System.currentTimeMillis() - TimeUnit.MINUTES.toMillis(minutes);
+    boolean isFiltered =
+        !(root + query.text("who") + query.text("operation")).equals(ZnodePath.ROOT);
+    Iterator<JournalEntry> entries =
+        journal
+            .newestFirst(
+                path ->
+                    path.isEmpty()
+                        || (exact ? path.equals(root) : ReadableTree.contains(root, path)))
+            .takeWhile(entry -> entry.timeMillis() >= fromMillis)
+            .filter(entry -> entry.zxid() < before)
+            .filter(
+                entry ->
+                    entry.operation().equals(JournalEntry.GAP)
+                        || (entry.operation().equals(JournalEntry.ELECTION) && !isFiltered)
+                        || (matches(query, entry) && isVisible(tree, entry)))
+            .iterator();
+    List<Row> rows = new ArrayList<>();
+    long lastZxid = 0;
+    while (entries.hasNext()) {
+      JournalEntry entry = entries.next();
+      // The next page begins before a zxid, so a page ends only between two transactions.
+      if (rows.size() >= PAGE_MAX
+          && (entry.zxid() != lastZxid || rows.size() >= PAGE_MAX * PAGE_MAX)) {
+        return new Rows(rows, true, 0);
+      }
+      rows.add(row(entry));
+      lastZxid = entry.zxid();
+    }
+    long truncatedAt = journal.truncatedAtMillis();
+    return new Rows(rows, false, truncatedAt > fromMillis ? truncatedAt : 0);
+  }
+
+  /** Returns the change of {@code path} at {@code zxid}. */
+  Detail at(Query query) {
+    long zxid = query.number("zxid", 0);
+    JournalEntry entry =
+        journal
+            .newestFirst(query.path()::equals)
+            .filter(each -> each.zxid() == zxid && isVisible(tree, each))
+            .findFirst()
+            .orElseThrow(
+                () -> new Problem("The journal of this server does not have this change."));
+    JournalEntry.Change change = Objects.requireNonNull(entry.change());
+    byte[] before = change.before();
+    byte[] after = change.after();
+    return new Detail(
+        row(entry), before == null || after == null ? null : Difference.of(before, after), before);
+  }
+
+  private static boolean matches(Query query, JournalEntry entry) {
+    String operation = query.text("operation");
+    if (!operation.isEmpty() && !operation.equals(entry.operation())) {
+      return false;
+    }
+    Actor actor = entry.actor();
+    String who = query.text("who").strip();
+    if (who.startsWith("0x")) {
+      return who.equals(Zxid.format(actor.sessionId()));
+    }
+    return who.isEmpty()
+        || query.matches(
+            "who", actor.clientName() + " " + actor.address() + " " + actor.identities());
+  }
+
+  /** The user needs the permission of that time, and the present one if the znode still exists. */
+  static boolean isVisible(ReadableTree tree, JournalEntry entry) {
+    JournalEntry.Change change = entry.change();
+    return change != null
+        && tree.user().may(Acl.READ, change.readers())
+        && tree.reveals(entry.path());
+  }
+
+  private static Row row(JournalEntry entry) {
+    Actor actor = entry.actor();
+    JournalEntry.Change change = entry.change();
+    return new Row(
+        entry.timeMillis(),
+        Zxid.format(entry.zxid()),
+        entry.operation(),
+        entry.path(),
+        actor.sessionId() == 0 ? "" : Zxid.format(actor.sessionId()),
+        actor.clientName(),
+        actor.address(),
+        actor.identities(),
+        entry.operation().equals("setAcl")
+            ? entry.acl().stream().map(AclText::of).collect(Collectors.joining(", "))
+            : entry.detail(),
+        change == null || change.before() == null ? null : Value.preview(change.before()),
+        change == null || change.after() == null ? null : Value.preview(change.after()));
+  }
+}

@@ -1,0 +1,101 @@
+package io.quorate.server.console;
+
+import io.quorate.data.Acl;
+import io.quorate.data.OpResult;
+import io.quorate.data.ZnodePath;
+import io.quorate.server.session.SessionInfo;
+import io.quorate.server.statemachine.StateView;
+import io.quorate.server.tree.FoundZnode;
+import io.quorate.server.tree.ZnodeCursor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** The state at one zxid, without the znodes that a user may not read. */
+record ReadableTree(StateView state, User user) implements AutoCloseable {
+  /** Returns null if the znode does not exist, or if the user may not read it. */
+  @Nullable FoundZnode at(String path) {
+    FoundZnode znode = state.tree().at(path);
+    return znode != null && user.may(Acl.READ, znode.acl()) ? znode : null;
+  }
+
+  /** Returns a znode, or throws a {@link Problem} that says why the user cannot see it. */
+  FoundZnode require(String path) {
+    FoundZnode znode = at(path);
+    if (znode == null) {
+      throw new Problem(
+          state.tree().exists(path)
+              ? "The access control list of " + path + " does not let you read it."
+              : path + " does not exist.");
+    }
+    return znode;
+  }
+
+  /** Whether the user may read a znode or, if it does not exist, its nearest ancestor. */
+  boolean reveals(String path) {
+    String existing = path;
+    while (ZnodePath.isValid(existing) && !state.tree().exists(existing)) {
+      existing = ZnodePath.parent(existing);
+    }
+    return at(existing) != null;
+  }
+
+  /** Returns the names of the first children; none if the user cannot see the parent. */
+  List<String> children(String path, int max) {
+    FoundZnode parent = at(path);
+    List<String> names = new ArrayList<>();
+    for (boolean more = true; parent != null && more && names.size() < max; ) {
+      String after = names.isEmpty() ? "" : names.get(names.size() - 1);
+      OpResult.ChildNames page = parent.children(after, max - names.size());
+      names.addAll(page.names());
+      more = page.more();
+    }
+    return names;
+  }
+
+  /**
+   * Visits the readable znodes at and below a path, parents first.
+   *
+   * @param visitor returns whether it wants to see the children of the znode
+   */
+  void walk(String root, BiPredicate<String, FoundZnode> visitor) {
+    ZnodeCursor cursor = state.tree().cursor();
+    for (boolean more = cursor.next(); more; ) {
+      String path = cursor.path();
+      boolean descends;
+      if (contains(root, path)) {
+        FoundZnode znode = cursor.znode();
+        descends = user.may(Acl.READ, znode.acl()) && visitor.test(path, znode);
+      } else {
+        descends = contains(path, root);
+      }
+      more = descends ? cursor.next() : cursor.skipSubtree();
+    }
+  }
+
+  /** Whether a path is in the subtree of {@code root}. */
+  static boolean contains(String root, String path) {
+    return path.startsWith(root)
+        && (root.length() == 1
+            || path.length() == root.length()
+            || path.charAt(root.length()) == '/');
+  }
+
+  /** Returns null if the session is not open. */
+  @Nullable SessionInfo session(long id) {
+    List<SessionInfo> next = id <= 0 ? List.of() : state.sessions().infosAfter(id - 1, 1);
+    return next.isEmpty() || next.get(0).id() != id ? null : next.get(0);
+  }
+
+  /** Returns the data of a znode, which is empty if there is none. */
+  static byte[] dataOf(FoundZnode znode) {
+    byte[] data = znode.data().data();
+    return data == null ? new byte[0] : data;
+  }
+
+  @Override
+  public void close() {
+    state.close();
+  }
+}

@@ -1,0 +1,129 @@
+package io.quorate.server.console;
+
+import io.quorate.data.ZnodePath;
+import io.quorate.recipes.internal.SequentialNames;
+import io.quorate.server.tree.FoundZnode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests for a lock, a semaphore or a leadership, in the order in which they came. It
+ * understands the znodes of our recipes and those of Curator and kazoo.
+ */
+final class RequestLine {
+  private static final int REQUESTS_MAX = 100_000;
+
+  enum Kind {
+    LOCK,
+    READ_WRITE_LOCK,
+    SEMAPHORE,
+    ELECTION
+  }
+
+  /**
+   * @param name of its znode
+   * @param mode "read", "write", a number of permits, or empty
+   */
+  record Request(String name, Kind kind, String mode, int number) {
+    private static final Pattern NAME =
+        Pattern.compile(
+            "(?:.*(?=lock-|__lock__)|_c_[-0-9a-f]{36}-)?"
+                + "(lock-|__lock__|participant-|latch-|read-|write-|__READ__|__WRIT__|permits-([0-9]{1,9})-)");
+
+    /** Returns null if a znode with this name is no request. */
+    static @Nullable Request parse(String name) {
+      Matcher matcher = NAME.matcher(name);
+      Integer number = matcher.lookingAt() ? SequentialNames.number(matcher.group(), name) : null;
+      if (number == null) {
+        return null;
+      }
+      return switch (matcher.group(1)) {
+        case "lock-", "__lock__" -> new Request(name, Kind.LOCK, "", number);
+        case "participant-", "latch-" -> new Request(name, Kind.ELECTION, "", number);
+        case "read-", "__READ__" -> new Request(name, Kind.READ_WRITE_LOCK, "read", number);
+        case "write-", "__WRIT__" -> new Request(name, Kind.READ_WRITE_LOCK, "write", number);
+        default -> new Request(name, Kind.SEMAPHORE, matcher.group(2), number);
+      };
+    }
+  }
+
+  /** The numbers may have wrapped around, so their difference decides. */
+  private final TreeSet<Request> requests =
+      new TreeSet<>((one, other) -> one.number() - other.number());
+
+  private final List<String> turns;
+  private final long permits;
+  private Kind kind = Kind.LOCK;
+
+  RequestLine(ReadableTree tree, String path) {
+    for (String name : tree.children(path, REQUESTS_MAX)) {
+      Request request = Request.parse(name);
+      if (request != null) {
+        add(request);
+      }
+    }
+    // The request that follows a turn has the name of the turn as its prefix.
+    turns =
+        tree.children(ZnodePath.child(path, "turns"), REQUESTS_MAX).stream()
+            .filter(turn -> first(2).stream().noneMatch(each -> each.name().startsWith(turn + ".")))
+            .map(turn -> "turns/" + turn)
+            .toList();
+    FoundZnode directory = tree.at(path);
+    String limit =
+        directory == null ? "" : Value.preview(ReadableTree.dataOf(directory)).split(" ", 2)[0];
+    permits = limit.matches("[0-9]{1,10}") ? Long.parseLong(limit) : 1;
+  }
+
+  void add(Request request) {
+    requests.add(request);
+    kind = request.kind();
+  }
+
+  void remove(Request request) {
+    requests.remove(request);
+  }
+
+  Kind kind() {
+    return kind;
+  }
+
+  int size() {
+    return requests.size() + turns.size();
+  }
+
+  /** Returns the relative paths of the requests that wait by a {@code LockPolicy}, in any order. */
+  List<String> turns() {
+    return turns;
+  }
+
+  /** Returns the first requests, the holders among them. */
+  List<Request> first(int count) {
+    return requests.stream().limit(count).toList();
+  }
+
+  /** Returns the requests whose turn it is. */
+  List<Request> holders() {
+    List<Request> holders = new ArrayList<>();
+    long left = permits;
+    for (Request request : requests) {
+      left -= request.kind() == Kind.SEMAPHORE ? Long.parseLong(request.mode()) : 0;
+      boolean holds =
+          switch (request.kind()) {
+            case LOCK, ELECTION -> holders.isEmpty();
+            case READ_WRITE_LOCK ->
+                holders.isEmpty()
+                    || (request.mode().equals("read") && holders.get(0).mode().equals("read"));
+            case SEMAPHORE -> left >= 0;
+          };
+      if (!holds) {
+        break;
+      }
+      holders.add(request);
+    }
+    return holders;
+  }
+}

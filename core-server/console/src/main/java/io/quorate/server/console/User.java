@@ -1,0 +1,53 @@
+package io.quorate.server.console;
+
+import io.quorate.data.Acl;
+import io.quorate.data.Identity;
+import io.quorate.server.access.Access;
+import io.quorate.server.admin.WebConsole;
+import io.quorate.server.config.AuthConfig;
+import io.quorate.server.config.Need;
+import io.quorate.server.config.ServerConfig;
+import io.quorate.server.config.UserRole;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * The person at a browser.
+ *
+ * @param identities the address of the browser, and what its certificate and its login prove
+ */
+record User(List<Identity> identities, UserRole role, boolean mayView, boolean mayEdit) {
+  /** Another site can point its own name to this server (DNS rebinding), but not these names. */
+  private static final Pattern SAFE_HOST =
+      Pattern.compile("(localhost|[0-9.]+|\\[[0-9a-fA-F:.]+])(:[0-9]+)?");
+
+  static User of(WebConsole.Request request, ServerConfig config) {
+    AuthConfig auth = config.auth();
+    List<Identity> identities = request.identities();
+    boolean signedIn = identities.stream().anyMatch(User::isVerified);
+    boolean addressSuffices =
+        SAFE_HOST.matcher(request.headers().getOrDefault("host", "")).matches()
+            && config.tls().clientCertificates() != Need.REQUIRED;
+    UserRole role = auth.roleOf(identities);
+    boolean mayView =
+        role.includes(UserRole.VIEWER)
+            && !auth.lacksIdentity(identities)
+            && (signedIn || addressSuffices);
+    boolean mayEdit = role.includes(UserRole.OPERATOR) || auth.trustsLocally(identities);
+    return new User(identities, role, mayView, mayView && mayEdit);
+  }
+
+  private static boolean isVerified(Identity identity) {
+    return Identity.VERIFIED_SCHEMES.contains(identity.scheme());
+  }
+
+  /** Returns the identities without the address. */
+  List<Identity> verified() {
+    return identities.stream().filter(User::isVerified).toList();
+  }
+
+  /** Whether an access control list gives this user a permission of {@link Acl}. */
+  boolean may(int permission, List<Acl> acl) {
+    return role == UserRole.ADMIN || Access.allows(acl, permission, identities);
+  }
+}

@@ -1,0 +1,183 @@
+package io.quorate.server.console;
+
+import io.quorate.data.OpResult;
+import io.quorate.data.ZnodePath;
+import io.quorate.data.ZnodeStat;
+import io.quorate.data.Zxid;
+import io.quorate.server.access.Access;
+import io.quorate.server.access.AclText;
+import io.quorate.server.session.SessionInfo;
+import io.quorate.server.statemachine.QuotaLimits;
+import io.quorate.server.tree.FoundZnode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** The tree: single znodes, pages of children, search, and the largest subtrees. */
+record Znodes(ReadableTree tree) {
+  private static final int PAGE_MAX = 100;
+  private static final int LARGEST_MAX = 30;
+
+  /**
+   * @param znodes in its subtree, with itself
+   * @param bytes of data in its subtree
+   * @param preview the beginning of its data; null if the user may not read it
+   */
+  record Row(
+      String path,
+      int children,
+      long znodes,
+      long bytes,
+      long modifiedMillis,
+      boolean ephemeral,
+      @Nullable String preview) {}
+
+  record Rows(List<Row> rows, boolean more) {}
+
+  /** The limits of the subtree at {@code path}, and what it uses. */
+  record Quota(String path, QuotaLimits limits, long znodes, long bytes) {}
+
+  record Stat(
+      String czxid,
+      String mzxid,
+      String pzxid,
+      long createdMillis,
+      int version,
+      int cversion,
+      int aversion,
+      long expiresAtMillis,
+      boolean container) {}
+
+  /**
+   * @param owner the session of an ephemeral znode
+   */
+  record Detail(
+      Row row,
+      Stat stat,
+      Value value,
+      List<String> acl,
+      List<Quota> quotas,
+      @Nullable String owner,
+      String ownerName) {}
+
+  Detail one(String path) {
+    FoundZnode znode = tree.require(path);
+    ZnodeStat stat = znode.stat();
+    SessionInfo owner = tree.session(znode.owner());
+    return new Detail(
+        row(path, znode),
+        new Stat(
+            Zxid.format(stat.czxid()),
+            Zxid.format(stat.mzxid()),
+            Zxid.format(stat.pzxid()),
+            stat.ctimeMillis(),
+            stat.version(),
+            stat.cversion(),
+            stat.aversion(),
+            stat.expiresAtMillis(),
+            znode.isContainer()),
+        Value.of(ReadableTree.dataOf(znode)),
+        Access.masked(znode.acl()).stream().map(AclText::of).toList(),
+        quotasAbove(path),
+        owner == null ? null : Zxid.format(owner.id()),
+        owner == null ? "" : owner.clientName());
+  }
+
+  private List<Quota> quotasAbove(String path) {
+    List<Quota> quotas = new ArrayList<>();
+    for (String root = path; !root.equals(ZnodePath.ROOT); root = ZnodePath.parent(root)) {
+      FoundZnode limits = tree.at("/zookeeper/quota" + root + "/zookeeper_limits");
+      FoundZnode subtree = tree.at(root);
+      if (limits != null && subtree != null) {
+        QuotaLimits parsed = QuotaLimits.parse(ReadableTree.dataOf(limits));
+        quotas.add(new Quota(root, parsed, subtree.descendants() + 1, subtree.subtreeBytes()));
+      }
+    }
+    return quotas;
+  }
+
+  /** Returns the children that begin with {@code prefix}, from the name {@code after} on. */
+  Rows children(Query query) {
+    String path = query.path();
+    FoundZnode parent = tree.require(path);
+    String prefix = query.text("prefix");
+    String after = query.text("after");
+    List<String> names = new ArrayList<>();
+    if (after.isEmpty()
+        && !prefix.isEmpty()
+        && !prefix.contains("/")
+        && tree.state().tree().exists(ZnodePath.child(path, prefix))) {
+      names.add(prefix);
+    }
+    OpResult.ChildNames page = parent.children(after.isEmpty() ? prefix : after, PAGE_MAX);
+    List<String> matching = page.names().stream().filter(name -> name.startsWith(prefix)).toList();
+    names.addAll(matching);
+    return new Rows(
+        names.stream().map(name -> child(ZnodePath.child(path, name))).toList(),
+        page.more() && matching.size() == page.names().size());
+  }
+
+  private Row child(String path) {
+    FoundZnode znode = tree.at(path);
+    return znode == null ? new Row(path, 0, 0, 0, 0, false, null) : row(path, znode);
+  }
+
+  /**
+   * Finds the znodes below a path whose name contains {@code q}, or whose path does if it has a
+   * slash.
+   */
+  Rows search(Query query) {
+    boolean inPath = query.text("q").contains("/");
+    List<Row> found = new ArrayList<>();
+    tree.walk(
+        query.path(),
+        (path, znode) -> {
+          if (found.size() <= PAGE_MAX && query.matches("q", inPath ? path : znode.name())) {
+            found.add(row(path, znode));
+          }
+          return found.size() <= PAGE_MAX;
+        });
+    return new Rows(found.subList(0, Math.min(found.size(), PAGE_MAX)), found.size() > PAGE_MAX);
+  }
+
+  /** Finds the largest subtrees below a path, by {@code bytes} or by their number of znodes. */
+  Rows largest(Query query) {
+    String root = query.path();
+    boolean byBytes = query.text("by").equals("bytes");
+    ToLongFunction<Row> size = byBytes ? Row::bytes : Row::znodes;
+    Comparator<Row> ascending = Comparator.comparingLong(size);
+    PriorityQueue<Row> largest = new PriorityQueue<>(ascending);
+    tree.walk(
+        root,
+        (path, znode) -> {
+          long own = byBytes ? znode.subtreeBytes() : znode.descendants();
+          if (own == 0
+              || (largest.size() == LARGEST_MAX && own <= size.applyAsLong(largest.element()))) {
+            return false; // its subtrees are smaller still
+          }
+          if (!path.equals(root)) {
+            largest.add(row(path, znode));
+          }
+          if (largest.size() > LARGEST_MAX) {
+            largest.remove();
+          }
+          return byBytes || znode.descendants() > znode.childCount();
+        });
+    return new Rows(
+        largest.stream().sorted(ascending.reversed().thenComparing(Row::path)).toList(), false);
+  }
+
+  private static Row row(String path, FoundZnode znode) {
+    return new Row(
+        path,
+        znode.childCount(),
+        znode.descendants() + 1,
+        znode.subtreeBytes(),
+        znode.stat().mtimeMillis(),
+        znode.owner() != 0,
+        Value.preview(ReadableTree.dataOf(znode)));
+  }
+}

@@ -1,0 +1,92 @@
+// The switch that enables editing, and the dialog that shows the difference before each change.
+import { call, fromBase64, now, shared, toBase64, update, useShared } from './api.js';
+import { Difference, clock, html, parentOf, to } from './parts.js';
+
+const { useEffect, useRef, useState } = preactHooks;
+
+const ANNOUNCEMENT_MILLIS = 6000;
+
+function announce(announcement) {
+  update({ announcement });
+  setTimeout(() => shared.announcement === announcement && update({ announcement: '' }), ANNOUNCEMENT_MILLIS);
+}
+
+export function EditingSwitch() {
+  const { me, editing } = useShared();
+  useEffect(() => {
+    const timer = editing && setTimeout(() => update({ editing: null }), editing.untilMillis - now());
+    return () => clearTimeout(timer);
+  }, [editing]);
+  async function enable() {
+    const { data, problem } = await call('editing', {});
+    if (problem) announce(problem);
+    else update({ editing: { permit: data.permit, untilMillis: now() + data.seconds * 1000 } });
+  }
+  if (!me.mayEdit) return null;
+  return editing
+    ? html`<button class="editing" onClick=${() => update({ editing: null })}>Stop editing (ends at ${clock(editing.untilMillis).slice(0, 5)})</button>`
+    : html`<button onClick=${enable}>Enable editing</button>`;
+}
+
+/**
+ * An edit is { title, action, path, data, asks }. With asks, the user first types the data, and
+ * the name of a new znode. The data is in Base64.
+ */
+export function EditDialog({ edit }) {
+  const dialog = useRef();
+  const [draft, setDraft] = useState({ name: '', text: edit.asks && edit.data ? fromBase64(edit.data) : '' });
+  const [previewed, setPreviewed] = useState();
+  const [problem, setProblem] = useState();
+  const [busy, setBusy] = useState(false);
+  const creates = edit.action === 'CREATE';
+
+  async function preview(event) {
+    event?.preventDefault();
+    const request = {
+      action: edit.action,
+      path: creates ? (edit.path === '/' ? '' : edit.path) + '/' + draft.name : edit.path,
+      data: edit.asks ? toBase64(draft.text) : edit.data,
+    };
+    const { data, problem } = await call('preview', request);
+    setProblem(problem);
+    setPreviewed(data && { ...request, ...data });
+  }
+
+  async function apply() {
+    const { difference, ...request } = previewed;
+    setBusy(true);
+    const { problem } = await call('edit', { ...request, permit: shared.editing?.permit });
+    setBusy(false);
+    setProblem(problem);
+    if (problem) return setPreviewed(null);
+    dialog.current.close();
+    announce(`Done: ${edit.title}, ${request.path}`);
+    if (edit.leaves) location.hash = to('tree', { path: parentOf(edit.path) });
+    update({ revision: shared.revision + 1 });
+  }
+
+  useEffect(() => {
+    dialog.current.showModal();
+    if (!edit.asks) preview();
+  }, []);
+  useEffect(() => dialog.current.querySelector('input, textarea, pre, button').focus(), [previewed]);
+
+  const cancel = html`<button type="button" onClick=${() => dialog.current.close()}>Cancel</button>`;
+  const typed = (field) => (event) => setDraft({ ...draft, [field]: event.target.value });
+  return html`<dialog ref=${dialog} aria-labelledby="edit-title" onClose=${() => update({ edit: null })}>
+    <h2 id="edit-title">${edit.title} <span class="path">${previewed?.path ?? edit.path}</span></h2>
+    ${problem && html`<p class="problem" role="alert">${problem}</p>`}
+    ${previewed
+      ? html`<${Difference} lines=${previewed.difference} />
+          <p class="buttons">
+            ${cancel}
+            ${edit.asks && html`<button onClick=${() => setPreviewed(null)}>Back</button>`}
+            <button class="primary" disabled=${busy} onClick=${apply}>Apply</button>
+          </p>`
+      : html`<form class="stacked" onSubmit=${preview}>
+          ${creates && html`<label>Name <input required value=${draft.name} onInput=${typed('name')} /></label>`}
+          ${edit.asks && html`<label>Data <textarea rows="12" spellcheck=${false} value=${draft.text} onInput=${typed('text')} /></label>`}
+          <p class="buttons">${cancel}<button class="primary">Show the difference</button></p>
+        </form>`}
+  </dialog>`;
+}

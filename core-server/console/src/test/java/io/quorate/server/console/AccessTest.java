@@ -1,0 +1,149 @@
+package io.quorate.server.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.CreateOptions;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.WatchScope;
+import io.quorate.data.CreateMode;
+import io.quorate.data.Credential;
+import io.quorate.data.Zxid;
+import io.quorate.server.access.AclText;
+import io.quorate.server.security.Users;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Goal: the console gives nobody more rights than a client with the same identities has. */
+class AccessTest extends ConsoleFixture {
+  private void startWithUsers(Object... more) throws IOException {
+    Path users = directory.resolve("users");
+    Files.write(
+        users,
+        Stream.of("vera", "otto", "ada")
+            .map(name -> Users.passwordLine(name, "secret", 1_000))
+            .toList());
+    Stream<Object> settings =
+        Stream.of(
+            "auth.users.file", users, "auth.operators", "user:otto", "auth.admins", "user:ada");
+    start(1, Stream.concat(settings, Stream.of(more)).toArray());
+  }
+
+  private void signIn(String user, String password) {
+    headers =
+        "Host: quorate.example\r\nAuthorization: Basic "
+            + Base64.getEncoder().encodeToString(bytes(user + ":" + password))
+            + "\r\n";
+  }
+
+  private QuorateClient admin() {
+    return connect(
+            QuorateClient.builder(addressOf(1))
+                .credential(Credential.PASSWORD, bytes("ada:secret")))
+        .client();
+  }
+
+  private static CreateOptions acl(CreateMode mode, String acl) {
+    return new CreateOptions(mode, AclText.parse(acl), Duration.ZERO, Duration.ZERO);
+  }
+
+  @Test
+  void pagesOfOtherSites_getNothing() {
+    start(1);
+    assertThat(request("znode", null).status()).isEqualTo(200);
+    assertThat(send("POST /console/api/editing", "Content-Type: text/plain\r\n", "{}").status())
+        .isEqualTo(415);
+    assertThat(send("GET /console/api/znode", "Sec-Fetch-Site: cross-site\r\n", "").status())
+        .isEqualTo(403);
+
+    headers = "Host: rebound.example\r\n";
+    assertThat(request("znode", null).status()).isEqualTo(403);
+  }
+
+  @Test
+  void requiredIdentity_isRequiredOnLoopbackToo() throws IOException {
+    startWithUsers("auth.required", "on");
+    assertThat(get("me").path("mayView").asBoolean()).isFalse();
+    assertThat(request("znode", null).status()).isEqualTo(403);
+    signIn("vera", "wrong");
+    assertThat(request("znode", null).status()).isEqualTo(403);
+    signIn("vera", "secret");
+    assertThat(request("znode", null).status()).isEqualTo(200);
+  }
+
+  @Test
+  void unreadableZnodes_appearInNoView() throws Exception {
+    startWithUsers();
+    QuorateClient admin = admin();
+    admin.create("/vault", bytes("hush"), acl(CreateMode.PERSISTENT, "user:otto:cdrwa"));
+    admin.create("/vault/hush", bytes("hush"), acl(CreateMode.EPHEMERAL, "user:otto:r"));
+    admin.create(
+        "/vault/lock-", bytes("hush"), acl(CreateMode.EPHEMERAL_SEQUENTIAL, "user:otto:r"));
+    admin.watch("/vault/hush-later", WatchScope.ZNODE, event -> {}).await();
+    admin.create("/leaked", bytes("hush"));
+    admin.setAcl("/leaked", AclText.parse("user:otto:r"), -1);
+    String zxid = Zxid.format(admin.get("/vault").stat().czxid());
+    List<String> views =
+        List.of(
+            "znode?path=/vault",
+            "children",
+            "children?path=/vault",
+            "search?q=u",
+            "largest?by=bytes",
+            "recipes",
+            "recipe?path=/vault",
+            "changes",
+            "change?path=/vault&zxid=" + zxid,
+            "session?id=" + get("sessions").at("/sessions/0/id").asText());
+
+    signIn("vera", "secret");
+    assertThat(views).noneMatch(view -> request(view, null).body().contains("hush"));
+    signIn("otto", "secret");
+    assertThat(views).allMatch(view -> request(view, null).body().contains("hush"));
+  }
+
+  @Test
+  void edit_needsTheRoleAndThePermission() throws Exception {
+    Path audit = directory.resolve("audit.log");
+    startWithUsers("audit.file", audit);
+    admin().create("/open", bytes("a"));
+    admin().create("/fixed", bytes("a"), acl(CreateMode.PERSISTENT, "world:anyone:r"));
+
+    assertThat(request("editing", Map.of()).status()).isEqualTo(403);
+    signIn("vera", "secret");
+    assertThat(request("editing", Map.of()).status()).isEqualTo(403);
+    signIn("otto", "secret");
+    assertThat(edit("SET", "/fixed", "b")).contains("/fixed");
+    assertThat(edit("SET", "/open", "b")).isEmpty();
+    assertThat(admin().get("/fixed").data()).isEqualTo(bytes("a"));
+    signIn("ada", "secret");
+    assertThat(edit("SET", "/fixed", "c")).isEmpty();
+
+    stop();
+    assertThat(Files.readAllLines(audit))
+        .anyMatch(
+            line -> line.matches(".*user:otto.*\"set\",\"path\":\"/open\",\"result\":\"ok.*"));
+  }
+
+  @Test
+  void edit_needsAFreshPreviewAndAFreshPermit() throws InterruptedException {
+    start(1);
+    QuorateClient client = connect("app").client();
+    client.create("/a", bytes("seen"));
+    Map<String, Object> edit = previewed("SET", "/a", "mine");
+    client.set("/a", bytes("newer"));
+    assertThat(request("edit", edit).problem()).contains("has changed since the preview");
+
+    edit = previewed("DELETE", "/a", "");
+    skippedNanos.set(TimeUnit.MINUTES.toNanos(11));
+    assertThat(request("edit", edit).problem()).contains("Editing is not enabled");
+    assertThat(get("znode?path=/a").at("/value/text").asText()).isEqualTo("newer");
+  }
+}

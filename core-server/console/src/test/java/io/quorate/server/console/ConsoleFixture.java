@@ -1,0 +1,196 @@
+package io.quorate.server.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.Quorate;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateClientBuilder;
+import io.quorate.server.QuorateServer;
+import io.quorate.server.ServerOptions;
+import io.quorate.server.base.NodeClock;
+import io.quorate.server.config.ServerConfig;
+import io.quorate.server.embedded.FreePorts;
+import io.quorate.server.status.NodeObserver;
+import io.quorate.server.transport.Await;
+import io.quorate.server.zookeeper.ZooKeeperProtocol;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real servers with consoles, and the requests that a browser would send to the first one. */
+abstract class ConsoleFixture {
+  @TempDir Path directory = Path.of("");
+
+  final List<QuorateServer> servers = new ArrayList<>();
+  final List<AutoCloseable> clients = new ArrayList<>();
+  private final List<String> faults = new CopyOnWriteArrayList<>();
+  final AtomicLong skippedNanos = new AtomicLong();
+
+  /** Further header lines of each request. */
+  String headers = "Host: localhost\r\n";
+
+  record Reply(int status, String body) {
+    JsonNode json() {
+      return Json.read(body.getBytes(UTF_8), JsonNode.class);
+    }
+
+    String problem() {
+      return json().path("problem").asText("");
+    }
+  }
+
+  void start(int count, Object... settings) {
+    List<Integer> ports = FreePorts.find(count);
+    String members =
+        IntStream.rangeClosed(1, count)
+            .mapToObj(id -> id + "@127.0.0.1:" + ports.get(id - 1))
+            .collect(Collectors.joining(","));
+    NodeClock clock =
+        new NodeClock() {
+          @Override
+          public long monotonicNanos() {
+            return System.nanoTime() + skippedNanos.get();
+          }
+
+          @Override
+          public long wallMillis() {
+            return System.currentTimeMillis();
+          }
+        };
+    for (int id = 1; id <= count; id++) {
+      ServerConfig config =
+          ServerConfig.of(
+                  "server.id",
+                  id,
+                  "data.dir",
+                  directory.resolve("server-" + id),
+                  "peer.port",
+                  ports.get(id - 1),
+                  "client.port",
+                  0,
+                  "admin.port",
+                  0,
+                  "ensemble.servers",
+                  members)
+              .with(settings);
+      servers.add(
+          QuorateServer.start(
+              config,
+              new ServerOptions(
+                  ZooKeeperProtocol::new,
+                  (where, cause) -> faults.add(where + ": " + cause),
+                  new SimpleMeterRegistry(),
+                  new NodeObserver() {},
+                  UnaryOperator.identity(),
+                  clock,
+                  true)));
+      Console.attachTo(servers.get(id - 1));
+    }
+    Await.until("all servers to serve", () -> servers.stream().allMatch(QuorateServer::serves));
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    for (AutoCloseable client : clients) {
+      client.close();
+    }
+    servers.forEach(QuorateServer::close);
+    assertThat(faults).isEmpty();
+  }
+
+  String addressOf(int server) {
+    return "127.0.0.1:" + servers.get(server - 1).clientAddress().getPort();
+  }
+
+  Quorate connect(String name) {
+    return connect(QuorateClient.builder(addressOf(1)).clientName(name));
+  }
+
+  Quorate connect(QuorateClientBuilder builder) {
+    Quorate quorate = Quorate.on(builder.build());
+    clients.add(quorate);
+    return quorate;
+  }
+
+  /** Returns the data of a request that must succeed. */
+  JsonNode get(String method) {
+    return dataOf(request(method, null));
+  }
+
+  JsonNode post(String method, Map<String, ?> body) {
+    return dataOf(request(method, body));
+  }
+
+  private static JsonNode dataOf(Reply reply) {
+    assertThat(reply.problem()).isEmpty();
+    return reply.json().path("data");
+  }
+
+  Reply request(String method, @Nullable Map<String, ?> body) {
+    String target = "/console/api/" + method;
+    return body == null
+        ? send("GET " + target, "", "")
+        : send(
+            "POST " + target,
+            "Content-Type: application/json\r\n",
+            new String(Json.write(body), UTF_8));
+  }
+
+  /** Uses a socket, because HTTP clients do not let a test choose the host header. */
+  Reply send(String line, String moreHeaders, String body) {
+    InetSocketAddress admin = Objects.requireNonNull(servers.get(0).adminAddress());
+    try (Socket socket = new Socket(admin.getAddress(), admin.getPort())) {
+      String length = "Content-Length: " + body.getBytes(UTF_8).length + "\r\n\r\n";
+      socket
+          .getOutputStream()
+          .write((line + " HTTP/1.1\r\n" + headers + moreHeaders + length + body).getBytes(UTF_8));
+      String[] parts =
+          new String(socket.getInputStream().readAllBytes(), UTF_8).split("\r\n\r\n", 2);
+      return new Reply(Integer.parseInt(parts[0].split(" ", 3)[1]), parts[1]);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Previews an edit and applies it. Returns the problem; empty if there is none. */
+  String edit(String action, String path, String data) {
+    return request("edit", previewed(action, path, data)).problem();
+  }
+
+  Map<String, Object> previewed(String action, String path, String data) {
+    Map<String, Object> edit =
+        new HashMap<>(Map.of("action", action, "path", path, "data", bytes(data)));
+    edit.put("mzxid", post("preview", edit).path("mzxid").asText());
+    edit.put("permit", post("editing", Map.of()).path("permit").asText());
+    return edit;
+  }
+
+  /** Returns one field of each element of an array, such as {@code /owner/name}. */
+  static List<String> each(JsonNode array, String pointer) {
+    List<String> texts = new ArrayList<>();
+    array.forEach(element -> texts.add(element.at(pointer).asText()));
+    return texts;
+  }
+
+  static byte[] bytes(String text) {
+    return text.getBytes(UTF_8);
+  }
+}

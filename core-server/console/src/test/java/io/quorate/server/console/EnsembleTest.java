@@ -1,0 +1,144 @@
+package io.quorate.server.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.WatchScope;
+import io.quorate.data.CreateMode;
+import io.quorate.protocol.message.ServerMessage;
+import io.quorate.server.transport.Await;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.retry.RetryOneTime;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Goal: the console of one server shows the health and the sessions of all servers. */
+class EnsembleTest extends ConsoleFixture {
+  @Test
+  void overview_namesTheServerThatIsGone() {
+    start(3);
+    Await.until(
+        "three reports",
+        () -> !each(get("overview").path("servers"), "/report/release").contains(""));
+    assertThat(get("overview").path("summary").asText()).isEqualTo("All 3 servers agree.");
+    assertThat(get("overview").path("electionMillis").asLong()).isPositive();
+
+    servers.get(2).kill();
+
+    Await.until("a warning", () -> get("overview").path("summary").asText().startsWith("2 of 3"));
+    assertThat(each(get("overview").path("warnings"), "/text"))
+        .anyMatch(text -> text.startsWith("Server 3 has no connection"));
+  }
+
+  @Test
+  void sessionsOfOtherServers_showTheirConnectionsAndWatches() throws Exception {
+    start(3);
+    QuorateClient reader =
+        connect(QuorateClient.builder(addressOf(3)).clientName("reader")).client();
+    reader.create("/a", bytes(""));
+    reader.create("/a/own", bytes(""), CreateMode.EPHEMERAL);
+    reader.watch("/a", WatchScope.RECURSIVE, event -> {}).await();
+    for (int pid = 1; pid <= 3; pid++) {
+      connect(QuorateClient.builder(addressOf(pid)).clientName("batch pid " + pid)).client().sync();
+    }
+    CuratorFramework curator = CuratorFrameworkFactory.newClient(addressOf(2), new RetryOneTime(1));
+    clients.add(curator);
+    curator.start();
+    new InterProcessMutex(curator, "/mutex").acquire();
+    connect("last").client().sync();
+
+    JsonNode groups = get("sessions").path("clients");
+    assertThat(groups.get(0).toString())
+        .contains("\"name\":\"batch\"", "\"sessions\":3", "127.0.0.1");
+    assertThat(each(groups, "/protocol")).containsOnlyOnce("ZooKeeper");
+    String id = get("sessions?q=READER").at("/sessions/0/id").asText();
+    JsonNode session = get("session?id=" + id);
+    assertThat(session.at("/session/connection/server").asInt()).isEqualTo(3);
+    assertThat(each(session.path("watches"), "")).containsExactly("/a");
+    assertThat(each(session.path("owned"), "/path")).containsExactly("/a/own");
+    assertThat(each(get("watchers?path=/a/own"), "/id")).containsExactly(id);
+    String holder = get("recipe?path=/mutex").at("/lines/0/requests/0/owner/session").asText();
+    assertThat(get("session?id=" + holder).at("/owned/0/role").asText()).isEqualTo("holds");
+  }
+
+  @Test
+  void withoutAQuorum_theTreeCanStillBeRead() throws InterruptedException {
+    start(3);
+    try (QuorateClient client = QuorateClient.connect(addressOf(1))) {
+      client.create("/a", bytes("kept"));
+    }
+    servers.get(1).kill();
+    servers.get(2).kill();
+
+    Await.until("no leader", () -> get("overview").path("leader").asInt() == 0);
+    assertThat(get("znode?path=/a").at("/value/text").asText()).isEqualTo("kept");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, 900, 0.1, its disk needs 900 ms",
+    "4000, 900, 0.1, its process was paused for 4000 ms",
+    "0, 2, 0.99, it has no CPU time",
+    "0, 2, 0.1, the writes reach it too slowly"
+  })
+  void lag_hasACause(long pauseMillis, float syncMillis, float busy, String cause) {
+    ServerMessage.Status status =
+        new ServerMessage.Status(
+            0,
+            2,
+            "follower",
+            1,
+            1,
+            true,
+            5,
+            5,
+            0,
+            0,
+            0,
+            0,
+            0,
+            0,
+            5,
+            90,
+            85,
+            2500,
+            0,
+            0,
+            0,
+            1,
+            1,
+            "",
+            "",
+            List.of());
+    Vitals.Sample sample = new Vitals.Sample(0, 0, 0, null, null, syncMillis, busy, pauseMillis);
+    Report report = new Report(status, "", 0, 0, 0, "", null, 0, List.of(sample));
+
+    assertThat(new Diagnosis(2, report, null, status).warnings())
+        .singleElement()
+        .extracting(Diagnosis.Warning::text)
+        .asString()
+        .startsWith("Server 2 lags by 2.5 s, because " + cause);
+  }
+
+  @Test
+  void everyFileOfThePage_isServed() {
+    start(1);
+    List<String> files =
+        Pattern.compile("(?:src|href)=\"([^\"]+)\"")
+            .matcher(send("GET /", "", "").body())
+            .results()
+            .map(file -> file.group(1))
+            .toList();
+
+    assertThat(files)
+        .hasSizeGreaterThan(5)
+        .allMatch(file -> send("GET /" + file, "", "").status() == 200);
+    assertThat(send("GET /console/../Console.class", "", "").status()).isEqualTo(404);
+  }
+}

@@ -1,0 +1,156 @@
+package io.quorate.server.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.Quorate;
+import io.quorate.data.Zxid;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.Decision;
+import io.quorate.recipes.Grant;
+import io.quorate.recipes.LockPolicy;
+import io.quorate.recipes.config.Config;
+import io.quorate.recipes.discovery.Health;
+import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.lock.Acquirable;
+import io.quorate.recipes.lock.DistributedReadWriteLock;
+import io.quorate.recipes.queue.WorkQueue;
+import io.quorate.server.transport.Await;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Goal: the console shows what the real recipes do, and its repairs work with them. */
+class RecipesTest extends ConsoleFixture {
+  private static final Codec<String> TEXT =
+      Codec.of("a text", ConsoleFixture::bytes, bytes -> new String(bytes, UTF_8));
+
+  @BeforeEach
+  void start() {
+    start(1);
+  }
+
+  private JsonNode requests(String path) {
+    return get("recipe?path=" + path).at("/lines/0/requests");
+  }
+
+  private <G extends AutoCloseable> CompletableFuture<G> enqueue(String path, Acquirable<G> lock) {
+    int before = requests(path).size();
+    CompletableFuture<G> grant = lock.acquireAsync();
+    Await.until("the request", () -> requests(path).size() > before);
+    return grant;
+  }
+
+  @Test
+  void lock_showsItsHolderAndItsPast() {
+    Quorate first = connect("first");
+    Grant earlier = enqueue("/l", first.lock("/l")).join();
+    CompletableFuture<Grant> second = enqueue("/l", connect("second").lock("/l"));
+    var unused = enqueue("/l", connect("third").lock("/l"));
+    assertThat(each(requests("/l"), "/owner/name")).containsExactly("first", "second", "third");
+    assertThat(each(requests("/l"), "/holds")).containsExactly("true", "false", "false");
+    assertThat(each(get("contention"), "")).containsExactly("/l");
+
+    first.close();
+    long token = second.join().fencingToken();
+
+    JsonNode spans = get("recipes").at("/timeline/rows/0/spans");
+    assertThat(each(spans, "/owner/name")).containsExactly("second", "first");
+    assertThat(each(spans, "/owner/token"))
+        .containsExactly(Zxid.format(token), Zxid.format(earlier.fencingToken()));
+    assertThat(spans.at("/0/toMillis").asLong()).isZero();
+    assertThat(requests("/l").at("/0/heldSinceMillis"))
+        .isEqualTo(spans.at("/1/toMillis"))
+        .isEqualTo(spans.at("/0/fromMillis"));
+    assertThat(get("recipes").at("/timeline/elections/0/text").asText())
+        .startsWith("server 1 leads");
+  }
+
+  @Test
+  void lockWithAPolicy_showsItsWaiters() {
+    LockPolicy inOrder =
+        (own, all) -> all.get(0).equals(own) ? Decision.grant() : Decision.waitFor(all.get(0));
+    enqueue("/l", connect("first").lock("/l").policy(inOrder)).join();
+    var unused = enqueue("/l", connect("second").lock("/l").policy(inOrder));
+
+    Await.until(
+        "one holder, one waiter",
+        () -> each(requests("/l"), "/holds").equals(List.of("true", "false")));
+    assertThat(each(get("contention"), "")).containsExactly("/l");
+  }
+
+  @Test
+  void sharedLocks_haveSeveralHolders() {
+    Quorate quorate = connect("app");
+    DistributedReadWriteLock lock = quorate.readWriteLock("/rw");
+    for (Acquirable<?> each :
+        List.of(lock.readLock(), lock.readLock(), lock.writeLock(), lock.readLock())) {
+      var unused = enqueue("/rw", each);
+    }
+    for (int i = 0; i < 3; i++) {
+      var unused = quorate.semaphore("/s", 2).acquireAsync();
+    }
+    Await.until("three requests", () -> requests("/s").size() == 3);
+
+    assertThat(each(requests("/rw"), "/holds")).containsExactly("true", "true", "false", "false");
+    assertThat(each(requests("/s"), "/holds")).containsExactly("true", "true", "false");
+  }
+
+  @Test
+  void leadersAndServices_areFound() throws InterruptedException {
+    Quorate quorate = connect("app");
+    quorate.leader("/deep/down/election", "a").start().await(Duration.ofSeconds(30));
+    quorate.leader("/deep/down/election", "b").start();
+    quorate
+        .register("pay", Instance.at("10.0.0.7", 80).health(Health.DEGRADED))
+        .start()
+        .await(Duration.ofSeconds(30));
+    Await.until("a candidate", () -> requests("/deep/down/election").size() == 2);
+
+    assertThat(each(get("recipes").path("lines"), "/kind")).containsExactly("ELECTION");
+    assertThat(get("recipes").at("/services/0/instances/0/instance/health").asText())
+        .isEqualTo("DEGRADED");
+    assertThat(get("contention")).isEmpty();
+    assertThat(get("recipes?q=pay").path("lines")).isEmpty();
+  }
+
+  @Test
+  void deadLetter_canBeRequeued() throws InterruptedException {
+    WorkQueue<String> queue = connect("app").queue("/q", TEXT).maxAttempts(1);
+    queue.put("poison");
+    Objects.requireNonNull(queue.poll(Duration.ofSeconds(30))).retry("no address");
+    queue.priority(1).put("oldest");
+    queue.priority(1).put("newer");
+    JsonNode shown = get("recipe?path=/q").at("/queues/0");
+    assertThat(shown.path("ready").asInt()).isEqualTo(2);
+    assertThat(shown.at("/oldest/preview").asText()).isEqualTo("oldest");
+    assertThat(shown.at("/deadLetters/0/reason").asText()).contains("no address");
+
+    assertThat(edit("REQUEUE", shown.at("/deadLetters/0/path").asText(), "")).isEmpty();
+
+    assertThat(queue.deadLetters()).isEmpty();
+    assertThat(Objects.requireNonNull(queue.poll(Duration.ofSeconds(30))).value())
+        .isEqualTo("poison");
+  }
+
+  @Test
+  void configuration_keepsItsHistoryWhenItIsEdited() throws InterruptedException {
+    Config<String> config = connect("app").config("/app/limits", TEXT).history(5);
+    config.set("{\"a\":1,\"b\":2}");
+    config.set("{\"a\":1,\"b\":3}");
+    assertThat(each(get("recipes").path("configs"), "/path")).containsExactly("/app/limits");
+
+    assertThat(edit("SET", "/app/limits", "{\"a\":4,\"b\":3}")).isEmpty();
+    assertThat(edit("SET", "/app/limits", "{}")).isEmpty();
+
+    assertThat(config.versions()).containsExactly(0L, 1L, 2L);
+    JsonNode versions = get("recipe?path=/app/limits").at("/configs/0/versions");
+    assertThat(each(versions, "/version")).containsExactly("3", "2", "1", "0");
+    assertThat(each(versions.at("/2/difference"), ""))
+        .contains("   \"a\": 1,", "-  \"b\": 2", "+  \"b\": 3");
+  }
+}

@@ -1,0 +1,147 @@
+package io.quorate.server.audit;
+
+import io.quorate.data.Acl;
+import io.quorate.data.Identity;
+import io.quorate.server.base.ByteReader;
+import io.quorate.server.base.ByteWriter;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One operation in the journal.
+ *
+ * @param timeMillis since 1970; from the leader's clock for a replicated operation
+ * @param zxid of a replicated operation; otherwise the last applied zxid
+ * @param path empty if the operation has none
+ * @param acl empty unless the operation sets one; without the hashes of passwords
+ * @param result {@code ok}, or the error in lower case
+ * @param detail a text for people; may be empty
+ * @param change null unless the operation has changed a znode
+ */
+public record JournalEntry(
+    long timeMillis,
+    long zxid,
+    Actor actor,
+    String operation,
+    String path,
+    List<Acl> acl,
+    String result,
+    String detail,
+    @Nullable Change change) {
+  /** The operation of an entry that stands for missing entries. */
+  public static final String GAP = "gap";
+
+  /** The operation of the first entry of a new leader. */
+  public static final String ELECTION = "election";
+
+  /** Longer values are not kept. */
+  public static final int VALUE_BYTES_MAX = 32 << 10;
+
+  // A request may have a megabyte of path or list, even if it fails.
+  private static final int TEXT_CHARS_MAX = 1 << 10;
+  private static final int ID_CHARS_MAX = 256;
+  private static final int ACL_ENTRIES_MAX = 16;
+  private static final int READERS_MAX = 64;
+
+  /**
+   * The data of a znode before and after an operation. A value is null if it was not kept.
+   *
+   * @param readers the access control list of the znode. A very long list loses entries, so it
+   *     never allows more than the original
+   */
+  public record Change(List<Acl> readers, byte @Nullable [] before, byte @Nullable [] after) {
+    public Change {
+      if (!readers.equals(Acl.OPEN)) {
+        readers =
+            readers.stream()
+                .filter(entry -> entry.allows(Acl.READ))
+                .filter(entry -> entry.identity().text().length() <= ID_CHARS_MAX)
+                .limit(READERS_MAX)
+                .toList();
+      }
+    }
+  }
+
+  public JournalEntry {
+    if (path.length() > TEXT_CHARS_MAX || acl.size() > ACL_ENTRIES_MAX) {
+      detail =
+          "shortened from %d characters of path and %d entries of acl"
+              .formatted(path.length(), acl.size());
+    }
+    path = shortened(path, TEXT_CHARS_MAX);
+    detail = shortened(detail, TEXT_CHARS_MAX);
+    if (!acl.isEmpty()) {
+      acl = acl.stream().limit(ACL_ENTRIES_MAX).map(JournalEntry::shortened).toList();
+    }
+  }
+
+  /** Returns an entry about the ensemble, without a client and a znode. */
+  static JournalEntry ofEnsemble(long timeMillis, long zxid, String operation, String detail) {
+    return new JournalEntry(
+        timeMillis, zxid, Actor.ENSEMBLE, operation, "", List.of(), "", detail, null);
+  }
+
+  private static String shortened(String text, int charsMax) {
+    return text.substring(0, Math.min(text.length(), charsMax));
+  }
+
+  /** Also removes the hash of a password. */
+  private static Acl shortened(Acl entry) {
+    String[] parts = shortened(entry.identity().masked().text(), ID_CHARS_MAX).split(":", 2);
+    return new Acl(entry.permissions(), new Identity(parts[0], parts.length < 2 ? "" : parts[1]));
+  }
+
+  // ---- the form in memory, which begins with the path
+
+  void write(ByteWriter out) {
+    out.putString(path).putLong(timeMillis).putLong(zxid);
+    out.putLong(actor.sessionId()).putString(actor.clientName()).putString(actor.address());
+    out.putList(actor.identities(), out::putString).putString(operation);
+    write(acl, out);
+    out.putString(result).putString(detail).putBoolean(change != null);
+    if (change != null) {
+      write(change.readers(), out);
+      out.putBytes(change.before()).putBytes(change.after());
+    }
+  }
+
+  private static void write(List<Acl> acl, ByteWriter out) {
+    boolean open = acl.equals(Acl.OPEN);
+    out.putBoolean(open);
+    if (!open) {
+      out.putList(
+          acl,
+          entry ->
+              out.putInt(entry.permissions())
+                  .putString(entry.identity().scheme())
+                  .putString(entry.identity().id()));
+    }
+  }
+
+  /** Reads the rest of an entry after its path. */
+  static JournalEntry read(String path, ByteReader in) {
+    return new JournalEntry(
+        in.readLong(),
+        in.readLong(),
+        new Actor(
+            in.readLong(),
+            in.readString(),
+            in.readString(),
+            in.readList(1, ByteReader::readString)),
+        in.readString(),
+        path,
+        readAcl(in),
+        in.readString(),
+        in.readString(),
+        in.readBoolean()
+            ? new Change(readAcl(in), in.readBytesOrNull(), in.readBytesOrNull())
+            : null);
+  }
+
+  private static List<Acl> readAcl(ByteReader in) {
+    return in.readBoolean()
+        ? Acl.OPEN
+        : in.readList(
+            1, one -> new Acl(one.readInt(), new Identity(one.readString(), one.readString())));
+  }
+}

@@ -1,0 +1,428 @@
+package io.quorate.server.audit;
+
+import io.quorate.data.Acl;
+import io.quorate.data.ErrorCode;
+import io.quorate.data.Identity;
+import io.quorate.data.OpResult;
+import io.quorate.data.WatchEvent;
+import io.quorate.data.WriteOp;
+import io.quorate.data.ZnodePath;
+import io.quorate.data.Zxid;
+import io.quorate.protocol.LogLimit;
+import io.quorate.protocol.message.ClientMessage;
+import io.quorate.server.audit.AuditLine.Position;
+import io.quorate.server.base.NodeClock;
+import io.quorate.server.config.AuditConfig;
+import io.quorate.server.config.AuthConfig;
+import io.quorate.server.config.ServerConfig;
+import io.quorate.server.replication.EntryKind;
+import io.quorate.server.replication.EpochRecord;
+import io.quorate.server.replication.LogEntry;
+import io.quorate.server.replication.ReplicaStatus;
+import io.quorate.server.session.SessionInfo;
+import io.quorate.server.statemachine.ApplyResult;
+import io.quorate.server.statemachine.Caller;
+import io.quorate.server.statemachine.Command;
+import io.quorate.server.statemachine.StateMachine;
+import io.quorate.server.status.NodeObserver;
+import io.quorate.server.tree.FoundZnode;
+import io.quorate.server.tree.ZnodeChange;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns what a server does into entries of the journal, and selects those for the audit log.
+ *
+ * <p>Writes are recorded when they are applied, so every server has the writes of all clients. A
+ * client cannot hide a write by closing its connection before the answer. Reads and logins appear
+ * only at the client's own server.
+ */
+public final class JournalRecorder implements NodeObserver, AutoCloseable {
+  private static final String OK = "ok";
+  private static final byte[] NO_DATA = {};
+
+  /** Limits the old values of one transaction, so that it cannot push unread entries out. */
+  private static final int OLD_VALUES_BYTES_MAX = 4 * JournalEntry.VALUE_BYTES_MAX;
+
+  private final AuditConfig config;
+  private final AuthConfig auth;
+  private final NodeClock clock;
+  private final Journal journal;
+  private final @Nullable AuditFile file;
+
+  /** Strangers must not rotate the history away by connecting again and again. */
+  private final LogLimit strangerLimit = new LogLimit(100, TimeUnit.MINUTES.toNanos(1));
+
+  /** The newest audited command. After a restart, it is ahead of {@link #recorded} for a while. */
+  private volatile Position audited;
+
+  private volatile @Nullable JournalEntry lastElection;
+
+  // Confined to the node thread.
+  private Position recorded = Position.START;
+  private String electionCause = "";
+  private boolean hadLeader;
+
+  // What the present command is about to change.
+  private String clientName = "";
+  private final List<JournalEntry.@Nullable Change> oldZnodes = new ArrayList<>();
+
+  /**
+   * Also begins the audit log, if the configuration names a file.
+   *
+   * @throws java.io.UncheckedIOException if the file cannot be written
+   */
+  public JournalRecorder(ServerConfig server, NodeClock clock) {
+    this.config = server.audit();
+    this.auth = server.auth();
+    this.clock = clock;
+    journal = new Journal(server.withinBudget(config.journalBytesMax()));
+    Path path = config.file();
+    file =
+        path == null
+            ? null
+            : new AuditFile(path, config, journal, "quorate-" + server.serverId() + "-audit");
+    audited = file == null ? Position.START : file.last();
+  }
+
+  public Journal journal() {
+    return journal;
+  }
+
+  /** Returns the newest election since the start or the last snapshot; null if there is none. */
+  public @Nullable JournalEntry lastElection() {
+    return lastElection;
+  }
+
+  /** Returns the number of lines that the audit log has lost since the start. Thread-safe. */
+  public long lostLines() {
+    return file == null ? 0 : file.lostLines();
+  }
+
+  // ---- from the replicated log
+
+  @Override
+  public void commandApplying(Command command, StateMachine state) {
+    SessionInfo session = state.session(sessionOf(command));
+    clientName = session == null ? "" : session.clientName();
+    oldZnodes.clear();
+    if (command instanceof Command.Write write) {
+      int bytesLeft = OLD_VALUES_BYTES_MAX;
+      for (WriteOp op : operationsOf(write)) {
+        FoundZnode znode =
+            op instanceof WriteOp.Create || reads(op) ? null : state.znode(op.path());
+        byte[] data = null;
+        if (znode != null && (op instanceof WriteOp.SetData || op instanceof WriteOp.Delete)) {
+          int bytes = znode.stat().dataLength();
+          if (bytes <= Math.min(bytesLeft, JournalEntry.VALUE_BYTES_MAX)) {
+            data = kept(znode.data().data());
+            bytesLeft -= bytes;
+          }
+        }
+        oldZnodes.add(znode == null ? null : new JournalEntry.Change(znode.acl(), data, null));
+      }
+    }
+  }
+
+  @Override
+  public void commandApplied(long zxid, long timeMillis, Command command, ApplyResult result) {
+    Position position = new Position(timeMillis, zxid);
+    if (!position.isAfter(recorded)) {
+      return; // the server rebuilds its state
+    }
+    recorded = position;
+    List<Identity> identities =
+        command instanceof Command.Write write ? write.identities() : List.of();
+    Source source =
+        new Source(
+            Actor.of(sessionOf(command), clientName, identities),
+            position,
+            file != null && position.isAfter(audited) && !isExcluded(identities));
+    if (file != null && position.isAfter(audited)) {
+      audited = position;
+    }
+    if (command instanceof Command.Write write) {
+      if (result.answerZxid() == zxid) { // otherwise the client has repeated it
+        recordWrite(source, operationsOf(write), result);
+      }
+    } else if (command instanceof Command.RefusedWrite refused) {
+      record(source, "write", "", List.of(), name(refused.code()), "refused before the log", null);
+    } else if (command instanceof Command.CloseSession) {
+      recordSessionEnd(source, "closeSession", result);
+    } else if (command instanceof Command.ExpireSession) {
+      recordSessionEnd(source, "expireSession", result);
+    } else if (command instanceof Command.Sweep) {
+      recordDeletions(source, result, "expired, or an empty container");
+    }
+  }
+
+  private static long sessionOf(Command command) {
+    if (command instanceof Command.Write write) {
+      return write.sessionId();
+    } else if (command instanceof Command.RefusedWrite refused) {
+      return refused.sessionId();
+    } else if (command instanceof Command.CloseSession close) {
+      return close.sessionId();
+    }
+    return command instanceof Command.ExpireSession expire ? expire.sessionId() : 0;
+  }
+
+  private static List<WriteOp> operationsOf(Command.Write write) {
+    return write.op() instanceof WriteOp.Multi multi ? multi.ops() : List.of(write.op());
+  }
+
+  private static boolean reads(WriteOp op) {
+    return op instanceof WriteOp.Read || op.kind().permission() == Acl.READ;
+  }
+
+  private void recordWrite(Source source, List<WriteOp> ops, ApplyResult applied) {
+    Iterator<ZnodeChange> changes = applied.changes().iterator();
+    for (int i = 0; i < ops.size(); i++) {
+      WriteOp op = ops.get(i);
+      OpResult result =
+          applied.answer() instanceof OpResult.MultiDone done
+              ? done.results().get(i)
+              : applied.answer();
+      if (reads(op) && !config.reads()) {
+        continue;
+      }
+      boolean aborted =
+          result instanceof OpResult.Failure failure && ops.size() > 1 && failure.opIndex() != i;
+      String path = result instanceof OpResult.Created created ? created.path() : op.path();
+      record(
+          source,
+          op.title(),
+          path,
+          op.acl(),
+          aborted ? name(ErrorCode.MULTI_ABORTED) : name(result),
+          "",
+          result instanceof OpResult.Failure || reads(op)
+              ? null
+              : changeOf(op, path, oldZnodes.get(i), changes));
+    }
+  }
+
+  /**
+   * @param old the znode before the transaction; null if it did not exist
+   * @param changes of the transaction, from this operation on
+   */
+  private static JournalEntry.Change changeOf(
+      WriteOp op, String path, JournalEntry.@Nullable Change old, Iterator<ZnodeChange> changes) {
+    List<Acl> readers = old == null ? List.of() : old.readers();
+    if (op instanceof WriteOp.SetAcl || op instanceof WriteOp.SetExpiry) {
+      return new JournalEntry.Change(readers, null, null);
+    }
+    while (changes.hasNext()) {
+      ZnodeChange change = changes.next();
+      if (change.type() != WatchEvent.Type.NODE_CHILDREN_CHANGED && change.path().equals(path)) {
+        readers = change.acl();
+        break;
+      }
+    }
+    byte[] before = op instanceof WriteOp.Create ? NO_DATA : old == null ? null : old.before();
+    return new JournalEntry.Change(readers, before, kept(op.data()));
+  }
+
+  private static byte @Nullable [] kept(byte @Nullable [] data) {
+    return data == null ? NO_DATA : data.length <= JournalEntry.VALUE_BYTES_MAX ? data : null;
+  }
+
+  private void recordSessionEnd(Source source, String operation, ApplyResult result) {
+    if (result.answer() instanceof OpResult.Done) {
+      record(source, operation, "", List.of(), OK, "", null);
+      recordDeletions(source, result, "its session ended");
+    }
+  }
+
+  private void recordDeletions(Source source, ApplyResult result, String why) {
+    for (ZnodeChange change : result.changes()) {
+      if (change.type() == WatchEvent.Type.NODE_DELETED) {
+        JournalEntry.Change deletion = new JournalEntry.Change(change.acl(), null, NO_DATA);
+        record(source, "delete", change.path(), List.of(), OK, why, deletion);
+      }
+    }
+  }
+
+  @Override
+  public void roleChanged(ReplicaStatus status, String cause) {
+    if (hadLeader && status.leaderId() == 0) {
+      electionCause = cause;
+    }
+    hadLeader = status.leaderId() != 0;
+  }
+
+  @Override
+  public void applied(LogEntry entry, long digest) {
+    Position position = new Position(entry.timeMillis(), entry.zxid());
+    if (entry.kind() == EntryKind.EPOCH && position.isAfter(recorded)) {
+      recorded = position;
+      String detail =
+          "server %d leads epoch %d%s"
+              .formatted(
+                  EpochRecord.decode(entry.payload()).leaderId(),
+                  Zxid.epoch(entry.zxid()),
+                  electionCause.isEmpty() ? "" : " (" + electionCause + ")");
+      electionCause = "";
+      JournalEntry election =
+          JournalEntry.ofEnsemble(entry.timeMillis(), entry.zxid(), JournalEntry.ELECTION, detail);
+      lastElection = election;
+      journal.add(election, false);
+    }
+  }
+
+  @Override
+  public void stateLoaded(long zxid, long digest) {
+    if (zxid > recorded.zxid()) {
+      boolean isAudited = file != null && zxid > audited.zxid();
+      String detail =
+          "a snapshot replaced the writes after 0x%x; the other servers have their lines"
+              .formatted(isAudited ? audited.zxid() : recorded.zxid());
+      recorded = new Position(clock.wallMillis(), zxid);
+      audited = isAudited ? recorded : audited;
+      lastElection = null;
+      journal.add(
+          JournalEntry.ofEnsemble(recorded.timeMillis(), zxid, JournalEntry.GAP, detail),
+          isAudited);
+    }
+  }
+
+  // ---- from the clients of this server
+
+  @Override
+  public void connected(Caller caller) {
+    recordLocal(caller, "connect", "", OK, "");
+  }
+
+  @Override
+  public void answered(Caller caller, ClientMessage request, OpResult result, long arrivedNanos) {
+    if (request instanceof ClientMessage.Auth) {
+      recordLocal(caller, "login", "", name(result), "");
+    } else if (!config.reads()) {
+      return;
+    } else if (request instanceof ClientMessage.Read read) {
+      recordLocal(caller, read.op().title(), read.op().path(), name(result), "");
+    } else if (request instanceof ClientMessage.AddWatch add) {
+      recordLocal(caller, "addWatch", add.path(), name(result), "");
+    } else if (request instanceof ClientMessage.ResumeWatches resume) {
+      resume
+          .watches()
+          .forEach(watch -> recordLocal(caller, "addWatch", watch.path(), name(result), "resumed"));
+    }
+  }
+
+  @Override
+  public void refused(Caller caller, ErrorCode code, String reason, String remoteAddress) {
+    if (code == ErrorCode.AUTH_FAILED
+        || code == ErrorCode.NO_AUTH
+        || code == ErrorCode.SESSION_SECRET_MISMATCH) {
+      recordLocal(caller, "connect", "", name(code), reason);
+    }
+  }
+
+  /** A client has failed to prove these identities. Thread-safe. */
+  public void loginFailed(List<Identity> claimed, String reason) {
+    recordLocal(new Caller(0, claimed), "login", "", name(ErrorCode.AUTH_FAILED), reason);
+  }
+
+  /** The server begins to send a backup of this zxid. Thread-safe. */
+  public void backupBegun(List<Identity> client, long zxid) {
+    recordLocal(new Caller(0, client), "backup", "", OK, "the state at " + Zxid.format(zxid));
+  }
+
+  /** A client without the role operator has asked for a backup. Thread-safe. */
+  public void backupDenied(List<Identity> client) {
+    recordLocal(new Caller(0, client), "backup", "", name(ErrorCode.NO_AUTH), "");
+  }
+
+  private void recordLocal(
+      Caller caller, String operation, String path, String result, String detail) {
+    if (file == null) {
+      return;
+    }
+    boolean isStranger = auth.lacksIdentity(caller.identities());
+    if (!isStranger || strangerLimit.permits(clock.monotonicNanos())) {
+      String text = isStranger ? (detail + strangerLimit.suppressed()).strip() : detail;
+      // Logins are never excluded, because a failed one can claim an excluded identity.
+      Source source =
+          new Source(
+              Actor.of(caller.sessionId(), "", caller.identities()),
+              new Position(clock.wallMillis(), audited.zxid()),
+              operation.equals("login") || !isExcluded(caller.identities()));
+      record(source, operation, path, List.of(), result, text, null);
+    }
+  }
+
+  // ---- selection
+
+  /** What the entries of one command have in common. */
+  private record Source(Actor actor, Position position, boolean isAudited) {}
+
+  /**
+   * The journal gets all changes of znodes. Other operations only pass through to the audit log.
+   */
+  private void record(
+      Source source,
+      String operation,
+      String path,
+      List<Acl> acl,
+      String result,
+      String detail,
+      JournalEntry.@Nullable Change change) {
+    boolean isAudited = source.isAudited() && includes(path);
+    if (isAudited || change != null) {
+      Position at = source.position();
+      journal.add(
+          new JournalEntry(
+              at.timeMillis(),
+              at.zxid(),
+              source.actor(),
+              operation,
+              path,
+              acl,
+              result,
+              detail,
+              change),
+          isAudited);
+    }
+  }
+
+  /** Operations without a valid path pass the filters for paths. */
+  private boolean includes(String path) {
+    return !path.startsWith(ZnodePath.ROOT)
+        || (isIn(config.paths(), path) && !isIn(config.excludedPaths(), path));
+  }
+
+  private static boolean isIn(List<String> subtrees, String path) {
+    for (String root : subtrees) {
+      if (root.equals(ZnodePath.ROOT) || root.equals(path) || path.startsWith(root + "/")) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isExcluded(List<Identity> identities) {
+    return !Collections.disjoint(config.excludedIdentities(), identities);
+  }
+
+  private static String name(OpResult result) {
+    return result instanceof OpResult.Failure failure ? name(failure.code()) : OK;
+  }
+
+  private static String name(ErrorCode code) {
+    return code.name().toLowerCase(Locale.ROOT);
+  }
+
+  @Override
+  public void close() {
+    if (file != null) {
+      file.close();
+    }
+  }
+}
