@@ -223,6 +223,7 @@ class CommandsTest {
               sync --auth pass-word           | 64 | --auth: expected SCHEME:CREDENTIAL
               sync --auth-file /etc           | 64 | quorate sync: /etc:
               import --zookeeper-data / --data-dir /dev/null | 69 | /dev/null
+              restore /none --at 0x100000001 --dry-run | 64 | --at needs --archive
               import /x                       | 64 | expected either [--overwrite] PATH FILE
               import /x - --dry-run           | 64 | expected either [--overwrite] PATH FILE
               import /x - --zookeeper-data /  | 64 | expected either [--overwrite] PATH FILE
