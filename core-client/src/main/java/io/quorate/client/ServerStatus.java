@@ -30,6 +30,7 @@ import java.util.List;
  * @param reason why the server does not accept sessions; empty if it does
  * @param alarm a problem that an operator must solve; empty if there is none
  * @param peers the other servers, in the order of their ids
+ * @param members the present members as {@code ID@HOST:PORT}, with their ports for other servers
  */
 public record ServerStatus(
     int serverId,
@@ -56,10 +57,12 @@ public record ServerStatus(
     int stateVersionMax,
     String reason,
     String alarm,
-    List<Peer> peers) {
+    List<Peer> peers,
+    List<String> members) {
 
   public ServerStatus {
     peers = List.copyOf(peers);
+    members = List.copyOf(members);
   }
 
   /**

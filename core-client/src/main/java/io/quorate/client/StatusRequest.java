@@ -110,6 +110,7 @@ final class StatusRequest implements SessionIo.Events {
         status.stateVersionMax(),
         status.reason(),
         status.alarm(),
-        peers);
+        peers,
+        status.members());
   }
 }

@@ -364,7 +364,8 @@ public final class NativeCodec {
             .setStateVersion(status.stateVersion())
             .setStateVersionMax(status.stateVersionMax())
             .setReason(status.reason())
-            .setAlarm(status.alarm());
+            .setAlarm(status.alarm())
+            .addAllMembers(status.members());
     for (ServerMessage.PeerStatus peer : status.peers()) {
       wire.addPeers(
           Wire.PeerStatus.newBuilder()
@@ -418,6 +419,7 @@ public final class NativeCodec {
         status.getStateVersionMax(),
         status.getReason(),
         status.getAlarm(),
-        peers);
+        peers,
+        status.getMembersList());
   }
 }

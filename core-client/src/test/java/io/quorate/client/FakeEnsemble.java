@@ -545,7 +545,8 @@ final class FakeEnsemble implements AutoCloseable {
                 1,
                 "",
                 "",
-                List.of(new ServerMessage.PeerStatus(2, "voter", true, "stream", true, zxid, 5))));
+                List.of(new ServerMessage.PeerStatus(2, "voter", true, "stream", true, zxid, 5)),
+                List.of()));
         return;
       }
       if (sessionId == 0) {

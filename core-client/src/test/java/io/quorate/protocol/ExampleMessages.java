@@ -160,7 +160,8 @@ public final class ExampleMessages {
             "low on disk",
             List.of(
                 new ServerMessage.PeerStatus(1, "voter", true, "stream", true, 18, 19),
-                new ServerMessage.PeerStatus(3, "observer", false, "none", false, 0, -1))));
+                new ServerMessage.PeerStatus(3, "observer", false, "none", false, 0, -1)),
+            List.of("1@a:2888", "2@b:2888", "3@[::1]:2888")));
     return messages.stream();
   }
 }

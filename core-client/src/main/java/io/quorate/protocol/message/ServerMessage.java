@@ -99,10 +99,12 @@ public sealed interface ServerMessage {
       int stateVersionMax,
       String reason,
       String alarm,
-      List<PeerStatus> peers)
+      List<PeerStatus> peers,
+      List<String> members)
       implements ServerMessage {
     public Status {
       peers = List.copyOf(peers);
+      members = List.copyOf(members);
     }
   }
 

@@ -3,6 +3,7 @@ package io.quorate.server.status;
 import io.quorate.data.Zxid;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.NodeClock;
+import io.quorate.server.replication.Member;
 import io.quorate.server.replication.PeerStatus;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.statemachine.StateMachine;
@@ -65,7 +66,8 @@ public record NodeStatus(
       String shortage,
       long stateBytes,
       long usableBytes,
-      List<PeerStatus> peers) {}
+      List<PeerStatus> peers,
+      List<Member> members) {}
 
   /** Whether this node is the established leader. */
   public boolean leads() {
@@ -133,7 +135,13 @@ public record NodeStatus(
         StateMachine.VERSION,
         more.reason(),
         more.alarm() + between + more.shortage(),
-        more.peers().stream().map(NodeStatus::toMessage).toList());
+        more.peers().stream().map(NodeStatus::toMessage).toList(),
+        more.members().stream().map(NodeStatus::addressOf).toList());
+  }
+
+  private static String addressOf(Member member) {
+    String host = member.host().contains(":") ? "[" + member.host() + "]" : member.host();
+    return member.id() + "@" + host + ":" + member.peerPort();
   }
 
   private static ServerMessage.PeerStatus toMessage(PeerStatus peer) {

@@ -296,7 +296,8 @@ public final class ServerState {
                 shortage(refusal, disk),
                 shown == null ? 0 : shown.stateBytes(),
                 disk.equals(DiskSpace.UNKNOWN) ? -1 : disk.usableBytes(),
-                replica.peers()));
+                replica.peers(),
+                membership().members()));
   }
 
   /** The status after the last turn. Any thread. */

@@ -76,6 +76,7 @@ final class Pictures {
             shortage,
             0,
             -1,
-            List.of(new PeerStatus(3, true, true, PeerStatus.Sync.NONE, true, 0, -1))));
+            List.of(new PeerStatus(3, true, true, PeerStatus.Sync.NONE, true, 0, -1)),
+            List.of()));
   }
 }

@@ -86,11 +86,21 @@ record Members(ServerList wanted, ServerStatus status) {
           List.of(
               String.valueOf(id),
               role(id, server),
-              server == null ? "-" : server.peer().address().toString(),
+              server == null ? presentAddress(id) : server.peer().address().toString(),
               client == null ? "-" : client.toString(),
               state(id)));
     }
     return rows;
+  }
+
+  /** Returns the address of a server that the wanted list no longer contains. */
+  private String presentAddress(int id) {
+    String prefix = id + "@";
+    return status.members().stream()
+        .filter(member -> member.startsWith(prefix))
+        .map(member -> member.substring(prefix.length()))
+        .findFirst()
+        .orElse("-");
   }
 
   private String role(int id, @Nullable ServerLine server) {

@@ -142,7 +142,7 @@ class MemberCommandTest {
       succeed("promote", "3");
 
       succeed("replace", "1", peer(4), "--client", client(4));
-      assertThat(succeed("list")).containsPattern("1 +leaving");
+      assertThat(succeed("list")).containsPattern("1 +leaving +" + peer(1).substring(2) + " ");
       refuse(ExitCodes.FAILED, "server 4 is to replace the voters [1]", "remove", "4");
       assertThat(succeed("replace", "4", peer(1), "--client", client(1)))
           .contains("Keep its data directory")
