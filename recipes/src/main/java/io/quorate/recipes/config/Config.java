@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A write fails with {@link OutcomeUnknownException} if its session ended before the answer.
  */
 public final class Config<T> extends LocalCopy<T> {
-  private static final int HISTORY_MAX = 1000;
+  /** The largest number of earlier versions that a history keeps. */
+  public static final int HISTORY_MAX = 1000;
 
   private final Codec<T> codec;
   private final VersionedZnode znode;
@@ -220,6 +221,37 @@ public final class Config<T> extends LocalCopy<T> {
   /** As {@link #versions}. */
   public CompletableFuture<List<Long>> versionsAsync() {
     return znode.versions(client);
+  }
+
+  /** Describes the earlier versions and the present one, oldest first. */
+  public List<Revision> revisions() throws InterruptedException {
+    return Waits.forAnswer(client, toString(), this::revisionsAsync);
+  }
+
+  /** As {@link #revisions}. */
+  public CompletableFuture<List<Revision>> revisionsAsync() {
+    return znode.revisions(client);
+  }
+
+  /**
+   * Reads the value of the present version or of an earlier one.
+   *
+   * @throws InvalidValueException if the {@link #history} does not have it
+   */
+  public T valueAt(long version) throws InterruptedException {
+    return Waits.forAnswer(client, toString(), () -> valueAtAsync(version));
+  }
+
+  /** As {@link #valueAt}. */
+  public CompletableFuture<T> valueAtAsync(long version) {
+    return client
+        .getAsync(path())
+        .thenCompose(
+            now ->
+                now.stat().version() == version
+                    ? CompletableFuture.completedFuture(now)
+                    : znode.read(client, version))
+        .thenApplyAsync(found -> decode(codec, found), slow());
   }
 
   /** Returns the version of the stored value. */

@@ -5,6 +5,7 @@ import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodePath;
+import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.InvalidValueException;
 import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RecipePaths;
@@ -12,6 +13,7 @@ import io.quorate.recipes.internal.Settled;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -122,6 +124,31 @@ final class VersionedZnode {
                   .filter(version -> version != current.stat().version())
                   .toList();
             });
+  }
+
+  /** Returns the {@link #versions} and the present one, oldest first. */
+  CompletableFuture<List<Revision>> revisions(QuorateClient client) {
+    return versions(client)
+        .thenCompose(
+            earlier ->
+                client.getAsync(path).thenCompose(now -> revisions(client, earlier, now.stat())));
+  }
+
+  private CompletableFuture<List<Revision>> revisions(
+      QuorateClient client, List<Long> earlier, ZnodeStat now) {
+    List<CompletableFuture<Optional<Revision>>> reads = new ArrayList<>();
+    for (long version : earlier) {
+      reads.add(
+          client
+              .existsAsync(entry(now.czxid(), version))
+              .thenApply(found -> found.map(stat -> revision(version, stat))));
+    }
+    reads.add(done(Optional.of(revision(now.version(), now))));
+    return Settled.all(reads).thenApply(all -> all.stream().flatMap(Optional::stream).toList());
+  }
+
+  private static Revision revision(long version, ZnodeStat stat) {
+    return new Revision(version, stat.mtimeMillis(), stat.dataLength());
   }
 
   /** Returns the znode as it was with one of the {@link #versions}. */

@@ -13,6 +13,7 @@ import io.quorate.recipes.internal.Settled;
 import io.quorate.recipes.internal.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -302,6 +303,70 @@ public final class WorkQueue<T> {
     return core.callers
         .existsAsync(folder)
         .thenApply(stat -> (long) stat.map(ZnodeStat::numChildren).orElse(0));
+  }
+
+  /** Returns the ready item that has waited longest, without taking it. For display only. */
+  public Optional<ReadyItem> oldest() throws InterruptedException {
+    return core.await("oldest", this::oldestAsync);
+  }
+
+  /** As {@link #oldest}, with a future. */
+  public CompletableFuture<Optional<ReadyItem>> oldestAsync() {
+    List<CompletableFuture<Optional<ReadyItem>>> heads = new ArrayList<>();
+    for (int each = 0; each <= Envelope.PRIORITY_MAX; each++) {
+      String folder = core.ready(each);
+      heads.add(head(folder, List.of(QueueCore.FRONT)));
+      heads.add(
+          Settled.orIfGone(
+              core.callers
+                  .childrenAsync(folder)
+                  .thenCompose(found -> head(folder, QueueCore.segments(found.names()))),
+              Optional.empty()));
+    }
+    return Settled.all(heads)
+        .thenApply(
+            all ->
+                all.stream()
+                    .flatMap(Optional::stream)
+                    .min(Comparator.comparingLong(ReadyItem::sinceMillis)));
+  }
+
+  /** Returns the first item of the first folder that has one. */
+  private CompletableFuture<Optional<ReadyItem>> head(String parent, List<String> folders) {
+    if (folders.isEmpty()) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    String folder = parent + "/" + folders.get(0);
+    // Consumers can take the first items during the read, so this reads some more.
+    CompletableFuture<Optional<ReadyItem>> first =
+        core.callers
+            .childrenPageAsync(folder, QueueCore.ITEM, 3)
+            .thenCompose(
+                page ->
+                    Settled.all(
+                        page.names().stream().map(name -> readyItem(folder, name)).toList()))
+            .thenApply(items -> items.stream().flatMap(Optional::stream).findFirst());
+    return Settled.orIfGone(first, Optional.empty())
+        .thenCompose(
+            item ->
+                item.isPresent()
+                    ? CompletableFuture.completedFuture(item)
+                    : head(parent, folders.subList(1, folders.size())));
+  }
+
+  private CompletableFuture<Optional<ReadyItem>> readyItem(String folder, String name) {
+    return Settled.orIfGone(
+        core.callers
+            .getAsync(folder + "/" + name)
+            .thenApply(
+                znode -> {
+                  Envelope item = envelope(name, znode);
+                  long since = znode.stat().ctimeMillis();
+                  return Optional.of(
+                      new ReadyItem(
+                          item.id(), item.priority(), item.attempts(), since, item.payload()));
+                }),
+        Optional.empty());
   }
 
   /** Returns the dead letters, at most 1,000. */
