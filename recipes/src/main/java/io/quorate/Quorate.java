@@ -1,10 +1,12 @@
 package io.quorate;
 
+import io.quorate.client.Children;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.HeldGrant;
+import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.atomic.DistributedLong;
 import io.quorate.recipes.atomic.DistributedValue;
 import io.quorate.recipes.atomic.IdAllocator;
@@ -22,11 +24,13 @@ import io.quorate.recipes.group.Group;
 import io.quorate.recipes.group.PersistentNode;
 import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.internal.HeldGrants;
+import io.quorate.recipes.internal.Settled;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.lock.DistributedLock;
 import io.quorate.recipes.lock.DistributedReadWriteLock;
 import io.quorate.recipes.lock.DistributedSemaphore;
+import io.quorate.recipes.lock.LockRequests;
 import io.quorate.recipes.lock.MultiLock;
 import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.recipes.reaper.ParentReaper;
@@ -34,6 +38,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Locks, leader election, configuration, queues and service discovery for the processes that use
@@ -104,6 +109,28 @@ public final class Quorate implements AutoCloseable {
    */
   public DistributedLock lock(String path) {
     return new DistributedLock(internal, path);
+  }
+
+  /**
+   * Returns who holds and who waits for the lock, read-write lock, semaphore or election at {@code
+   * path}. The holders come first, then the waiters in the order in which they came. The result is
+   * for display only, because clients can come and go during the read.
+   */
+  public List<LockRequest> requests(String path) throws InterruptedException {
+    return Waits.forAnswer(client, "the requests at " + path, () -> requestsAsync(path));
+  }
+
+  /** As {@link #requests}, with a future. */
+  public CompletableFuture<List<LockRequest>> requestsAsync(String path) {
+    return Settled.<List<String>>orIfGone(
+            internal.childrenAsync(path).thenApply(Children::names), List.of())
+        .thenCompose(
+            names ->
+                LockRequests.read(internal, path, names)
+                    .thenCombine(
+                        LeaderLatch.requests(internal, path, names),
+                        (locks, leaders) ->
+                            Stream.concat(locks.stream(), leaders.stream()).toList()));
   }
 
   /**

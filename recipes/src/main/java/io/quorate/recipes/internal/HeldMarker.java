@@ -54,6 +54,16 @@ final class HeldMarker implements QueuePolicy {
         .thenApply(expires -> new Decision.Wait(NAME));
   }
 
+  /** Returns whether the first request of a queue waits for the end of a lock delay. */
+  static CompletableFuture<Boolean> delays(
+      QuorateClient client, String directory, QueueView queue) {
+    return !queue.others().contains(NAME)
+        ? CompletableFuture.completedFuture(false)
+        : client
+            .existsAsync(ZnodePath.child(directory, NAME))
+            .thenApply(marker -> marker.isPresent() && marker.get().expiresAtMillis() != 0);
+  }
+
   /** Returns what a release does as well. */
   List<Op> atRelease(MultiResult granted) {
     // The grant created it after the guard.

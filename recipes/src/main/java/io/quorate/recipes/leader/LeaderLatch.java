@@ -7,6 +7,7 @@ import io.quorate.client.Subscription;
 import io.quorate.client.UnavailableException;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.LockHolder;
+import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.AcquireRequest;
 import io.quorate.recipes.internal.Acquisition;
@@ -282,6 +283,17 @@ public final class LeaderLatch implements AutoCloseable {
     return queue(client)
         .first(most)
         .thenApply(all -> all.stream().map(LeaderLatch::participant).toList());
+  }
+
+  /**
+   * Use {@code Quorate.requests}.
+   *
+   * @param names the children of {@code path}
+   */
+  public static CompletableFuture<List<LockRequest>> requests(
+      QuorateClient client, String path, List<String> names) {
+    return new Holders(client, path, QueueView.labels(PREFIX))
+        .describeExclusive(names, LockRequest.LEADERSHIP);
   }
 
   private Holders queue(QuorateClient asking) {

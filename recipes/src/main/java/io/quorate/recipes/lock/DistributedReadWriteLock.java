@@ -35,7 +35,7 @@ public final class DistributedReadWriteLock {
   static final String READ = "read-";
   static final String WRITE = "write-";
 
-  private static final Function<String, @Nullable String> LABELS = QueueView.labels(READ, WRITE);
+  static final Function<String, @Nullable String> LABELS = QueueView.labels(READ, WRITE);
 
   private final QuorateClient client;
   private final String path;
@@ -164,7 +164,7 @@ public final class DistributedReadWriteLock {
   }
 
   /** Returns the readers before the first writer, or that writer. */
-  private static List<Contender> holders(List<Contender> queue) {
+  static List<Contender> holders(List<Contender> queue) {
     List<Contender> readers = queue.stream().takeWhile(each -> each.label().equals(READ)).toList();
     return readers.isEmpty() ? queue.subList(0, Math.min(1, queue.size())) : readers;
   }

@@ -6,8 +6,10 @@ import io.quorate.recipes.Contender;
 import io.quorate.recipes.Decision;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.LockPolicy;
+import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.internal.AcquireRequest;
 import io.quorate.recipes.internal.Ephemeral;
+import io.quorate.recipes.internal.Holders;
 import io.quorate.recipes.internal.QueuePolicy;
 import io.quorate.recipes.internal.QueueView;
 import io.quorate.recipes.internal.ZnodeGrant;
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Turn(QuorateClient client, String lock, LockPolicy policy) implements QueuePolicy {
   private static final String PREFIX = "turn.";
+  private static final String FOLDER = "turns";
 
   AcquireRequest request() {
     String label = policy.label();
@@ -31,7 +34,7 @@ record Turn(QuorateClient client, String lock, LockPolicy policy) implements Que
       throw new IllegalArgumentException(
           "A label has up to 100 letters, digits, dots and underscores, found '" + label + "'");
     }
-    return new AcquireRequest("lock " + lock, ZnodePath.child(lock, "turns"), PREFIX + label + ".")
+    return new AcquireRequest("lock " + lock, ZnodePath.child(lock, FOLDER), PREFIX + label + ".")
         .policy(Turn::labelOf, this)
         .heldIn(lock, DistributedLock::labelOf)
         .unlisted();
@@ -73,13 +76,33 @@ record Turn(QuorateClient client, String lock, LockPolicy policy) implements Que
         .thenApply(
             locks ->
                 queue.contenders().stream()
-                    .filter(
-                        turn ->
-                            locks.contenders().stream()
-                                .anyMatch(each -> each.label().startsWith(turn.name() + ".")))
+                    .filter(turn -> hasQueued(turn, locks))
                     .findFirst()
                     .map(Decision::waitFor)
                     .orElse(Decision.grant()));
+  }
+
+  private static boolean hasQueued(Contender turn, QueueView locks) {
+    return locks.contenders().stream().anyMatch(each -> each.label().startsWith(turn.name() + "."));
+  }
+
+  /**
+   * Returns the requests that wait for their turn, in the order in which they came.
+   *
+   * @param names the children of the lock
+   */
+  static CompletableFuture<List<LockRequest>> waiting(
+      QuorateClient client, String lock, List<String> names) {
+    if (!names.contains(FOLDER)) {
+      return CompletableFuture.completedFuture(List.of());
+    }
+    String folder = ZnodePath.child(lock, FOLDER);
+    QueueView locks = QueueView.of(names, "", DistributedLock::labelOf);
+    return QueueView.read(client, folder, "", Turn::labelOf)
+        .thenApply(
+            turns -> turns.contenders().stream().filter(turn -> !hasQueued(turn, locks)).toList())
+        .thenCompose(
+            turns -> new Holders(client, folder, Turn::labelOf).describe(turns, 0, turn -> "lock"));
   }
 
   /** Ends the turn when the lock is released or lost. Returns the lock. */
