@@ -54,6 +54,8 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <kerby.version>2.1.2</kerby.version>
     <picocli.version>4.7.7</picocli.version>
+    <jline.version>4.6.0</jline.version>
+    <java-diff-utils.version>4.18</java-diff-utils.version>
     <h2.version>2.3.232</h2.version>
     <postgresql.version>42.7.13</postgresql.version>
     <jackson.version>2.21.8</jackson.version>
@@ -261,6 +263,21 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jline</groupId>
+        <artifactId>jline-reader</artifactId>
+        <version>${jline.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jline</groupId>
+        <artifactId>jline-terminal-jni</artifactId>
+        <version>${jline.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.java-diff-utils</groupId>
+        <artifactId>java-diff-utils</artifactId>
+        <version>${java-diff-utils.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

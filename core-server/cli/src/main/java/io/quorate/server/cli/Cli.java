@@ -21,6 +21,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -30,6 +31,13 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Parses a command line, runs the command and reports its errors. */
 final class Cli {
+  /** The commands that talk to no server. */
+  private static final List<String> LOCAL =
+      List.of("check", "completion", "ensemble", "recover", "restore", "server", "user");
+
+  /** Commands that talk to servers, but cannot use the session of a shell. */
+  private static final List<String> OWN_CONNECTION = List.of("backup", "diff", "lock", "shell");
+
   private final CliContext context;
 
   private Cli(CliContext context) {
@@ -38,10 +46,15 @@ final class Cli {
 
   /** Runs a command and returns its exit code. Never throws. */
   static int run(CliContext context, String... args) {
-    return new Cli(context).run(args);
+    return run(new QuorateCommand(context), args);
   }
 
-  private int run(String... args) {
+  /** As above, with the context and the client of {@code quorate}. */
+  static int run(QuorateCommand quorate, String... args) {
+    return new Cli(quorate.context()).execute(quorate, args);
+  }
+
+  private int execute(QuorateCommand quorate, String... args) {
     String damaged = damaged(args);
     if (damaged != null) {
       context
@@ -53,7 +66,6 @@ final class Cli {
                   + " for data use --file");
       return ExitCodes.USAGE;
     }
-    QuorateCommand quorate = new QuorateCommand(context);
     try (quorate.client) {
       return commandLine(quorate, args).execute(args);
     }
@@ -68,6 +80,12 @@ final class Cli {
         new ArrayList<>(CommandLine.getCommandMethods(QuorateCommand.class, null));
     commands.addAll(
         List.of(
+            new WhoCommand(quorate),
+            new LeaderCommand(quorate),
+            new QueueCommand(quorate),
+            new ServiceCommand(quorate),
+            new ConfigCommand(quorate),
+            new TopCommand(quorate),
             new LockCommand(quorate),
             new MemberCommand(quorate),
             new QuotaCommand(quorate),
@@ -82,11 +100,16 @@ final class Cli {
             new ExportCommand(quorate),
             new ImportCommand(quorate),
             new ServerCommand(context)));
+    CommandLine line = new CommandLine(quorate);
+    if (quorate.client.isInShell()) {
+      commands.removeIf(each -> LOCAL.contains(name(each)) || OWN_CONNECTION.contains(name(each)));
+      hide(line.getCommandSpec(), "--connect", "--auth", "--auth-file", "--token-file", "--tls");
+    }
     List<Object> named =
         commands.stream().filter(command -> List.of(args).contains(name(command))).toList();
-    CommandLine line = new CommandLine(quorate);
-    (named.isEmpty() ? commands : named).forEach(line::addSubcommand);
-    for (String local : List.of("check", "ensemble", "recover", "restore", "server", "user")) {
+    (named.isEmpty() ? commands : named)
+        .stream().sorted(Comparator.comparing(Cli::name)).forEach(line::addSubcommand);
+    for (String local : LOCAL) {
       hide(line, local, "--connect", "--timeout", "--auth", "--auth-file", "--token-file", "--tls");
     }
     hide(line, "backup", "--connect"); // these two take the URL of an admin port
@@ -109,6 +132,9 @@ final class Cli {
     line.setExpandAtFiles(false); // data and the words of a command may start with @
     line.setExecutionExceptionHandler(
         (failure, command, parsed) -> {
+          if (failure instanceof InterruptedException) {
+            return ExitCodes.INTERRUPTED;
+          }
           report(command.getCommandSpec().qualifiedName(), failure, quorate.verbose);
           return exitCode(failure);
         });
@@ -130,10 +156,13 @@ final class Cli {
   private static void hide(CommandLine line, String command, String... options) {
     CommandLine found = line.getSubcommands().get(command);
     if (found != null) {
-      CommandSpec spec = found.getCommandSpec();
-      for (String option : options) {
-        spec.remove(spec.findOption(option));
-      }
+      hide(found.getCommandSpec(), options);
+    }
+  }
+
+  private static void hide(CommandSpec command, String... options) {
+    for (String option : options) {
+      command.remove(command.findOption(option));
     }
   }
 
@@ -221,7 +250,7 @@ final class Cli {
     String message = failure.getMessage();
     return message == null
         ? failure.getClass().getSimpleName()
-        : message.strip().replaceAll("\\s*\\R\\s*", "; ");
+        : TextTable.printable(message.strip().replaceAll("\\s*\\R\\s*", "; "));
   }
 
   /** Returns why a file cannot be used. Java's message often contains only the file. */

@@ -27,6 +27,9 @@ final class ClientOptions implements AutoCloseable {
   private final CliContext context;
   private @Nullable QuorateClient client;
 
+  /** The options of the shell that runs this command; null outside a shell. */
+  private @Nullable ClientOptions shell;
+
   @Option(
       names = "--connect",
       scope = ScopeType.INHERIT,
@@ -83,9 +86,25 @@ final class ClientOptions implements AutoCloseable {
     this.servers = context.connect();
   }
 
-  /** Connects to the ensemble with the credentials of the user. */
+  /** Returns the options for one command of a shell. Only its timeout can differ. */
+  ClientOptions forCommand() {
+    ClientOptions command = new ClientOptions(context);
+    command.shell = this;
+    command.servers = servers;
+    command.timeout = timeout;
+    return command;
+  }
+
+  boolean isInShell() {
+    return shell != null;
+  }
+
+  /** Returns the client, with the credentials of the user. The first call connects it. */
   QuorateClient connect() throws InterruptedException {
-    return connect(QuorateClient.builder(servers).clientName("quorate"));
+    if (shell != null) {
+      return shell.connect().withRequestTimeout(timeout);
+    }
+    return client != null ? client : connect(QuorateClient.builder(servers).clientName("quorate"));
   }
 
   /** Connects as above, with other settings. The client is closed with this object. */
@@ -103,7 +122,9 @@ final class ClientOptions implements AutoCloseable {
 
   /** Returns a builder with the timeout, the TLS settings and the login of the user. */
   QuorateClientBuilder builder() {
-    return configure(QuorateClient.builder(servers), credentials());
+    return shell != null
+        ? shell.builder().requestTimeout(timeout)
+        : configure(QuorateClient.builder(servers), credentials());
   }
 
   private QuorateClientBuilder configure(

@@ -25,6 +25,9 @@ final class ExitCodes {
   /** Invalid configuration. */
   static final int CONFIG = 78;
 
+  /** Ctrl-C ended a command of {@code quorate shell}: 128 + SIGINT. */
+  static final int INTERRUPTED = 130;
+
   /** The reader of standard output closed the pipe: 128 + SIGPIPE, as a shell reports it. */
   static final int CLOSED_PIPE = 141;
 

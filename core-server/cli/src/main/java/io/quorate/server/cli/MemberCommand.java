@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorate.client.BadArgumentsException;
 import io.quorate.client.BadVersionException;
 import io.quorate.client.NoAuthException;
-import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.ServerStatus;
 import io.quorate.server.config.HostPort;
@@ -24,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -47,15 +47,14 @@ final class MemberCommand {
       "Address at which clients reach the new server. Required if the members have one.";
 
   private final QuorateCommand quorate;
-  private @Nullable QuorateClient connected;
 
   MemberCommand(QuorateCommand quorate) {
     this.quorate = quorate;
   }
 
   @Command(name = "list", description = "Prints the members with their roles and progress.")
-  void list() throws InterruptedException {
-    TextTable.lines(await(read(), now -> true).table()).forEach(quorate::print);
+  void list(@Mixin Display display) throws InterruptedException {
+    display.show(quorate.context(), () -> await(read(), now -> true).table());
   }
 
   @Command(
@@ -227,16 +226,9 @@ final class MemberCommand {
     }
   }
 
-  private QuorateClient client() throws InterruptedException {
-    if (connected == null) {
-      connected = quorate.client.connect();
-    }
-    return connected;
-  }
-
   private ServerList read() throws InterruptedException {
-    client().sync();
-    byte[] text = Objects.requireNonNull(client().get(ServerList.PATH).data());
+    quorate.client.connect().sync();
+    byte[] text = Objects.requireNonNull(quorate.client.connect().get(ServerList.PATH).data());
     return ServerList.parse(new String(text, UTF_8));
   }
 
@@ -244,7 +236,7 @@ final class MemberCommand {
   private ServerList write(ServerList before, ServerList after) throws InterruptedException {
     try {
       if (!after.equals(before)) {
-        client().set(ServerList.PATH, after.requireValid().toBytes());
+        quorate.client.connect().set(ServerList.PATH, after.requireValid().toBytes());
       }
       return after;
     } catch (BadVersionException e) {
@@ -291,7 +283,7 @@ final class MemberCommand {
             members == null
                 ? "cannot see the members: " + String.join("; ", problems)
                 : "the change is stored, but not complete yet. The ensemble continues with it.\n"
-                    + String.join("\n", TextTable.lines(members.table())));
+                    + String.join("\n", members.table().lines()));
       }
       TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
     }
@@ -310,7 +302,7 @@ final class MemberCommand {
     QuorateClientBuilder builder = quorate.client.builder().requestTimeout(STATUS_TIMEOUT);
     List<CompletableFuture<ServerStatus>> requests =
         addresses.stream()
-            .flatMap(server -> StatusCommand.addressesOf(server).values().stream())
+            .flatMap(server -> Survey.addressesOf(server).values().stream())
             .map(builder::statusAsync)
             .toList();
     ServerStatus best = null;

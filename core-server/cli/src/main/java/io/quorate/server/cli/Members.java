@@ -75,22 +75,33 @@ record Members(ServerList wanted, ServerStatus status) {
     return "Voters: %d, of which %d may fail.".formatted(voters(), (voters() - 1) / 2);
   }
 
-  /** Returns the headings, and a row for each server. */
-  List<List<String>> table() {
-    List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("ID", "ROLE", "PEER", "CLIENT", "STATE"));
+  record Row(int id, String role, String peer, String client, String state) {}
+
+  record Table(List<Row> members) implements Display.View {
+    @Override
+    public List<String> lines() {
+      return TextTable.lines(
+          List.of("ID", "ROLE", "PEER", "CLIENT", "STATE"),
+          members,
+          row ->
+              List.of(String.valueOf(row.id()), row.role(), row.peer(), row.client(), row.state()));
+    }
+  }
+
+  Table table() {
+    List<Row> rows = new ArrayList<>();
     for (int id : ids()) {
       ServerLine server = wanted.server(id);
       HostPort client = server == null ? null : server.reachableClient();
       rows.add(
-          List.of(
-              String.valueOf(id),
+          new Row(
+              id,
               role(id, server),
               server == null ? presentAddress(id) : server.peer().address().toString(),
               client == null ? "-" : client.toString(),
               state(id)));
     }
-    return rows;
+    return new Table(rows);
   }
 
   /** Returns the address of a server that the wanted list no longer contains. */

@@ -4,6 +4,8 @@ import io.quorate.Quorate;
 import io.quorate.client.ChildrenPage;
 import io.quorate.client.Consistency;
 import io.quorate.client.CreateOptions;
+import io.quorate.client.NoNodeException;
+import io.quorate.client.NodeExistsException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchListener;
@@ -22,11 +24,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Mixin;
@@ -60,8 +62,8 @@ final class QuorateCommand {
   private static final Duration OUTPUT_CHECK_INTERVAL = Duration.ofMillis(100);
 
   private static final String ROOT = "Default: ${DEFAULT-VALUE}";
-  private static final String DATA = "Data as text (UTF-8).";
-  private static final String FILE = "Read the data from a file; - for standard input.";
+  static final String DATA = "Data as text (UTF-8).";
+  static final String FILE = "Read the data from a file; - for standard input.";
   private static final String STAT = "Also print an empty line and the stat.";
   private static final String LINEARIZABLE = "Include every write that was acknowledged before.";
   private static final String VERSION =
@@ -91,15 +93,33 @@ final class QuorateCommand {
   @Mixin final ClientOptions client;
 
   QuorateCommand(CliContext context) {
+    this(context, new ClientOptions(context));
+  }
+
+  QuorateCommand(CliContext context, ClientOptions client) {
     this.context = context;
-    this.client = new ClientOptions(context);
+    this.client = client;
   }
 
   CliContext context() {
     return context;
   }
 
+  Quorate recipes() throws InterruptedException {
+    return Quorate.on(client.connect());
+  }
+
   // ---- commands --------------------------------------------------------------------------------
+
+  @Command(
+      name = "completion",
+      description = {
+        "Prints a script that completes commands and options in bash and zsh.",
+        "Add this to ~/.bashrc or ~/.zshrc: source <(quorate completion)"
+      })
+  void completion() {
+    print(AutoComplete.bash("quorate", Cli.parser(new QuorateCommand(context), context)));
+  }
 
   @Command(name = "count", description = "Prints the number of znodes below a path.")
   void count(@Parameters(paramLabel = "PATH", defaultValue = "/", description = ROOT) String path)
@@ -111,7 +131,8 @@ final class QuorateCommand {
       name = "create",
       description = {
         "Creates a znode and prints its path.",
-        "With -e, the command runs until Ctrl-C and then deletes the znode."
+        "With -e, the command runs until Ctrl-C and then deletes the znode. In quorate shell, it"
+            + " returns at once, and the znode exists until the shell ends."
       })
   void create(
       @Parameters(index = "0", paramLabel = "PATH") String path,
@@ -126,6 +147,10 @@ final class QuorateCommand {
               names = {"-q", "--sequential"},
               description = "Append a sequence number of ten digits to the path.")
           boolean sequential,
+      @Option(
+              names = {"-p", "--parents"},
+              description = "Create missing parents: persistent, empty and open to everyone.")
+          boolean parents,
       @Option(
               names = "--container",
               description = "Let the servers delete the znode after its last child is deleted.")
@@ -168,12 +193,13 @@ final class QuorateCommand {
             lifetime("--ttl", ttl),
             lifetime("--expire-after", expireAfter));
     byte[] data = data(text, file);
-    if (ephemeral) {
+    boolean keepsSession = ephemeral && !client.isInShell();
+    if (keepsSession) {
       context.stop().arm();
     }
     QuorateClient connected = client.connect();
-    print(connected.create(path, data, options).path());
-    if (ephemeral) {
+    print(create(connected, path, data, options, parents));
+    if (keepsSession) {
       context.err().println("ephemeral; Ctrl-C ends the session and removes it");
       AtomicBoolean lost = new AtomicBoolean();
       connected.onSessionLost(loss -> lost.set(true));
@@ -183,6 +209,29 @@ final class QuorateCommand {
             ExitCodes.FAILED, "the session was lost, and the znode is deleted with it");
       }
     }
+  }
+
+  /** Tries the znode first, so that existing parents need no permission. Returns its path. */
+  private static String create(
+      QuorateClient connected,
+      String path,
+      byte @Nullable [] data,
+      CreateOptions options,
+      boolean parents)
+      throws InterruptedException {
+    try {
+      return connected.create(path, data, options).path();
+    } catch (NoNodeException e) {
+      if (!parents) {
+        throw e;
+      }
+    }
+    try {
+      create(connected, ZnodePath.parent(path), null, CreateOptions.DEFAULT, true);
+    } catch (NodeExistsException e) {
+      // Another client was faster.
+    }
+    return connected.create(path, data, options).path();
   }
 
   /** Returns zero if the option is not given. */
@@ -327,11 +376,11 @@ final class QuorateCommand {
       })
   void recall(@Parameters(paramLabel = "PATH", description = "Path of the lock.") String path)
       throws InterruptedException {
-    List<LockHolder> asked = Quorate.on(client.connect()).lock(path).recall();
+    List<LockHolder> asked = recipes().lock(path).recall();
     if (asked.isEmpty()) {
       throw new CommandFailure(ExitCodes.FAILED, "nobody holds lock " + path);
     }
-    print("asked " + asked.get(0));
+    print(TextTable.printable("asked " + asked.get(0)));
   }
 
   @Command(
@@ -373,10 +422,7 @@ final class QuorateCommand {
       @Option(names = "--version", paramLabel = "N", description = VERSION)
           @Nullable Integer expected)
       throws InterruptedException, IOException {
-    byte[] data = data(text, file);
-    if (data == null) {
-      throw new IllegalArgumentException("DATA or --file is missing");
-    }
+    byte[] data = requiredData(text, file);
     print("version = " + client.connect().set(path, data, version(expected)).version());
   }
 
@@ -406,14 +452,31 @@ final class QuorateCommand {
   @Command(name = "stat", description = "Prints the stat of a znode, one field per line.")
   void stat(
       @Parameters(paramLabel = "PATH") String path,
-      @Option(names = "--linearizable", description = LINEARIZABLE) boolean linearizable)
+      @Option(names = "--linearizable", description = LINEARIZABLE) boolean linearizable,
+      @Mixin Display display)
       throws InterruptedException {
-    printStat(
-        client
-            .connect()
-            .exists(path, consistency(linearizable))
-            .orElseThrow(
-                () -> new CommandFailure(ExitCodes.FAILED, "stat " + path + ": no such znode")));
+    display.show(
+        context,
+        () ->
+            client
+                .connect()
+                .exists(path, consistency(linearizable))
+                .map(StatView::of)
+                .orElseThrow(
+                    () ->
+                        new CommandFailure(ExitCodes.FAILED, "stat " + path + ": no such znode")));
+  }
+
+  @Command(
+      name = "shell",
+      description = {
+        "Runs commands in one session. Tab completes commands, options and paths, Ctrl-C ends a"
+            + " command, and Ctrl-D or exit ends the shell.",
+        "With piped input, it ends at the first command that fails, with the exit code of that"
+            + " command."
+      })
+  int shell() throws IOException, InterruptedException {
+    return new Shell(context, client).run();
   }
 
   @Command(
@@ -461,6 +524,14 @@ final class QuorateCommand {
 
   // ---- what the commands share -----------------------------------------------------------------
 
+  byte[] requiredData(@Nullable String text, @Nullable String file) throws IOException {
+    byte[] data = data(text, file);
+    if (data == null) {
+      throw new IllegalArgumentException("DATA or --file is missing");
+    }
+    return data;
+  }
+
   /** Returns the data of the command line, or null if there is none. */
   private byte @Nullable [] data(@Nullable String text, @Nullable String file) throws IOException {
     if (text != null && file != null) {
@@ -496,20 +567,7 @@ final class QuorateCommand {
   }
 
   private void printStat(ZnodeStat stat) {
-    print("czxid = " + Zxid.format(stat.czxid()));
-    print("mzxid = " + Zxid.format(stat.mzxid()));
-    print("pzxid = " + Zxid.format(stat.pzxid()));
-    print("ctime = " + Instant.ofEpochMilli(stat.ctimeMillis()));
-    print("mtime = " + Instant.ofEpochMilli(stat.mtimeMillis()));
-    print("version = " + stat.version());
-    print("cversion = " + stat.cversion());
-    print("aversion = " + stat.aversion());
-    print("ephemeralOwner = " + Zxid.format(stat.ephemeralOwner()));
-    print("dataLength = " + stat.dataLength());
-    print("numChildren = " + stat.numChildren());
-    if (stat.expiresAtMillis() != 0) {
-      print("expiresAt = " + Instant.ofEpochMilli(stat.expiresAtMillis()));
-    }
+    StatView.of(stat).lines().forEach(this::print);
   }
 
   static final class Version implements IVersionProvider {

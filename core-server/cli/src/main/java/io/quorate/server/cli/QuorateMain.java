@@ -35,6 +35,8 @@ public final class QuorateMain {
                 connect == null || connect.isBlank() ? CONNECT_DEFAULT : connect,
                 auth == null ? "" : auth.strip(),
                 tls == null ? "" : tls.strip(),
+                System.getenv().getOrDefault("HOME", ""),
+                System.console() != null,
                 stop),
             args);
     out.flush();

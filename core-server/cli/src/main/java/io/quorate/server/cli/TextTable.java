@@ -1,6 +1,9 @@
 package io.quorate.server.cli;
 
+import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Aligns columns for readers, with two blanks between them, which scripts can split. */
 final class TextTable {
@@ -11,13 +14,37 @@ final class TextTable {
    * any length.
    */
   static List<String> lines(List<List<String>> rows) {
-    int[] widths = new int[rows.get(0).size()];
-    for (List<String> row : rows) {
+    List<List<String>> cells =
+        rows.stream().map(row -> row.stream().map(TextTable::printable).toList()).toList();
+    int[] widths = new int[cells.get(0).size()];
+    for (List<String> row : cells) {
       for (int i = 0; i < row.size() - 1; i++) {
         widths[i] = Math.max(widths[i], row.get(i).length());
       }
     }
-    return rows.stream().map(row -> line(row, widths)).toList();
+    return cells.stream().map(row -> line(row, widths)).toList();
+  }
+
+  /** Returns a line with the headings, and a line for each item. */
+  static <T> List<String> lines(
+      List<String> headings, List<T> items, Function<T, List<String>> row) {
+    return lines(Stream.concat(Stream.of(headings), items.stream().map(row)).toList());
+  }
+
+  /**
+   * Escapes control and formatting characters as Java does. Text from a znode can then neither send
+   * commands to the terminal nor forge a line.
+   */
+  static String printable(String text) {
+    StringBuilder safe = new StringBuilder();
+    for (char c : text.toCharArray()) {
+      if (Character.isISOControl(c) || Character.getType(c) == Character.FORMAT) {
+        safe.append("\\u").append(HexFormat.of().toHexDigits(c));
+      } else {
+        safe.append(c);
+      }
+    }
+    return safe.toString();
   }
 
   private static String line(List<String> row, int[] widths) {

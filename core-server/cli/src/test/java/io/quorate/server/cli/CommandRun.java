@@ -65,6 +65,8 @@ final class CommandRun {
                 connect,
                 "",
                 "",
+                "",
+                false,
                 stop),
             args);
     stop.finished(exitCode);

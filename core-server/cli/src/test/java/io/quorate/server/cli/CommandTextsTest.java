@@ -89,6 +89,8 @@ class CommandTextsTest {
             "",
             "digest:env:3",
             "",
+            "",
+            false,
             new StopSignal());
     QuorateCommand quorate = new QuorateCommand(context);
     Cli.parser(quorate, context, arguments).parseArgs(arguments);

@@ -1,5 +1,6 @@
 package io.quorate.server.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Created;
@@ -12,6 +13,7 @@ import io.quorate.server.embedded.QuorateEnsemble;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -20,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +57,41 @@ class CommandsTest {
         .endsWith("dataLength = 5\nnumChildren = 2\n");
     assertThat(run("rm", "/c/a").exitCode()).isZero();
     assertThat(run("ls", "/c").out()).isEqualTo("s0000000000\n");
+  }
+
+  @Test
+  void create_makesMissingParentsOnRequest() {
+    assertThat(run("create", "/p/a/b").exitCode()).isEqualTo(ExitCodes.FAILED);
+    assertThat(run("create", "-p", "--acl", "world:anyone:r", "/p/a/b", "x").out())
+        .isEqualTo("/p/a/b\n");
+    assertThat(run("create", "-p", "-q", "/p/a/c/").out()).isEqualTo("/p/a/c/0000000000\n");
+    assertThat(run("create", "-p", "/p/a/b").exitCode()).isEqualTo(ExitCodes.FAILED);
+    assertThat(run("stat", "--json", "/p/a").out())
+        .startsWith("{\"czxid\":\"0x")
+        .contains("\"dataLength\":0,\"numChildren\":2");
+  }
+
+  @Test
+  void top_showsRatesAndProblemsUntilItIsStopped() throws InterruptedException {
+    CommandRun top = CommandRun.begin(connect + "," + NOBODY, "top");
+    Pattern someWrites = Pattern.compile(" leader +\\S+ +[1-9]");
+    ensemble.await(
+        "a rate",
+        () -> run("create", "-q", "/top").exitCode() == 0 && someWrites.matcher(top.out()).find());
+
+    assertThat(top.stop().exitCode()).isZero();
+    assertThat(top.out()).contains("WRITES/S", NOBODY + " does not answer").doesNotContain("\033");
+  }
+
+  @Test
+  void completionScript_completesInBash() throws IOException {
+    Process bash = new ProcessBuilder("bash").start();
+    try (OutputStream input = bash.getOutputStream()) {
+      input.write(run("completion").outBytes());
+      String typed = "COMP_WORDS=(quorate queue re); COMP_CWORD=2; COMP_LINE='quorate queue re'\n";
+      input.write((typed + "_complete_quorate; echo \"${COMPREPLY[@]}\"\n").getBytes(UTF_8));
+    }
+    assertThat(bash.getInputStream().readAllBytes()).asString(UTF_8).isEqualTo("requeue\n");
   }
 
   @Test

@@ -1,0 +1,97 @@
+package io.quorate.server.cli;
+
+import io.quorate.recipes.WaitTimeoutException;
+import io.quorate.recipes.discovery.Discovery;
+import io.quorate.recipes.discovery.Instance;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate service}. */
+@Command(
+    name = "service",
+    description = "Shows the services that applications have registered.",
+    synopsisSubcommandLabel = "<ls>")
+final class ServiceCommand {
+  private final QuorateCommand quorate;
+
+  ServiceCommand(QuorateCommand quorate) {
+    this.quorate = quorate;
+  }
+
+  record Endpoint(
+      String service,
+      String id,
+      String host,
+      int port,
+      String health,
+      boolean draining,
+      String zone,
+      int weight) {
+    static Endpoint of(String service, Instance instance) {
+      return new Endpoint(
+          service,
+          instance.id(),
+          instance.host(),
+          instance.port(),
+          instance.health().name(),
+          instance.draining(),
+          instance.zone(),
+          instance.weight());
+    }
+
+    List<String> row() {
+      return List.of(
+          service,
+          id,
+          (host.contains(":") ? "[" + host + "]" : host) + ":" + port,
+          draining ? health + ", draining" : health,
+          zone.isEmpty() ? "-" : zone,
+          String.valueOf(weight));
+    }
+  }
+
+  record Services(List<Endpoint> instances, List<String> problems) implements Display.View {
+    @Override
+    public List<String> lines() {
+      List<String> headings = List.of("SERVICE", "ID", "ADDRESS", "HEALTH", "ZONE", "WEIGHT");
+      return Stream.concat(
+              TextTable.lines(headings, instances, Endpoint::row).stream(),
+              problems.stream().map(TextTable::printable))
+          .toList();
+    }
+  }
+
+  @Command(
+      name = "ls",
+      description =
+          "Prints the instances with their health, then one line for each service with data that"
+              + " cannot be read.")
+  void ls(
+      @Parameters(paramLabel = "NAME", arity = "0..1", description = "Default: all services")
+          @Nullable String name,
+      @Mixin Display display)
+      throws InterruptedException {
+    display.show(
+        quorate.context(), () -> read(name == null ? quorate.recipes().services() : List.of(name)));
+  }
+
+  private Services read(List<String> names) throws InterruptedException {
+    List<Endpoint> instances = new ArrayList<>();
+    List<String> problems = new ArrayList<>();
+    for (String name : names) {
+      try (Discovery service = quorate.recipes().discover(name).start()) {
+        service.await(quorate.client.timeout);
+        service.instances().list().forEach(each -> instances.add(Endpoint.of(name, each)));
+        service.problem().ifPresent(problem -> problems.add(String.valueOf(problem.getMessage())));
+      } catch (WaitTimeoutException e) {
+        problems.add(String.valueOf(e.getMessage()));
+      }
+    }
+    return new Services(instances, problems);
+  }
+}

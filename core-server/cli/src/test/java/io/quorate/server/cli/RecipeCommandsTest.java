@@ -1,0 +1,214 @@
+package io.quorate.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.Quorate;
+import io.quorate.data.Zxid;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.Decision;
+import io.quorate.recipes.Grant;
+import io.quorate.recipes.LockPolicy;
+import io.quorate.recipes.config.Config;
+import io.quorate.recipes.discovery.Health;
+import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.leader.LeaderLatch;
+import io.quorate.recipes.lock.Acquirable;
+import io.quorate.recipes.queue.Item;
+import io.quorate.recipes.queue.WorkQueue;
+import io.quorate.server.embedded.EmbeddedEnsemble;
+import io.quorate.server.embedded.QuorateEnsemble;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Goal: the commands show and change what the recipes do. Method: real recipes beside them. */
+@QuorateEnsemble(servers = 1)
+class RecipeCommandsTest {
+  private static final Duration PATIENCE = EmbeddedEnsemble.PATIENCE;
+
+  private final EmbeddedEnsemble ensemble;
+  private final Quorate ann;
+  private final Quorate bob;
+
+  RecipeCommandsTest(EmbeddedEnsemble ensemble) {
+    this.ensemble = ensemble;
+    this.ann = Quorate.on(ensemble.client("ann"));
+    this.bob = Quorate.on(ensemble.client("bob"));
+  }
+
+  @Test
+  void who_showsTheHolderThenTheWaiters() throws InterruptedException {
+    assertThat(succeed("who", "/lock")).isEqualTo("Nobody holds or waits for /lock.\n");
+    Grant grant = ann.lock("/lock").acquire();
+    enqueue(bob.lock("/lock"), "/lock", 2);
+    enqueue(ann.lock("/lock"), "/lock", 3);
+
+    assertThat(who("/lock")).containsExactly("holds lock ann", "waits lock bob", "waits lock ann");
+    assertThat(succeed("who", "--json", "/lock"))
+        .hasLineCount(1)
+        .contains("{\"holds\":true,\"kind\":\"lock\",\"client\":\"ann\"")
+        .contains("\"token\":\"" + Zxid.format(grant.fencingToken()) + "\"");
+  }
+
+  @Test
+  void who_knowsLocksWithSeveralHolders() throws InterruptedException {
+    enqueue(ann.readWriteLock("/rw").readLock(), "/rw", 1);
+    enqueue(bob.readWriteLock("/rw").readLock(), "/rw", 2);
+    enqueue(ann.readWriteLock("/rw").writeLock(), "/rw", 3);
+    enqueue(bob.readWriteLock("/rw").readLock(), "/rw", 4);
+    assertThat(who("/rw"))
+        .containsExactly("holds read ann", "holds read bob", "waits write ann", "waits read bob");
+
+    enqueue(ann.semaphore("/pool", 3).permits(2), "/pool", 1);
+    enqueue(bob.semaphore("/pool", 3).permits(2), "/pool", 2);
+    enqueue(bob.semaphore("/pool", 3), "/pool", 3);
+    assertThat(who("/pool"))
+        .containsExactly("holds 2 permits ann", "waits 2 permits bob", "waits 1 permit bob");
+  }
+
+  @Test
+  void who_showsWaitersOfAPolicyAndOfALockDelay() throws InterruptedException {
+    LockPolicy first =
+        (own, all) -> own.equals(all.get(0)) ? Decision.grant() : Decision.waitFor(all.get(0));
+    ann.lock("/policy").policy(first).acquire();
+    enqueue(bob.lock("/policy").policy(first), "/policy", 2);
+    assertThat(who("/policy")).containsExactly("holds lock ann", "waits lock bob");
+
+    ann.lock("/delay").lockDelay(Duration.ofHours(1)).acquire();
+    enqueue(bob.lock("/delay").lockDelay(Duration.ofHours(1)), "/delay", 2);
+    ensemble.expireSession(ann.client());
+    ensemble.await("the delay", () -> who("/delay").equals(List.of("waits lock bob")));
+  }
+
+  @Test
+  void watch_printsEachChange() throws InterruptedException {
+    CommandRun watch =
+        CommandRun.begin(ensemble.connectString(), "who", "--watch", "--json", "/watched");
+    ensemble.await("the first state", () -> watch.out().contains("[]"));
+    ann.lock("/watched").acquire();
+    ensemble.await("the holder", () -> watch.out().contains("ann"));
+
+    assertThat(watch.stop().exitCode()).isZero();
+    assertThat(watch.out()).hasLineCount(2);
+  }
+
+  @Test
+  void textFromZnodes_cannotControlTheTerminal() throws InterruptedException {
+    String hostile = "\033[2J\u009b1m\nforged\u202e";
+    ann.leader("/hostile/election", hostile).start().await(PATIENCE);
+    ann.queue("/hostile/queue", Codec.TEXT).put(hostile);
+    succeed("config", "set", "/hostile/config", "harmless");
+    succeed("config", "set", "/hostile/config", hostile);
+
+    assertThat(succeed("who", "/hostile/election")).hasLineCount(2);
+    assertThat(
+            List.of(
+                succeed("who", "/hostile/election"),
+                succeed("leader", "ls", "/hostile"),
+                succeed("queue", "stat", "/hostile/queue"),
+                succeed("config", "diff", "/hostile/config"),
+                succeed("leader", "depose", "/hostile/election")))
+        .allSatisfy(out -> assertThat(out).contains("\\u001b[2J").matches("[ -~\n]*"));
+  }
+
+  @Test
+  void leader_isListedAndDeposed() throws InterruptedException {
+    ann.leader("/leaders/eu/billing", "a").start().await(PATIENCE);
+    LeaderLatch second = bob.leader("/leaders/eu/billing", "b").start();
+    ann.lock("/leaders/lock").acquire();
+    ensemble.await("both", () -> who("/leaders/eu/billing").size() == 2);
+
+    assertThat(succeed("leader", "ls", "/leaders"))
+        .hasLineCount(2)
+        .containsPattern("\n/leaders/eu/billing +a +0x\\w+ +b\n");
+    assertThat(succeed("leader", "depose", "/leaders/eu/billing")).isEqualTo("asked a\n");
+    second.await(PATIENCE);
+    assertThat(run("leader", "depose", "/leaders/none").exitCode()).isEqualTo(ExitCodes.FAILED);
+  }
+
+  @Test
+  void queue_takesItemsAndRepairsDeadLetters() throws InterruptedException {
+    WorkQueue<String> queue = ann.queue("/mail", Codec.TEXT).maxAttempts(1);
+    assertThat(run("queue", "stat", "/mail").err()).contains("queue /mail does not exist");
+    String first = succeed("queue", "put", "/mail", "one").strip();
+    String second = succeed("queue", "put", "/mail", "two").strip();
+    for (String expected : List.of("one", "two")) {
+      try (Item<String> item = queue.poll(PATIENCE)) {
+        assertThat(item.value()).isEqualTo(expected);
+        item.retry("no such user");
+      }
+    }
+    assertThat(succeed("queue", "dead", "/mail"))
+        .containsPattern(first + " +1 .*no such user +one\n")
+        .contains(second);
+
+    succeed("queue", "discard", "/mail", second);
+    succeed("queue", "requeue", "/mail", first);
+    long requeued = queue.oldest().orElseThrow().sinceMillis();
+    ensemble.await("a later time", () -> System.currentTimeMillis() > requeued + 20);
+    queue.priority(9).put("urgent, but younger");
+
+    assertThat(succeed("queue", "stat", "/mail")).containsPattern("\n2 +0 +0 +0 .* one\n");
+    assertThat(run("queue", "requeue", "/mail", second).exitCode()).isEqualTo(ExitCodes.FAILED);
+  }
+
+  @Test
+  void service_showsHealthAndUnreadableInstances() throws InterruptedException {
+    ann.register("pay", Instance.at("a", 80).id("1").zone("eu")).start().await(PATIENCE);
+    Instance failing = Instance.at("b", 81).id("2").health(Health.DEGRADED).draining(true);
+    bob.register("pay", failing).start().await(PATIENCE);
+    succeed("create", "-p", "/services/shop/broken", "no JSON");
+
+    assertThat(succeed("service", "ls"))
+        .containsPattern("pay +1 +a:80 +UP +eu +1\npay +2 +b:81 +DEGRADED, draining +- +1\n")
+        .contains("/services/shop/broken");
+    assertThat(succeed("service", "ls", "pay")).doesNotContain("shop");
+  }
+
+  @Test
+  void config_sharesTheHistoryOfTheApplication() throws InterruptedException {
+    Config<String> config = ann.config("/app/limits", Codec.TEXT).history(150);
+    for (int version = 0; version <= 120; version++) {
+      config.set("name = a\nmax = " + version);
+    }
+
+    assertThat(succeed("config", "set", "/app/limits", "name = a\nmax = 0"))
+        .isEqualTo("version = 121\n");
+    assertThat(config.versions()).hasSize(120).endsWith(120L);
+    assertThat(succeed("config", "history", "/app/limits")).containsPattern("\n121 +16 .*\n$");
+    assertThat(succeed("config", "diff", "/app/limits"))
+        .startsWith("--- /app/limits version 120\n+++ /app/limits version 121\n")
+        .endsWith(" name = a\n-max = 120\n+max = 0\n");
+    assertThat(succeed("config", "get", "/app/limits", "7")).endsWith("max = 7\n");
+
+    assertThat(succeed("config", "rollback", "/app/limits", "9")).isEqualTo("version = 122\n");
+    assertThat(succeed("config", "get", "/app/limits")).endsWith("max = 9\n");
+    assertThat(config.valueAt(config.rollBackTo(121))).endsWith("max = 0");
+    assertThat(run("config", "rollback", "/app/limits", "999").err()).contains("no version 999");
+  }
+
+  /** Requests a lock, and waits until so many requests are in its queue. */
+  private void enqueue(Acquirable<?> lock, String path, int requests) {
+    var unused = lock.acquireAsync(Duration.ofHours(1));
+    ensemble.await("request " + requests, () -> ann.requestsAsync(path).join().size() == requests);
+  }
+
+  /** Returns the first three cells of each row. */
+  private List<String> who(String path) {
+    return succeed("who", path)
+        .lines()
+        .skip(1)
+        .map(row -> row.replaceAll(" +0x.*", "").replaceAll(" +", " "))
+        .toList();
+  }
+
+  private String succeed(String... args) {
+    CommandRun run = run(args);
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    return run.out();
+  }
+
+  private CommandRun run(String... args) {
+    return CommandRun.of(ensemble.connectString(), args);
+  }
+}
