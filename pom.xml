@@ -682,6 +682,8 @@
               -->
               <arg>-Xlint:all,-processing,-serial,-try,-classfile</arg>
               <arg>-Werror</arg>
+              <!-- Otherwise the JVM generates code for each + of strings, which slows the start of a tool. -->
+              <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
           </configuration>
         </plugin>

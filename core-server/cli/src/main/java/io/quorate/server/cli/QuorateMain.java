@@ -17,6 +17,7 @@ public final class QuorateMain {
   private QuorateMain() {}
 
   public static void main(String[] args) {
+    openJarsInBackground();
     StandardOutput stdout = new StandardOutput();
     PrintStream out = utf8(stdout);
     PrintStream err = utf8(new FileOutputStream(FileDescriptor.err));
@@ -45,6 +46,16 @@ public final class QuorateMain {
     err.flush();
     stop.finished(exitCode);
     System.exit(exitCode);
+  }
+
+  /**
+   * The first search for a missing class or resource opens all jars, which takes about 25 ms. Netty
+   * makes such a search. This one runs on another core while the arguments are parsed.
+   */
+  private static void openJarsInBackground() {
+    Thread search = new Thread(() -> ClassLoader.getSystemResource("missing"), "open-jars");
+    search.setDaemon(true);
+    search.start();
   }
 
   /** Writes UTF-8 on every platform, and each line at once. */

@@ -24,6 +24,9 @@ class ArchiveClassesTest {
 
     assertThat(run(home, logged + "get --help | grep QuorateMain")).contains(archived);
     assertThat(run(home, logged + "server --help | grep QuorateMain")).contains(archived);
+    assertThat(run(home, logged + "get / --connect 127.0.0.1:1 --timeout 1ms || true"))
+        .contains("picocli.CommandLine source: shared objects file", "ClientIo source")
+        .doesNotContain("org.jline", "com.fasterxml");
 
     Files.setLastModifiedTime(home.resolve("lib/0.jar"), FileTime.fromMillis(0));
     assertThat(run(home, "bin/quorate get --help")).startsWith("Usage:");
