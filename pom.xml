@@ -55,6 +55,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <kerby.version>2.1.2</kerby.version>
     <picocli.version>4.7.7</picocli.version>
+    <jline.version>4.6.0</jline.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <h2.version>2.3.232</h2.version>
     <postgresql.version>42.7.13</postgresql.version>
@@ -270,6 +271,16 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jline</groupId>
+        <artifactId>jline-reader</artifactId>
+        <version>${jline.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jline</groupId>
+        <artifactId>jline-terminal-jni</artifactId>
+        <version>${jline.version}</version>
       </dependency>
       <dependency>
         <groupId>io.github.java-diff-utils</groupId>
@@ -679,6 +690,8 @@
               -->
               <arg>-Xlint:all,-processing,-serial,-try,-classfile</arg>
               <arg>-Werror</arg>
+              <!-- Otherwise the JVM generates code for each + of strings, which slows the start of a tool. -->
+              <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
           </configuration>
         </plugin>
