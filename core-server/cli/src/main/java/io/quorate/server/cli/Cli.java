@@ -33,7 +33,7 @@ import picocli.CommandLine.TypeConversionException;
 final class Cli {
   /** The commands that talk to no server. */
   private static final List<String> LOCAL =
-      List.of("check", "completion", "ensemble", "recover", "restore", "server", "user");
+      List.of("check", "completion", "demo", "ensemble", "recover", "restore", "server", "user");
 
   /** Commands that talk to servers, but cannot use the session of a shell. */
   private static final List<String> OWN_CONNECTION = List.of("backup", "diff", "lock", "shell");

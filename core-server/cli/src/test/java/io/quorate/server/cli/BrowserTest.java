@@ -52,7 +52,7 @@ class BrowserTest {
       ProcessHandle.of(leader.pid()).orElseThrow().destroyForcibly();
       browser.awaitText(
           "2 of 3 servers", "has no connection to server", "unreachable", "has led for");
-      check(browser, null, "Check that its process runs");
+      check(browser, null, "Check that its process runs", "has led for \\d\\d s");
       for (String tab : List.of("Sessions", "Tree", "Changes")) {
         browser.click(tab);
         browser.awaitText("\n" + tab + "\n");
@@ -66,7 +66,7 @@ class BrowserTest {
       browser.resize(390, 844);
       for (String tab : List.of("Changes", "Tree", "Sessions", "Recipes", "Overview")) {
         browser.click(tab);
-        check(browser, tab.equals("Overview") ? "phone" : null);
+        check(browser, null);
       }
 
       assertThat(browser.errors()).isEmpty();
@@ -101,7 +101,7 @@ class BrowserTest {
 
   private static void visitSessions(Browser browser) throws IOException {
     browser.click("Sessions");
-    check(browser, "sessions", "Requests\\s+legacy-report\\s+\\d+\\s+127.0.0.1\\s+native");
+    check(browser, null, "Requests\\s+legacy-report\\s+\\d+\\s+127.0.0.1\\s+native");
     browser.type("Name, identity", "storefront", Keys.ENTER);
     browser.awaitText("1 of \\d+ sessions");
     browser.click("0x");
@@ -150,7 +150,7 @@ class BrowserTest {
 
   private static void visitChanges(Browser browser) throws IOException {
     browser.click("Changes");
-    check(browser, "changes", "billing-\\d");
+    check(browser, null, "Older changes");
     browser.type("At or below", "/greeting", Keys.ENTER);
     browser.awaitText("Change\\s+\\S+\\s+console of server \\d\\s+set\\s+/greeting");
     browser.click("set");

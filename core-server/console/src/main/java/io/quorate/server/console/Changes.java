@@ -147,7 +147,11 @@ record Changes(ReadableTree tree, Journal journal) {
         entry.operation().equals("setAcl")
             ? entry.acl().stream().map(AclText::of).collect(Collectors.joining(", "))
             : entry.detail(),
-        change == null || change.before() == null ? null : Value.preview(change.before()),
-        change == null || change.after() == null ? null : Value.preview(change.after()));
+        change == null || change.before() == null
+            ? null
+            : Value.preview(change.before(), change.after()),
+        change == null || change.after() == null
+            ? null
+            : Value.preview(change.after(), change.before()));
   }
 }

@@ -68,11 +68,13 @@ final class Formats {
       int length = in.getInt();
       if (length >= 0 && length < in.remaining()) {
         byte[] item = Arrays.copyOfRange(data, in.position(), in.position() + length);
-        return new Known("Curator queue item", Value.preview(item));
+        return new Known("Curator queue item", Value.plainPreview(item));
       }
     }
     Envelope item = itemOf(data);
-    return item == null ? Known.BINARY : new Known("queue item", Value.preview(item.payload()));
+    return item == null
+        ? Known.BINARY
+        : new Known("queue item", Value.plainPreview(item.payload()));
   }
 
   /** Returns null if the data is no instance of a service. */

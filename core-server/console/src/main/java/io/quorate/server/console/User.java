@@ -1,5 +1,7 @@
 package io.quorate.server.console;
 
+import java.util.Collections;
+import java.util.Set;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.server.access.Access;
@@ -21,12 +23,16 @@ record User(List<Identity> identities, UserRole role, boolean mayView, boolean m
   private static final Pattern SAFE_HOST =
       Pattern.compile("(localhost|[0-9.]+|\\[[0-9a-fA-F:.]+])(:[0-9]+)?");
 
+  /** A proxy on this machine makes every browser look local. */
+  private static final Set<String> PROXY_HEADERS = Set.of("forwarded", "via", "x-forwarded-for", "x-real-ip");
+
   static User of(WebConsole.Request request, ServerConfig config) {
     AuthConfig auth = config.auth();
     List<Identity> identities = request.identities();
     boolean signedIn = identities.stream().anyMatch(User::isVerified);
     boolean addressSuffices =
         SAFE_HOST.matcher(request.headers().getOrDefault("host", "")).matches()
+            && Collections.disjoint(request.headers().keySet(), PROXY_HEADERS)
             && config.tls().clientCertificates() != Need.REQUIRED;
     UserRole role = auth.roleOf(identities);
     boolean mayView =

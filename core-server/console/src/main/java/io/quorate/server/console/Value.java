@@ -12,6 +12,7 @@ import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
@@ -55,11 +56,29 @@ record Value(
 
   /** Returns one short line. */
   static String preview(byte[] data) {
+    String summary =
+        textOf(data, PREVIEW_CHARS_MAX) == null ? Formats.ofBinary(data).summary() : "";
+    return summary.isEmpty() ? plainPreview(data) : summary;
+  }
+
+  /** Returns one short line, without regard to binary formats. */
+  static String plainPreview(byte[] data) {
     String text = textOf(data, PREVIEW_CHARS_MAX);
-    if (text != null) {
-      return text.replaceAll("\\s+", " ") + (data.length > PREVIEW_CHARS_MAX ? "…" : "");
+    return text == null
+        ? data.length + " binary bytes"
+        : text.replaceAll("\\s+", " ") + (data.length > PREVIEW_CHARS_MAX ? "…" : "");
+  }
+
+  /** Returns one short line that shows where a text begins to differ from another one. */
+  static String preview(byte[] data, byte @Nullable [] other) {
+    int from = other == null ? 0 : Arrays.mismatch(data, other) - PREVIEW_CHARS_MAX / 2;
+    if (from <= 0 || textOf(data, PREVIEW_CHARS_MAX) == null) {
+      return preview(data);
     }
-    return data.length + " binary bytes";
+    while (from > 0 && (data[from] & 0xC0) == 0x80) { // inside a character of UTF-8
+      from--;
+    }
+    return "…" + plainPreview(Arrays.copyOfRange(data, from, data.length));
   }
 
   /** Decodes the first bytes as UTF-8. Returns null if they are no text. */

@@ -115,7 +115,8 @@ class EnsembleTest extends ConsoleFixture {
             1,
             "",
             "",
-            List.of(), List.of());
+            List.of(),
+            List.of());
     Vitals.Sample sample = new Vitals.Sample(0, 0, 0, null, null, syncMillis, busy, pauseMillis);
     Report report = new Report(status, "", 0, 0, 0, "", null, 0, List.of(sample));
 

@@ -19,7 +19,7 @@ export function Changes({ parameters }) {
       ['minutes', 'Time', PERIODS],
     ]} />
     <${Loaded} result=${result}>${({ rows, more, truncatedAtMillis }) => html`
-      <${Rows} rows=${rows} />
+      <section><${Rows} rows=${rows} /></section>
       <${Truncation} millis=${truncatedAtMillis} />
       <p class="buttons">
         ${parameters.before && html`<a href=${to('changes', { ...parameters, before: '' })}>Newest changes</a>`}

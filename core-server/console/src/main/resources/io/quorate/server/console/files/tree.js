@@ -108,7 +108,7 @@ export function Search({ parameters }) {
   return html`<h1>Search below <${PathLink} path=${parameters.path ?? '/'} /></h1>
     <${SearchForm} parameters=${parameters} />
     <${Loaded} result=${result}>${({ rows, more }) => html`
-      <${Rows} rows=${rows} />
+      <section><${Rows} rows=${rows} /></section>
       ${more && html`<${Note}>These are the first 100 matches. Use a longer text or a smaller subtree.<//>`}`}<//>`;
 }
 
@@ -117,5 +117,5 @@ export function Largest({ parameters }) {
   return html`<h1>Largest subtrees below <${PathLink} path=${parameters.path ?? '/'} /></h1>
     <${Filters} view="largest" parameters=${parameters} kept=${{ path: parameters.path }} action="Sort"
       fields=${[['by', 'Size in', { '': 'znodes', bytes: 'bytes of data' }]]} />
-    <${Loaded} result=${result}>${({ rows }) => html`<${Rows} rows=${rows} />`}<//>`;
+    <${Loaded} result=${result}>${({ rows }) => html`<section><${Rows} rows=${rows} /></section>`}<//>`;
 }
