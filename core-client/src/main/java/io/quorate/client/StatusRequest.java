@@ -54,7 +54,7 @@ final class StatusRequest implements SessionIo.Events {
   public void received(ServerMessage message) {
     if (message instanceof ServerMessage.Status status) {
       future.complete(convert(status));
-      io.shutDown();
+      end();
     } else if (message instanceof ServerMessage.Refused refused) {
       down(refused.code() + ": " + refused.reason());
     } else {
@@ -69,6 +69,14 @@ final class StatusRequest implements SessionIo.Events {
   public void down(String cause) {
     ServerAddress name = new ServerAddress(server.getHostString(), server.getPort());
     future.completeExceptionally(new UnavailableException("no status from " + name + ": " + cause));
+    end();
+  }
+
+  /** The end of the I/O thread alone does not always close the socket. */
+  private void end() {
+    if (link != null) {
+      link.close();
+    }
     io.shutDown();
   }
 

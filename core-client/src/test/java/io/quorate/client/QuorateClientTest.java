@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.ServerSocket;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -980,5 +983,19 @@ final class QuorateClientTest {
     assertThat(status.serverId()).isEqualTo(1);
     assertThat(status.role()).isEqualTo("leader");
     assertThat(status.digest()).isEqualTo(7);
+  }
+
+  @Test
+  void statusOfASilentServer_leavesNoSocketOpen() throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      var status = QuorateClient.statusAsync("127.0.0.1:" + silent.getLocalPort(), ofSeconds(2));
+      silent.setSoTimeout(20_000);
+      try (Socket accepted = silent.accept()) {
+        accepted.setSoTimeout(20_000);
+
+        assertThat(accepted.getInputStream().readAllBytes()).isNotEmpty();
+        assertThat(status).failsWithin(ofSeconds(20));
+      }
+    }
   }
 }

@@ -154,7 +154,7 @@ class AdminServerTest {
         switch (what) {
           case "line" -> "GET /" + "x".repeat(10_000) + " HTTP/1.1\r\nHost: x\r\n\r\n";
           case "header" -> "GET /live HTTP/1.1\r\nX: " + "x".repeat(10_000) + "\r\n\r\n";
-          case "body" -> "GET /live HTTP/1.1\r\nContent-Length: 5000\r\n\r\n";
+          case "body" -> "GET /live HTTP/1.1\r\nContent-Length: 500000\r\n\r\n";
           default -> "\u0000\u0001 garbage\r\n\r\n";
         };
     assertThat(exchange(start(), request)).startsWith("HTTP/1.1 " + code + " ");
