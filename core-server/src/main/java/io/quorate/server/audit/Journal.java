@@ -49,7 +49,7 @@ public final class Journal {
    * @param auditedBefore the number of entries for the audit log in all earlier pages
    * @param entries for each entry: whether it is audited, its length, its bytes
    */
-  private record Page(long auditedBefore, ByteWriter entries) {}
+  private record Page(long firstMillis, long auditedBefore, ByteWriter entries) {}
 
   /**
    * Entries for the audit log.
@@ -66,14 +66,14 @@ public final class Journal {
   synchronized void add(JournalEntry entry, boolean isAudited) {
     encoded.reset();
     entry.write(encoded);
-    pageWithRoom(1 + Integer.BYTES + encoded.length())
+    pageWithRoom(1 + Integer.BYTES + encoded.length(), entry.timeMillis())
         .putBoolean(isAudited)
         .putBytes(encoded.toBytes());
     audited += isAudited ? 1 : 0;
   }
 
   @GuardedBy("this")
-  private ByteWriter pageWithRoom(int bytes) {
+  private ByteWriter pageWithRoom(int bytes, long timeMillis) {
     ByteWriter page = pages.isEmpty() ? null : pages.get(pages.size() - 1).entries();
     if (page != null && page.length() + bytes <= PAGE_BYTES) {
       return page;
@@ -85,7 +85,7 @@ public final class Journal {
       page.reset();
       droppedPages++;
     }
-    pages.add(new Page(audited, page));
+    pages.add(new Page(timeMillis, audited, page));
     return page;
   }
 
@@ -149,11 +149,7 @@ public final class Journal {
 
   /** Returns the time of the oldest entry if older ones were replaced; otherwise 0. */
   public synchronized long truncatedAtMillis() {
-    if (droppedPages == 0) {
-      return 0;
-    }
-    ByteReader oldest = split(copyOf(pages.get(0)), false).get(0);
-    return JournalEntry.read(oldest.readString(), oldest).timeMillis();
+    return droppedPages == 0 ? 0 : pages.get(0).firstMillis();
   }
 
   private synchronized long newestPage() {

@@ -30,9 +30,11 @@ import io.quorate.server.tree.ZnodeChange;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -59,13 +61,15 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
   /** Strangers must not rotate the history away by connecting again and again. */
   private final LogLimit strangerLimit = new LogLimit(100, TimeUnit.MINUTES.toNanos(1));
 
-  /** The newest audited command. After a restart, it is ahead of {@link #recorded} for a while. */
-  private volatile Position audited;
+  /**
+   * The newest audited command. After a restart, it is ahead of {@link #lastRecorded} for a while.
+   */
+  private volatile Position lastAudited;
 
   private volatile @Nullable JournalEntry lastElection;
 
   // Confined to the node thread.
-  private Position recorded = Position.START;
+  private Position lastRecorded = Position.START;
   private String electionCause = "";
   private boolean hadLeader;
 
@@ -88,7 +92,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
         path == null
             ? null
             : new AuditFile(path, config, journal, "quorate-" + server.serverId() + "-audit");
-    audited = file == null ? Position.START : file.last();
+    lastAudited = file == null ? Position.START : file.last();
   }
 
   public Journal journal() {
@@ -118,7 +122,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
         FoundZnode znode =
             op instanceof WriteOp.Create || reads(op) ? null : state.znode(op.path());
         byte[] data = null;
-        if (znode != null && (op instanceof WriteOp.SetData || op instanceof WriteOp.Delete)) {
+        if (znode != null && changesData(op)) {
           int bytes = znode.stat().dataLength();
           if (bytes <= Math.min(bytesLeft, JournalEntry.VALUE_BYTES_MAX)) {
             data = kept(znode.data().data());
@@ -133,19 +137,19 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
   @Override
   public void commandApplied(long zxid, long timeMillis, Command command, ApplyResult result) {
     Position position = new Position(timeMillis, zxid);
-    if (!position.isAfter(recorded)) {
+    if (!position.isAfter(lastRecorded)) {
       return; // the server rebuilds its state
     }
-    recorded = position;
+    lastRecorded = position;
     List<Identity> identities =
         command instanceof Command.Write write ? write.identities() : List.of();
     Source source =
         new Source(
             Actor.of(sessionOf(command), clientName, identities),
             position,
-            file != null && position.isAfter(audited) && !isExcluded(identities));
-    if (file != null && position.isAfter(audited)) {
-      audited = position;
+            file != null && position.isAfter(lastAudited) && !isExcluded(identities));
+    if (file != null && position.isAfter(lastAudited)) {
+      lastAudited = position;
     }
     if (command instanceof Command.Write write) {
       if (result.answerZxid() == zxid) { // otherwise the client has repeated it
@@ -181,8 +185,15 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
     return op instanceof WriteOp.Read || op.kind().permission() == Acl.READ;
   }
 
+  private static boolean changesData(WriteOp op) {
+    return op instanceof WriteOp.Create
+        || op instanceof WriteOp.SetData
+        || op instanceof WriteOp.Delete;
+  }
+
   private void recordWrite(Source source, List<WriteOp> ops, ApplyResult applied) {
     Iterator<ZnodeChange> changes = applied.changes().iterator();
+    Map<String, JournalEntry.Change> earlier = new HashMap<>();
     for (int i = 0; i < ops.size(); i++) {
       WriteOp op = ops.get(i);
       OpResult result =
@@ -195,6 +206,13 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
       boolean aborted =
           result instanceof OpResult.Failure failure && ops.size() > 1 && failure.opIndex() != i;
       String path = result instanceof OpResult.Created created ? created.path() : op.path();
+      JournalEntry.Change change = null;
+      if (!(result instanceof OpResult.Failure) && !reads(op)) {
+        change = changeOf(op, path, earlier.getOrDefault(path, oldZnodes.get(i)), changes);
+        if (i < ops.size() - 1 && changesData(op)) {
+          earlier.put(path, new JournalEntry.Change(change.readers(), change.after(), null));
+        }
+      }
       record(
           source,
           op.title(),
@@ -202,20 +220,18 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
           op.acl(),
           aborted ? name(ErrorCode.MULTI_ABORTED) : name(result),
           "",
-          result instanceof OpResult.Failure || reads(op)
-              ? null
-              : changeOf(op, path, oldZnodes.get(i), changes));
+          change);
     }
   }
 
   /**
-   * @param old the znode before the transaction; null if it did not exist
+   * @param old the znode before the operation; null if it did not exist
    * @param changes of the transaction, from this operation on
    */
   private static JournalEntry.Change changeOf(
       WriteOp op, String path, JournalEntry.@Nullable Change old, Iterator<ZnodeChange> changes) {
     List<Acl> readers = old == null ? List.of() : old.readers();
-    if (op instanceof WriteOp.SetAcl || op instanceof WriteOp.SetExpiry) {
+    if (!changesData(op)) {
       return new JournalEntry.Change(readers, null, null);
     }
     while (changes.hasNext()) {
@@ -260,8 +276,8 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
   @Override
   public void applied(LogEntry entry, long digest) {
     Position position = new Position(entry.timeMillis(), entry.zxid());
-    if (entry.kind() == EntryKind.EPOCH && position.isAfter(recorded)) {
-      recorded = position;
+    if (entry.kind() == EntryKind.EPOCH && position.isAfter(lastRecorded)) {
+      lastRecorded = position;
       String detail =
           "server %d leads epoch %d%s"
               .formatted(
@@ -278,16 +294,16 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
 
   @Override
   public void stateLoaded(long zxid, long digest) {
-    if (zxid > recorded.zxid()) {
-      boolean isAudited = file != null && zxid > audited.zxid();
+    if (zxid > lastRecorded.zxid()) {
+      boolean isAudited = file != null && zxid > lastAudited.zxid();
       String detail =
           "a snapshot replaced the writes after 0x%x; the other servers have their lines"
-              .formatted(isAudited ? audited.zxid() : recorded.zxid());
-      recorded = new Position(clock.wallMillis(), zxid);
-      audited = isAudited ? recorded : audited;
+              .formatted(isAudited ? lastAudited.zxid() : lastRecorded.zxid());
+      lastRecorded = new Position(clock.wallMillis(), zxid);
+      lastAudited = isAudited ? lastRecorded : lastAudited;
       lastElection = null;
       journal.add(
-          JournalEntry.ofEnsemble(recorded.timeMillis(), zxid, JournalEntry.GAP, detail),
+          JournalEntry.ofEnsemble(lastRecorded.timeMillis(), zxid, JournalEntry.GAP, detail),
           isAudited);
     }
   }
@@ -352,7 +368,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
       Source source =
           new Source(
               Actor.of(caller.sessionId(), "", caller.identities()),
-              new Position(clock.wallMillis(), audited.zxid()),
+              new Position(clock.wallMillis(), lastAudited.zxid()),
               operation.equals("login") || !isExcluded(caller.identities()));
       record(source, operation, path, List.of(), result, text, null);
     }
@@ -363,9 +379,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
   /** What the entries of one command have in common. */
   private record Source(Actor actor, Position position, boolean isAudited) {}
 
-  /**
-   * The journal gets all changes of znodes. Other operations only pass through to the audit log.
-   */
+  /** Adds an entry if it changes a znode, or if the audit log needs it. */
   private void record(
       Source source,
       String operation,

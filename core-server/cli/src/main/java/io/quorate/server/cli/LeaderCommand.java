@@ -88,7 +88,8 @@ final class LeaderCommand {
   @Command(
       name = "depose",
       description = {
-        "Asks the leader of an election to step down, and prints its id. It queues again.",
+        "Asks the leader of an election to step down, and prints its id. It becomes a candidate"
+            + " again.",
         "The exit code is 1 if there is no leader."
       })
   void depose(@Parameters(paramLabel = "PATH") String path) throws InterruptedException {

@@ -34,7 +34,7 @@ final class QueueCommand {
     this.quorate = quorate;
   }
 
-  /** The data of an item as in an export. One of the two forms is empty. */
+  /** The data of an item as text or in Base64. The other form is empty. */
   record Payload(String data, String base64) {
     static Payload of(byte[] bytes) {
       String text = new String(bytes, UTF_8);

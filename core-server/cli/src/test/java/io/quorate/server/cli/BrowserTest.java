@@ -150,8 +150,8 @@ class BrowserTest {
 
   private static void visitChanges(Browser browser) throws IOException {
     browser.click("Changes");
-    check(browser, null, "Older changes");
-    browser.type("At or below", "/greeting", Keys.ENTER);
+    check(browser, null, "/config/checkout");
+    browser.type("Subtree, or part", "/greeting", Keys.ENTER);
     browser.awaitText("Change\\s+\\S+\\s+console of server \\d\\s+set\\s+/greeting");
     browser.click("set");
     check(browser, null, "Change of /greeting", "- <b>hello</b>");

@@ -67,7 +67,7 @@ final class Api {
   }
 
   private Object post(String method, WebConsole.Request request, User user) {
-    // A page of another site cannot send this type without a permission that we never give.
+    // A cross-site request with JSON needs a CORS preflight, which we never allow.
     if (!request.headers().getOrDefault("content-type", "").startsWith("application/json")) {
       throw new Problem(415, "Expected the content type application/json.");
     }

@@ -12,12 +12,17 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The changes of znodes in the journal, with the elections and the gaps between them. */
 record Changes(ReadableTree tree, Journal journal) {
   private static final int PAGE_MAX = 100;
+
+  /** A page ends here even inside a transaction. */
+  private static final int ROWS_MAX = 2_000;
 
   /**
    * @param session empty for a change by the servers
@@ -50,24 +55,30 @@ record Changes(ReadableTree tree, Journal journal) {
   record Detail(Row row, @Nullable List<String> difference, byte @Nullable [] oldData) {}
 
   /**
-   * Returns the newest changes. The filters are {@code path} (a subtree, or the znode alone with
-   * {@code exact}), {@code who}, {@code operation}, {@code minutes} and {@code before} (a zxid).
+   * Returns the newest changes. The filters are {@code path} (a subtree, or a part of a path),
+   * {@code who}, {@code operation}, {@code minutes} and {@code before} (a zxid). With {@code
+   * traffic=hidden}, the requests of locks and the items of queues are left out.
    */
   Rows all(Query query) {
-    String root = query.text("path").isEmpty() ? ZnodePath.ROOT : query.path();
-    boolean exact = !query.text("exact").isEmpty();
+    String root = query.text("path").strip().replaceFirst("(?<=.)/$", "");
+    Predicate<String> isWanted =
+        root.startsWith(ZnodePath.ROOT)
+            ? path -> ReadableTree.contains(root, path)
+            : path -> query.matches("path", path);
+    boolean hidesTraffic = query.text("traffic").equals("hidden");
     long before = query.number("before", Long.MAX_VALUE);
     long minutes = query.number("minutes", 0);
     long fromMillis =
         minutes == 0 ? 0 : System.currentTimeMillis() - TimeUnit.MINUTES.toMillis(minutes);
     boolean isFiltered =
-        !(root + query.text("who") + query.text("operation")).equals(ZnodePath.ROOT);
+        Stream.of("path", "who", "operation").anyMatch(name -> !query.text(name).isEmpty());
     Iterator<JournalEntry> entries =
         journal
             .newestFirst(
                 path ->
                     path.isEmpty()
-                        || (exact ? path.equals(root) : ReadableTree.contains(root, path)))
+                        || (isWanted.test(path)
+                            && !(hidesTraffic && Recipes.isTraffic(tree, path))))
             .takeWhile(entry -> entry.timeMillis() >= fromMillis)
             .filter(entry -> entry.zxid() < before)
             .filter(
@@ -81,8 +92,7 @@ record Changes(ReadableTree tree, Journal journal) {
     while (entries.hasNext()) {
       JournalEntry entry = entries.next();
       // The next page begins before a zxid, so a page ends only between two transactions.
-      if (rows.size() >= PAGE_MAX
-          && (entry.zxid() != lastZxid || rows.size() >= PAGE_MAX * PAGE_MAX)) {
+      if (rows.size() >= PAGE_MAX && (entry.zxid() != lastZxid || rows.size() >= ROWS_MAX)) {
         return new Rows(rows, true, 0);
       }
       rows.add(row(entry));
@@ -132,7 +142,7 @@ record Changes(ReadableTree tree, Journal journal) {
         && tree.reveals(entry.path());
   }
 
-  private static Row row(JournalEntry entry) {
+  static Row row(JournalEntry entry) {
     Actor actor = entry.actor();
     JournalEntry.Change change = entry.change();
     return new Row(

@@ -30,7 +30,7 @@ public final class Console implements WebConsole {
   private final QuorateServer server;
   private final ExecutorService browsers;
 
-  /** Apart from the threads for browsers, which wait for the answers of other servers. */
+  /** A separate pool, or two consoles could each wait for the answer of the other. */
   private final ExecutorService peers;
 
   private final ScheduledExecutorService sampler;

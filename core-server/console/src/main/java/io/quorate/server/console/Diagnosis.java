@@ -4,24 +4,23 @@ import io.quorate.data.Zxid;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.status.NodeStatus;
 import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out what is wrong with one server.
  *
  * @param report null if the server has not answered
- * @param link what the observer knows about the server; null for the observer itself
- * @param observer the status of the leader, or of this server if the leader has not answered
+ * @param link what the reference server knows about this one; null if they are the same
+ * @param reference the status of the leader, or of this server if the leader has not answered
  */
 record Diagnosis(
     int id,
     @Nullable Report report,
     ServerMessage.@Nullable PeerStatus link,
-    ServerMessage.Status observer) {
+    ServerMessage.Status reference) {
   private static final long LAG_MILLIS = 1_000;
   private static final long SLOW_DISK_MILLIS = 100;
   private static final double BUSY = 0.9;
@@ -35,6 +34,9 @@ record Diagnosis(
    */
   record Warning(int server, String text, String next) {}
 
+  /** A reason for lag, as the end of a sentence. */
+  private record Cause(String text, String next) {}
+
   String role() {
     if (report != null) {
       return report.status().role();
@@ -47,9 +49,9 @@ record Diagnosis(
     long behind = report == null ? -1 : report.status().lagCommands();
     if (link != null
         && link.matchZxid() != Zxid.NONE
-        && link.matchZxid() < observer.committedZxid()) {
+        && link.matchZxid() < reference.committedZxid()) {
       return Math.max(
-          behind, NodeStatus.commandsBetween(link.matchZxid(), observer.committedZxid()));
+          behind, NodeStatus.commandsBetween(link.matchZxid(), reference.committedZxid()));
     }
     return behind;
   }
@@ -78,7 +80,7 @@ record Diagnosis(
               "reports: " + report.status().alarm(),
               "Look up this message in the runbook (docs/operations/runbook.md)."));
     }
-    Warning cause = cause(report);
+    Cause cause = cause(report, false);
     if (cause != null && trouble == null) {
       warnings.add(warning("keeps up now, but " + cause.text(), cause.next()));
     }
@@ -109,7 +111,7 @@ record Diagnosis(
                 "Check its machine for swapping, a CPU limit and long garbage collections.");
       }
       return warning(
-          "has no connection to server " + observer.serverId(),
+          "has no connection to server " + reference.serverId(),
           "Check that its process runs, and that the other servers can reach its peer port.");
     }
     if (!report.status().serving()) {
@@ -120,8 +122,9 @@ record Diagnosis(
     if (lagMillis() < LAG_MILLIS) {
       return null;
     }
-    String lags = String.format(Locale.ROOT, "lags by %.1f s, because ", lagMillis() / 1000.0);
-    Warning cause = cause(report);
+    String lags =
+        "has lagged for %d s and lacks %d writes, because ".formatted(lagMillis() / 1000, behind());
+    Cause cause = cause(report, true);
     return cause != null
         ? warning(lags + cause.text(), cause.next())
         : warning(
@@ -129,34 +132,39 @@ record Diagnosis(
             "Check the network between this server and the leader.");
   }
 
-  /** Returns a reason for lag, as the end of a sentence; null if the server has none. */
-  private @Nullable Warning cause(Report own) {
+  /**
+   * Returns null if the server shows no reason for lag.
+   *
+   * @param lags whether it lags now. Then one slow sync is enough; otherwise the mean counts
+   */
+  private static @Nullable Cause cause(Report own, boolean lags) {
     List<Vitals.Sample> all = own.samples();
     List<Vitals.Sample> recent = all.subList(Math.max(0, all.size() - RECENT_SAMPLES), all.size());
     long pause = recent.stream().mapToLong(Vitals.Sample::pauseMillis).max().orElse(0);
     if (pause >= LAG_MILLIS) {
-      return new Warning(
-          id,
+      return new Cause(
           "its process was paused for " + pause + " ms",
           "Check its machine for swapping, a CPU limit and long garbage collections.");
     }
-    double sync = mean(recent.stream().map(Vitals.Sample::syncMillis));
-    if (sync >= SLOW_DISK_MILLIS || own.diskWaitMillis() >= LAG_MILLIS) {
-      return new Warning(
-          id,
-          "its disk needs " + Math.max(Math.round(sync), own.diskWaitMillis()) + " ms for a write",
-          "Give data.dir a faster disk, or one that no other program uses.");
+    DoubleSummaryStatistics syncs =
+        recent.stream()
+            .map(Vitals.Sample::syncMillis)
+            .filter(Objects::nonNull)
+            .mapToDouble(Float::doubleValue)
+            .summaryStatistics();
+    long sync =
+        Math.round(
+            lags ? Math.max(syncs.getMax(), (double) own.diskWaitMillis()) : syncs.getAverage());
+    if (sync >= SLOW_DISK_MILLIS) {
+      return new Cause(
+          "its disk needs " + sync + " ms for a write",
+          "Give its data directory a faster disk, or one that no other program uses.");
     }
-    return mean(recent.stream().map(Vitals.Sample::busy)) < BUSY
+    return recent.stream().mapToDouble(Vitals.Sample::busy).average().orElse(0) < BUSY
         ? null
-        : new Warning(
-            id,
+        : new Cause(
             "it has no CPU time to spare",
             "Give it more CPU, or find the busiest clients under Sessions.");
-  }
-
-  private static double mean(Stream<@Nullable Float> values) {
-    return values.filter(Objects::nonNull).mapToDouble(Float::doubleValue).average().orElse(0);
   }
 
   private Warning warning(String text, String next) {

@@ -25,13 +25,18 @@ final class Difference {
     }
     List<String> lines = of(Value.of(before).text(), Value.of(after).text());
     return lines.isEmpty()
-        ? List.of("@ The values differ only in white space, or after their first 64 KiB.")
+        ? List.of("@ The values differ only in a part that the console does not show.")
         : lines;
   }
 
+  /** Keeps carriage returns and a last empty line, so that their changes show. */
+  private static List<String> linesOf(String text) {
+    return text.isEmpty() ? List.of() : List.of(text.split("\n", -1));
+  }
+
   private static List<String> of(String before, String after) {
-    List<String> old = before.lines().toList();
-    List<String> now = after.lines().toList();
+    List<String> old = linesOf(before);
+    List<String> now = linesOf(after);
     if (Math.max(old.size(), now.size()) > LINES_MAX) {
       return Stream.concat(old.stream().map("-"::concat), now.stream().map("+"::concat)).toList();
     }

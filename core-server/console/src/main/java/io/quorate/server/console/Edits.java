@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +38,7 @@ final class Edits {
   /** The identities to which each permit was given. */
   private final Cache<String, List<Identity>> permits;
 
-  /** Counts down, because the ids of sockets count up. */
+  /** Negative ids cannot collide with those of sockets. */
   private final AtomicLong lastConnectionId = new AtomicLong();
 
   enum Action {
@@ -97,7 +98,8 @@ final class Edits {
 
   Preview preview(Edit edit, ReadableTree tree) {
     if (edit.validAction() == Action.CREATE) {
-      return new Preview(Difference.of(new byte[0], edit.newData()), "");
+      return new Preview(
+          withTitle("+znode " + edit.validPath(), Difference.of(new byte[0], edit.newData())), "");
     }
     FoundZnode znode = tree.require(edit.validPath());
     byte[] data = ReadableTree.dataOf(znode);
@@ -107,7 +109,18 @@ final class Edits {
       String preview = Value.preview(item == null ? data : item.payload());
       return new Preview(List.of("-dead:  " + preview, "+ready: " + preview), mzxid);
     }
-    return new Preview(Difference.of(data, edit.newData()), mzxid);
+    List<String> difference = Difference.of(data, edit.newData());
+    return new Preview(
+        edit.action() == Action.DELETE
+            ? withTitle("-znode " + edit.validPath(), difference)
+            : difference,
+        mzxid);
+  }
+
+  private static List<String> withTitle(String title, List<String> difference) {
+    return Stream.concat(
+            Stream.of(title), difference.stream().filter(line -> !line.startsWith("@@")))
+        .toList();
   }
 
   /** Returns when the ensemble has made the change. */
@@ -143,13 +156,14 @@ final class Edits {
     if (!Zxid.format(stat.mzxid()).equals(edit.mzxid())) {
       throw changedMeanwhile(path);
     }
-    Codec<byte[]> bytes = Codec.of("bytes", data -> data, data -> data);
     int versions = Recipes.versionNames(tree, path).size();
     if (edit.action() == Action.REQUEUE) {
       if (!path.matches("/.+/dead/[^/]+")) {
         throw new Problem(path + " is not a dead letter.");
       }
-      quorate.queue(ZnodePath.parent(ZnodePath.parent(path)), bytes).requeue(ZnodePath.name(path));
+      quorate
+          .queue(ZnodePath.parent(ZnodePath.parent(path)), Codec.BYTES)
+          .requeue(ZnodePath.name(path));
     } else if (edit.action() == Action.DELETE) {
       quorate.client().multi(Op.checkCzxid(path, stat.czxid()), Op.delete(path, stat.version()));
     } else if (versions == 0) {
@@ -159,7 +173,7 @@ final class Edits {
     } else {
       byte[] seen = ReadableTree.dataOf(znode);
       quorate
-          .config(path, bytes)
+          .config(path, Codec.BYTES)
           .history(Math.min(versions, HISTORY_MAX))
           .update(
               present -> {

@@ -32,7 +32,8 @@ record Overview(
    * @param behind committed writes that the server lacks; -1 if that is unknown
    * @param report null if the server has not answered
    */
-  record Server(int id, String role, long behind, long lagMillis, @Nullable Report report) {}
+  record Server(
+      int id, String address, String role, long behind, long lagMillis, @Nullable Report report) {}
 
   /**
    * @param self the id of this server, whose report is always there
@@ -58,7 +59,12 @@ record Overview(
       Diagnosis diagnosis = new Diagnosis(id, reports.get(id), peers.get(id), best);
       servers.add(
           new Server(
-              id, diagnosis.role(), diagnosis.behind(), diagnosis.lagMillis(), reports.get(id)));
+              id,
+              addressOf(id, best),
+              diagnosis.role(),
+              diagnosis.behind(),
+              diagnosis.lagMillis(),
+              reports.get(id)));
       warnings.addAll(diagnosis.warnings());
       healthy += diagnosis.isHealthy() ? 1 : 0;
     }
@@ -79,13 +85,21 @@ record Overview(
         warnings);
   }
 
+  private static String addressOf(int id, ServerMessage.Status status) {
+    return status.members().stream()
+        .filter(member -> member.startsWith(id + "@"))
+        .map(member -> member.substring(member.indexOf('@') + 1))
+        .findFirst()
+        .orElse("");
+  }
+
+  /** The servers compare their digests themselves, and a difference shows as an alarm. */
   private static String summary(int leader, int healthy, int all) {
     if (leader == 0) {
       return "This server knows no leader, so it cannot write.";
     }
     if (healthy < all) {
-      return "%d of %d servers %s in good order."
-          .formatted(healthy, all, healthy == 1 ? "is" : "are");
+      return "%d of %d servers %s healthy.".formatted(healthy, all, healthy == 1 ? "is" : "are");
     }
     return all == 1 ? "The server is running." : "All " + all + " servers agree.";
   }

@@ -7,10 +7,12 @@ import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.internal.Envelope;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.server.audit.Journal;
+import io.quorate.server.audit.JournalEntry;
 import io.quorate.server.tree.FoundZnode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,6 +22,8 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,15 +32,18 @@ record Recipes(ReadableTree tree, Journal journal) {
   /** The longest list of recipes of one kind, and of the parts of one recipe. */
   private static final int LIST_MAX = 100;
 
-  /** A queue has nine folders, and other recipes show what they are in their first children. */
+  /** The number of children that we read to recognize a recipe. A queue has nine. */
   private static final int NAMES_TO_RECOGNIZE = 12;
 
   private static final int VERSIONS_MAX = 1_001;
   private static final int DIFFERENCES_MAX = 20;
   private static final String CONFIG_ROOT = "/config";
 
+  private static final Pattern QUEUE_FOLDER =
+      Pattern.compile("/(ready|inflight|claims|delayed|timers|room|idle|keepers)/");
+
   private enum Kind {
-    LINE,
+    LOCK,
     SERVICE,
     QUEUE,
     CONFIG
@@ -57,9 +64,9 @@ record Recipes(ReadableTree tree, Journal journal) {
    *
    * @param delayedUntilMillis the end of the lock delay after a lost holder; otherwise 0
    */
-  record Line(
+  record Lock(
       String path,
-      RequestLine.Kind kind,
+      LockQueue.Kind kind,
       List<Request> requests,
       int waiters,
       long delayedUntilMillis) {}
@@ -80,10 +87,15 @@ record Recipes(ReadableTree tree, Journal journal) {
       List<Item> deadLetters) {}
 
   /**
+   * @param change that wrote it; null if the journal does not have it
    * @param difference to the version before; null if that is unknown
    */
   record Version(
-      long version, long timeMillis, @Nullable List<String> difference, byte @Nullable [] data) {}
+      long version,
+      long timeMillis,
+      Changes.@Nullable Row change,
+      @Nullable List<String> difference,
+      byte @Nullable [] data) {}
 
   record Config(
       String path, int version, long modifiedMillis, String preview, List<Version> versions) {}
@@ -92,7 +104,7 @@ record Recipes(ReadableTree tree, Journal journal) {
    * @param truncated whether a list has reached its limit
    */
   record Listing(
-      List<Line> lines,
+      List<Lock> locks,
       List<Service> services,
       List<Queue> queues,
       List<Config> configs,
@@ -101,12 +113,12 @@ record Recipes(ReadableTree tree, Journal journal) {
 
   /** Returns the paths of the locks that have waiters. */
   List<String> locksWithWaiters() {
-    return find(path -> true).getOrDefault(Kind.LINE, List.of()).stream()
+    return find(path -> true).getOrDefault(Kind.LOCK, List.of()).stream()
         .filter(
             path -> {
-              RequestLine line = new RequestLine(tree, path);
-              return line.kind() != RequestLine.Kind.ELECTION
-                  && line.size() > line.holders().size();
+              LockQueue queue = new LockQueue(tree, path);
+              return queue.kind() != LockQueue.Kind.ELECTION
+                  && queue.size() > queue.holders().size();
             })
         .toList();
   }
@@ -133,8 +145,8 @@ record Recipes(ReadableTree tree, Journal journal) {
       Map<Kind, List<String>> found, Predicate<String> wanted, Query query, boolean inDetail) {
     Function<Kind, Stream<String>> first =
         kind -> found.getOrDefault(kind, List.of()).stream().limit(LIST_MAX);
-    List<String> lines =
-        found.getOrDefault(Kind.LINE, List.of()).stream()
+    List<String> locks =
+        found.getOrDefault(Kind.LOCK, List.of()).stream()
             .map(path -> Map.entry(path, childCount(path)))
             .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())
             .limit(LIST_MAX)
@@ -143,9 +155,9 @@ record Recipes(ReadableTree tree, Journal journal) {
             .toList();
     long fromMillis =
         System.currentTimeMillis() - TimeUnit.MINUTES.toMillis(query.number("minutes", 5));
-    Timeline timeline = new Timeline(tree, journal, fromMillis, lines, wanted);
+    Timeline timeline = Timeline.replay(tree, journal, fromMillis, locks, wanted);
     return new Listing(
-        lines.stream().map(path -> line(path, timeline)).toList(),
+        locks.stream().map(path -> lock(path, timeline)).toList(),
         first.apply(Kind.SERVICE).map(this::service).toList(),
         first.apply(Kind.QUEUE).map(path -> queue(path, inDetail)).toList(),
         first.apply(Kind.CONFIG).map(path -> config(path, inDetail)).toList(),
@@ -167,14 +179,9 @@ record Recipes(ReadableTree tree, Journal journal) {
           }
           boolean isHistory = znode.name().equals(RecipePaths.HISTORY);
           if (isHistory || ReadableTree.contains(CONFIG_ROOT, path)) {
-            String parent = isHistory ? ZnodePath.parent(path) : path;
-            for (String name : tree.children(path, VERSIONS_MAX)) {
-              String candidate = ZnodePath.child(parent, name);
-              FoundZnode config = tree.at(candidate);
-              if (config != null && config.stat().dataLength() > 0 && wanted.test(candidate)) {
-                configs.add(candidate);
-              }
-            }
+            configsNamedIn(path, isHistory ? ZnodePath.parent(path) : path)
+                .filter(wanted)
+                .forEach(configs::add);
           }
           Kind kind = isHistory ? null : kindOf(path, znode);
           if (kind != null && wanted.test(path)) {
@@ -186,13 +193,32 @@ record Recipes(ReadableTree tree, Journal journal) {
     return found;
   }
 
+  /** Returns the children of {@code parent} that have data and a namesake in {@code folder}. */
+  private Stream<String> configsNamedIn(String folder, String parent) {
+    return tree.children(folder, VERSIONS_MAX).stream()
+        .map(name -> ZnodePath.child(parent, name))
+        .filter(
+            path -> {
+              FoundZnode config = tree.at(path);
+              return config != null && config.stat().dataLength() > 0;
+            });
+  }
+
+  /** Whether a znode is a request for a lock, or a part of a queue. */
+  static boolean isTraffic(ReadableTree tree, String path) {
+    Matcher inQueue = QUEUE_FOLDER.matcher(path);
+    return LockQueue.Request.parse(path.substring(path.lastIndexOf('/') + 1)) != null
+        || (inQueue.find()
+            && tree.state().tree().exists(path.substring(0, inQueue.start()) + "/inflight"));
+  }
+
   private @Nullable Kind kindOf(String path, FoundZnode znode) {
     List<String> names = znode.children("", NAMES_TO_RECOGNIZE).names();
     if (names.contains("ready") && names.contains("inflight")) {
       return Kind.QUEUE;
     }
-    if (names.stream().anyMatch(name -> RequestLine.Request.parse(name) != null)) {
-      return Kind.LINE;
+    if (names.stream().anyMatch(name -> LockQueue.Request.parse(name) != null)) {
+      return Kind.LOCK;
     }
     return names.stream()
             .filter(name -> !RecipePaths.isInternal(name))
@@ -209,23 +235,23 @@ record Recipes(ReadableTree tree, Journal journal) {
 
   // ---- locks and elections
 
-  private Line line(String path, Timeline timeline) {
-    RequestLine line = new RequestLine(tree, path);
-    List<RequestLine.Request> holders = line.holders();
-    FoundZnode marker = tree.at(ZnodePath.child(path, "held"));
+  private Lock lock(String path, Timeline timeline) {
+    LockQueue queue = new LockQueue(tree, path);
+    List<LockQueue.Request> holders = queue.holders();
+    FoundZnode marker = tree.at(ZnodePath.child(path, LockQueue.DELAY_MARKER));
     long delayedUntilMillis = marker == null ? 0 : marker.dueMillis();
     List<Request> requests = new ArrayList<>();
-    for (RequestLine.Request request : line.first(LIST_MAX)) {
-      boolean holds = delayedUntilMillis == 0 && holders.contains(request);
+    for (LockQueue.Request request : queue.first(LIST_MAX)) {
+      boolean holds = holders.contains(request);
       long heldSinceMillis = holds ? timeline.heldSinceMillis(path, request) : 0;
       requests.add(
           request(ZnodePath.child(path, request.name()), request.mode(), holds, heldSinceMillis));
     }
-    line.turns().stream()
+    queue.turns().stream()
         .limit(LIST_MAX)
         .forEach(turn -> requests.add(request(ZnodePath.child(path, turn), "by policy", false, 0)));
-    int waiters = line.size() - (delayedUntilMillis == 0 ? holders.size() : 0);
-    return new Line(path, line.kind(), requests, waiters, delayedUntilMillis);
+    int waiters = queue.size() - holders.size();
+    return new Lock(path, queue.kind(), requests, waiters, delayedUntilMillis);
   }
 
   private Request request(String path, String mode, boolean holds, long heldSinceMillis) {
@@ -327,6 +353,12 @@ record Recipes(ReadableTree tree, Journal journal) {
       }
     }
     kept.put((long) present.stat().version(), present);
+    Map<Long, JournalEntry> writes = new HashMap<>();
+    journal
+        .newestFirst(path::equals)
+        .filter(entry -> Changes.isVisible(tree, entry))
+        .limit(VERSIONS_MAX)
+        .forEach(entry -> writes.putIfAbsent(entry.zxid(), entry));
     List<Version> versions = new ArrayList<>();
     for (Map.Entry<Long, FoundZnode> entry :
         kept.descendingMap().entrySet().stream().limit(DIFFERENCES_MAX).toList()) {
@@ -336,10 +368,14 @@ record Recipes(ReadableTree tree, Journal journal) {
           previous != null
               ? ReadableTree.dataOf(previous)
               : entry.getKey() == 0 ? new byte[0] : null;
+      JournalEntry write =
+          writes.get(
+              entry.getKey() == 0 ? present.stat().czxid() : entry.getValue().stat().mzxid());
       versions.add(
           new Version(
               entry.getKey(),
               entry.getValue().stat().mtimeMillis(),
+              write == null ? null : Changes.row(write),
               before == null ? null : Difference.of(before, data),
               data.length <= Value.SHOWN_BYTES_MAX ? data : null));
     }

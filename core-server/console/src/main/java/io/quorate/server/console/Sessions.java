@@ -113,26 +113,26 @@ record Sessions(ReadableTree tree, LocalNode node, Reports reports) {
     Reports.Watching watching = reports.ofSession(id);
     OpResult.Paths ephemerals =
         node.ask(view -> view.state().ephemeralsAfter(id, "", Reports.LIST_MAX));
-    Map<String, RequestLine> lines = new HashMap<>();
+    Map<String, LockQueue> queues = new HashMap<>();
     return new Detail(
         session(info, watching.connection()),
         ephemerals.paths().stream()
             .filter(path -> tree.at(path) != null)
-            .map(path -> new Owned(path, roleOf(path, lines)))
+            .map(path -> new Owned(path, roleOf(path, queues)))
             .toList(),
         watching.paths().stream().distinct().filter(tree::reveals).toList(),
         ephemerals.more() || watching.paths().size() == Reports.LIST_MAX);
   }
 
-  private String roleOf(String path, Map<String, RequestLine> lines) {
+  private String roleOf(String path, Map<String, LockQueue> queues) {
     String name = ZnodePath.name(path);
-    if (RequestLine.Request.parse(name) == null) {
+    if (LockQueue.Request.parse(name) == null) {
       return "";
     }
-    RequestLine line =
-        lines.computeIfAbsent(ZnodePath.parent(path), parent -> new RequestLine(tree, parent));
-    boolean holds = line.holders().stream().anyMatch(holder -> holder.name().equals(name));
-    if (line.kind() == RequestLine.Kind.ELECTION) {
+    LockQueue queue =
+        queues.computeIfAbsent(ZnodePath.parent(path), parent -> new LockQueue(tree, parent));
+    boolean holds = queue.holders().stream().anyMatch(holder -> holder.name().equals(name));
+    if (queue.kind() == LockQueue.Kind.ELECTION) {
       return holds ? "leads" : "is a candidate in";
     }
     return holds ? "holds" : "waits for";

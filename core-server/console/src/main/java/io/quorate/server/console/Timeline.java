@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds out who held which lock and when. It begins with the present requests and undoes the
  * changes in the journal, newest first. So it also knows holders that came before the journal.
+ *
+ * <p>For example, B holds a lock now, and the newest change is "A's request was deleted at 10:00".
+ * Undoing it puts A in front of B. So B's span begins at 10:00, and A's span ends then.
  */
 final class Timeline {
   private static final int ROWS_MAX = 30;
@@ -51,38 +54,49 @@ final class Timeline {
   /**
    * @param knownFromMillis earlier spans are missing
    */
-  record Row(String path, RequestLine.Kind kind, List<Span> spans, long knownFromMillis) {}
+  record Row(String path, LockQueue.Kind kind, List<Span> spans, long knownFromMillis) {}
 
   record Election(long timeMillis, String text) {}
 
   record Chart(long fromMillis, List<Row> rows, List<Election> elections) {}
 
+  private Timeline(ReadableTree tree, long fromMillis) {
+    this.tree = tree;
+    this.fromMillis = fromMillis;
+  }
+
   /**
+   * Replays the journal back to {@code fromMillis}, or further for the present holders.
+   *
    * @param present paths that have requests now
    * @param wanted selects further paths, which had requests earlier
    */
-  Timeline(
+  static Timeline replay(
       ReadableTree tree,
       Journal journal,
       long fromMillis,
       List<String> present,
       Predicate<String> wanted) {
-    this.tree = tree;
-    this.fromMillis = fromMillis;
-    present.forEach(path -> histories.put(path, new History(path)));
+    Timeline timeline = new Timeline(tree, fromMillis);
+    timeline.undoAll(journal, present, wanted);
+    return timeline;
+  }
+
+  private void undoAll(Journal journal, List<String> present, Predicate<String> wanted) {
+    long oldestMillis = fromMillis;
+    for (String path : present) {
+      oldestMillis =
+          Math.min(oldestMillis, histories.computeIfAbsent(path, History::new).oldestRequestMillis);
+    }
     knownFromMillis = journal.truncatedAtMillis();
     Iterator<JournalEntry> entries =
-        journal.newestFirst(path -> path.isEmpty() || mayBeRequest(path, wanted)).iterator();
-    long oldestMillis = fromMillis;
-    for (History history : histories.values()) {
-      oldestMillis = Math.min(oldestMillis, history.oldestRequestMillis);
-    }
+        journal.newestFirst(path -> path.isEmpty() || belongsToALock(path, wanted)).iterator();
     long lastMillis = System.currentTimeMillis();
     while (entries.hasNext() && lastMillis >= oldestMillis) {
       JournalEntry entry = entries.next();
       if (entry.operation().equals(JournalEntry.GAP)) {
         knownFromMillis = lastMillis;
-        break;
+        return;
       }
       lastMillis = entry.timeMillis();
       if (entry.zxid() <= tree.state().zxid()) {
@@ -91,11 +105,11 @@ final class Timeline {
     }
   }
 
-  private static boolean mayBeRequest(String path, Predicate<String> wanted) {
-    return Character.isDigit(path.charAt(path.length() - 1))
+  private static boolean belongsToALock(String path, Predicate<String> wanted) {
+    String name = path.substring(path.lastIndexOf('/') + 1);
+    return (name.equals(LockQueue.DELAY_MARKER) || LockQueue.Request.parse(name) != null)
         && path.lastIndexOf('/') > 0
-        && wanted.test(ZnodePath.parent(path))
-        && RequestLine.Request.parse(ZnodePath.name(path)) != null;
+        && wanted.test(ZnodePath.parent(path));
   }
 
   private void undo(JournalEntry entry, int historiesMax) {
@@ -115,7 +129,7 @@ final class Timeline {
   }
 
   /** Returns since when a request of a present path has held; 0 if that is unknown. */
-  long heldSinceMillis(String path, RequestLine.Request holder) {
+  long heldSinceMillis(String path, LockQueue.Request holder) {
     return Objects.requireNonNull(histories.get(path)).heldSince.getOrDefault(holder, 0L);
   }
 
@@ -158,24 +172,24 @@ final class Timeline {
   /** The past of one path. */
   private final class History {
     private final String path;
-    private final RequestLine line;
-    private final Map<RequestLine.Request, Owner> owners = new HashMap<>();
+    private final LockQueue queue;
+    private final Map<LockQueue.Request, Owner> owners = new HashMap<>();
 
-    /** The holders at the present step, with the time at which each one will stop. */
-    private final Map<RequestLine.Request, Long> until = new LinkedHashMap<>();
+    /** The holders at the moment that the replay has reached, with the ends of their spans. */
+    private final Map<LockQueue.Request, Long> spanEnds = new LinkedHashMap<>();
 
-    private final Map<RequestLine.Request, Long> heldSince = new HashMap<>();
+    private final Map<LockQueue.Request, Long> heldSince = new HashMap<>();
     private final List<Tenure> tenures = new ArrayList<>();
     private long oldestRequestMillis = Long.MAX_VALUE;
     private long truncatedAtMillis;
 
-    private record Tenure(RequestLine.Request request, long fromMillis, long toMillis) {}
+    private record Tenure(LockQueue.Request request, long fromMillis, long toMillis) {}
 
     History(String path) {
       this.path = path;
-      line = new RequestLine(tree, path);
-      for (RequestLine.Request holder : line.holders()) {
-        until.put(holder, 0L);
+      queue = new LockQueue(tree, path);
+      for (LockQueue.Request holder : queue.holders()) {
+        spanEnds.put(holder, 0L);
         FoundZnode znode = tree.at(ZnodePath.child(path, holder.name()));
         if (znode != null) {
           oldestRequestMillis = Math.min(oldestRequestMillis, znode.stat().ctimeMillis());
@@ -184,15 +198,25 @@ final class Timeline {
     }
 
     void undo(JournalEntry entry) {
-      RequestLine.Request request =
-          Objects.requireNonNull(RequestLine.Request.parse(ZnodePath.name(entry.path())));
+      LockQueue.Request request = LockQueue.Request.parse(ZnodePath.name(entry.path()));
+      if (request == null) {
+        // The servers delete the marker at the end of a lock delay. A release deletes it too.
+        if (entry.operation().equals("delete") && entry.actor().sessionId() == 0) {
+          queue.setDelayed(true);
+          setHolders(List.of(), entry.timeMillis());
+        }
+        return;
+      }
       JournalEntry.Change change = Objects.requireNonNull(entry.change());
       Actor actor = entry.actor();
       boolean isCreation = entry.operation().equals("create");
       if (isCreation) {
-        line.remove(request);
+        queue.remove(request);
       } else if (entry.operation().equals("delete")) {
-        line.add(request);
+        queue.add(request);
+        if (queue.first(1).contains(request)) {
+          queue.setDelayed(false); // a delay begins with the loss of the holder
+        }
       } else {
         return;
       }
@@ -205,21 +229,21 @@ final class Timeline {
                 actor.sessionId(),
                 isCreation ? entry.zxid() : 0));
       }
-      setHolders(line.holders(), entry.timeMillis());
+      setHolders(queue.holders(), entry.timeMillis());
     }
 
     /** Just before this time, these requests were the holders. */
-    private void setHolders(List<RequestLine.Request> holders, long timeMillis) {
-      Set<RequestLine.Request> began = new LinkedHashSet<>(until.keySet());
+    private void setHolders(List<LockQueue.Request> holders, long timeMillis) {
+      Set<LockQueue.Request> began = new LinkedHashSet<>(spanEnds.keySet());
       holders.forEach(began::remove);
-      for (RequestLine.Request request : began) {
-        long toMillis = Objects.requireNonNull(until.remove(request));
+      for (LockQueue.Request request : began) {
+        long toMillis = Objects.requireNonNull(spanEnds.remove(request));
         tenures.add(new Tenure(request, timeMillis, toMillis));
         if (toMillis == 0) {
           heldSince.put(request, timeMillis);
         }
       }
-      holders.forEach(holder -> until.putIfAbsent(holder, timeMillis));
+      holders.forEach(holder -> spanEnds.putIfAbsent(holder, timeMillis));
       if (tenures.size() >= SPANS_MAX) {
         truncatedAtMillis = timeMillis;
       }
@@ -227,7 +251,7 @@ final class Timeline {
 
     Row row() {
       List<Tenure> all = new ArrayList<>(tenures);
-      until.forEach((request, toMillis) -> all.add(new Tenure(request, 0, toMillis)));
+      spanEnds.forEach((request, toMillis) -> all.add(new Tenure(request, 0, toMillis)));
       List<Span> spans =
           all.stream()
               .filter(tenure -> tenure.toMillis() == 0 || tenure.toMillis() >= fromMillis)
@@ -236,10 +260,10 @@ final class Timeline {
                   tenure ->
                       new Span(ownerOf(tenure.request()), tenure.fromMillis(), tenure.toMillis()))
               .toList();
-      return new Row(path, line.kind(), spans, Math.max(knownFromMillis, truncatedAtMillis));
+      return new Row(path, queue.kind(), spans, Math.max(knownFromMillis, truncatedAtMillis));
     }
 
-    private Owner ownerOf(RequestLine.Request request) {
+    private Owner ownerOf(LockQueue.Request request) {
       Owner known = owners.get(request);
       return known != null ? known : Timeline.ownerOf(tree, ZnodePath.child(path, request.name()));
     }

@@ -1,7 +1,5 @@
 package io.quorate.server.console;
 
-import java.util.Collections;
-import java.util.Set;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.server.access.Access;
@@ -10,7 +8,9 @@ import io.quorate.server.config.AuthConfig;
 import io.quorate.server.config.Need;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UserRole;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -24,7 +24,8 @@ record User(List<Identity> identities, UserRole role, boolean mayView, boolean m
       Pattern.compile("(localhost|[0-9.]+|\\[[0-9a-fA-F:.]+])(:[0-9]+)?");
 
   /** A proxy on this machine makes every browser look local. */
-  private static final Set<String> PROXY_HEADERS = Set.of("forwarded", "via", "x-forwarded-for", "x-real-ip");
+  private static final Set<String> PROXY_HEADERS =
+      Set.of("forwarded", "via", "x-forwarded-for", "x-real-ip");
 
   static User of(WebConsole.Request request, ServerConfig config) {
     AuthConfig auth = config.auth();

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.Separators;
+import io.quorate.recipes.internal.Envelope;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;
@@ -41,6 +42,17 @@ record Value(
     boolean isComplete = data.length <= SHOWN_BYTES_MAX;
     byte[] whole = isComplete ? data : null;
     String text = textOf(data, SHOWN_BYTES_MAX);
+    Envelope item = text == null && isComplete ? Formats.itemOf(data) : null;
+    if (item != null && textOf(item.payload(), SHOWN_BYTES_MAX) != null) {
+      String failure = "Failed %d times: %s".formatted(item.attempts(), item.reason());
+      return new Value(
+          "queue item",
+          item.reason().isEmpty() ? "" : failure,
+          of(item.payload()).text(),
+          data.length,
+          false,
+          whole);
+    }
     if (text == null) {
       Formats.Known known = isComplete ? Formats.ofBinary(data) : Formats.Known.BINARY;
       return new Value(known.format(), known.summary(), hex(data), data.length, false, whole);

@@ -63,7 +63,8 @@ class AccessTest extends ConsoleFixture {
     assertThat(send("GET /console/api/znode", "Sec-Fetch-Site: cross-site\r\n", "").status())
         .isEqualTo(403);
 
-    assertThat(send("GET /console/api/znode", "X-Forwarded-For: 10.0.0.7\r\n", "").status()).isEqualTo(403);
+    assertThat(send("GET /console/api/znode", "X-Forwarded-For: 10.0.0.7\r\n", "").status())
+        .isEqualTo(403);
 
     headers = "Host: rebound.example\r\n";
     assertThat(request("znode", null).status()).isEqualTo(403);

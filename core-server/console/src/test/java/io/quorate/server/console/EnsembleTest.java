@@ -63,7 +63,7 @@ class EnsembleTest extends ConsoleFixture {
     assertThat(each(session.path("watches"), "")).containsExactly("/a");
     assertThat(each(session.path("owned"), "/path")).containsExactly("/a/own");
     assertThat(each(get("watchers?path=/a/own"), "/id")).containsExactly(id);
-    String holder = get("recipe?path=/mutex").at("/lines/0/requests/0/owner/session").asText();
+    String holder = get("recipe?path=/mutex").at("/locks/0/requests/0/owner/session").asText();
     assertThat(get("session?id=" + holder).at("/owned/0/role").asText()).isEqualTo("holds");
   }
 
@@ -124,7 +124,7 @@ class EnsembleTest extends ConsoleFixture {
         .singleElement()
         .extracting(Diagnosis.Warning::text)
         .asString()
-        .startsWith("Server 2 lags by 2.5 s, because " + cause);
+        .startsWith("Server 2 has lagged for 2 s and lacks 85 writes, because " + cause);
   }
 
   @Test

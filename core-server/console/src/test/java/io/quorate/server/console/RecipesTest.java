@@ -35,7 +35,7 @@ class RecipesTest extends ConsoleFixture {
   }
 
   private JsonNode requests(String path) {
-    return get("recipe?path=" + path).at("/lines/0/requests");
+    return get("recipe?path=" + path).at("/locks/0/requests");
   }
 
   private <G extends AutoCloseable> CompletableFuture<G> enqueue(String path, Acquirable<G> lock) {
@@ -84,6 +84,23 @@ class RecipesTest extends ConsoleFixture {
   }
 
   @Test
+  void duringALockDelay_nobodyHolds() throws InterruptedException {
+    Quorate first = connect("first");
+    enqueue("/l", first.lock("/l").lockDelay(Duration.ofHours(1))).join();
+    var unused = enqueue("/l", connect("second").lock("/l").lockDelay(Duration.ofHours(1)));
+    first.client().delete("/l/lock-0000000000");
+    Await.until(
+        "the delay", () -> get("recipe?path=/l").at("/locks/0/delayedUntilMillis").asLong() > 0);
+
+    assertThat(each(requests("/l"), "/holds")).containsExactly("false");
+    assertThat(each(get("contention"), "")).containsExactly("/l");
+    assertThat(each(get("recipes").at("/timeline/rows/0/spans"), "/owner/name"))
+        .containsExactly("first");
+    assertThat(each(get("changes?traffic=hidden").path("rows"), "/path"))
+        .noneMatch(path -> path.contains("lock-"));
+  }
+
+  @Test
   void sharedLocks_haveSeveralHolders() {
     Quorate quorate = connect("app");
     DistributedReadWriteLock lock = quorate.readWriteLock("/rw");
@@ -111,11 +128,11 @@ class RecipesTest extends ConsoleFixture {
         .await(Duration.ofSeconds(30));
     Await.until("a candidate", () -> requests("/deep/down/election").size() == 2);
 
-    assertThat(each(get("recipes").path("lines"), "/kind")).containsExactly("ELECTION");
+    assertThat(each(get("recipes").path("locks"), "/kind")).containsExactly("ELECTION");
     assertThat(get("recipes").at("/services/0/instances/0/instance/health").asText())
         .isEqualTo("DEGRADED");
     assertThat(get("contention")).isEmpty();
-    assertThat(get("recipes?q=pay").path("lines")).isEmpty();
+    assertThat(get("recipes?q=pay").path("locks")).isEmpty();
   }
 
   @Test
@@ -150,6 +167,8 @@ class RecipesTest extends ConsoleFixture {
     assertThat(config.versions()).containsExactly(0L, 1L, 2L);
     JsonNode versions = get("recipe?path=/app/limits").at("/configs/0/versions");
     assertThat(each(versions, "/version")).containsExactly("3", "2", "1", "0");
+    assertThat(each(versions, "/change/name"))
+        .containsExactly("console of server 1", "console of server 1", "app", "app");
     assertThat(each(versions.at("/2/difference"), ""))
         .contains("   \"a\": 1,", "-  \"b\": 2", "+  \"b\": 3");
   }

@@ -112,6 +112,16 @@ class TreeTest extends ConsoleFixture {
   }
 
   @Test
+  void secondWriteOfATransaction_followsTheFirst() throws InterruptedException {
+    QuorateClient client = client();
+    client.create("/a", bytes("one"));
+    client.multi(Op.set("/a", bytes("two")), Op.set("/a", bytes("three")));
+
+    assertThat(each(get("changes?path=A&operation=set").path("rows"), "/before"))
+        .containsExactly("two", "one");
+  }
+
+  @Test
   void fullJournal_saysWhereItBegins() throws InterruptedException {
     QuorateClient client = client("journal.bytes.max", "1MiB");
     client.create("/old", bytes("before the journal"));

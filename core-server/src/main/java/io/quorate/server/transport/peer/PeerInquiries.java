@@ -31,8 +31,8 @@ public final class PeerInquiries implements PeerInbox {
   private static final int HEADER_BYTES = 1 + Long.BYTES;
 
   /**
-   * Tells a peer that this server takes questions. An older release would reset the link after a
-   * question, but it ignores this message: a {@code SteppingDown} of the epoch 0.
+   * Tells a peer that this server takes questions. We reuse {@code SteppingDown(0)} for this,
+   * because older releases ignore it. They would reset the link after a message of an unknown type.
    */
   private static final byte[] GREETING = PeerMessageCodec.encode(new Message.SteppingDown(0));
 

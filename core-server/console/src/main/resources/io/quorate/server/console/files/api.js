@@ -3,6 +3,9 @@ const { useEffect, useReducer, useState } = preactHooks;
 
 const PAUSE_MILLIS_MAX = 30_000;
 
+/** An update must not take away a link that the user is about to follow. See also .held in style.css. */
+const IN_USE = 'main a:focus-visible, .journal:hover';
+
 export const shared = {
   me: null,
   authorization: null, // only in memory, so a reload signs out
@@ -70,7 +73,7 @@ export function useApi(method, parameters = {}, everyMillis = 2000) {
     let timer;
     let ended = false;
     async function load(isFirst) {
-      const wanted = isFirst || !(shared.paused || document.hidden);
+      const wanted = isFirst || !(shared.paused || document.hidden || document.querySelector(IN_USE));
       const { data, problem, pauseMillis = 0 } = wanted ? await call(address) : {};
       if (ended) return;
       if (wanted) {

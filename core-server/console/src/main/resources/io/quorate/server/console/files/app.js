@@ -92,7 +92,7 @@ function App() {
         ${Object.entries(TABS).map(([each, title]) => html`<a href=${to(each)} aria-current=${each === tab ? 'page' : undefined}>${title}</a>`)}
       </nav>
       ${me && html`<div class="tools">
-        <span class="note">Server ${me.server}${me.identities.map((identity) => ' · ' + identity)}</span>
+        <span class="note">On server ${me.server}${me.identities.map((identity) => ' · ' + identity)}</span>
         <button onClick=${() => update({ paused: !paused, revision: revision + (paused ? 1 : 0) })}>
           ${paused ? 'Resume updates' : 'Pause updates'}
         </button>
@@ -108,6 +108,7 @@ function App() {
       ${me && (me.mayView && !signsIn
         ? html`<${View} key=${page + me.identities} parameters=${parameters} />`
         : html`<${SignIn} me=${me} />`)}
+      <p class="held" aria-hidden="true">Updates pause while you are in this list.</p>
       ${edit && html`<${EditDialog} edit=${edit} />`}
     </main>`;
 }

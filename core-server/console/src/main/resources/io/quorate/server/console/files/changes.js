@@ -10,16 +10,17 @@ const RECENT_EVERY_MILLIS = 4000;
 const GAP = 'Earlier changes are missing here, because this server loaded a snapshot. Another server may have them.';
 
 export function Changes({ parameters }) {
-  const result = useApi('changes', parameters);
+  const result = useApi('changes', { ...parameters, traffic: parameters.traffic || 'hidden' });
   return html`<h1>Changes</h1>
     <${Filters} view="changes" parameters=${parameters} fields=${[
-      ['path', 'At or below path'],
+      ['path', 'Subtree, or part of a path'],
       ['who', 'Client, address or session'],
       ['operation', 'Operation', OPERATIONS],
       ['minutes', 'Time', PERIODS],
+      ['traffic', 'Locks and queues', { '': 'hidden', shown: 'shown' }],
     ]} />
     <${Loaded} result=${result}>${({ rows, more, truncatedAtMillis }) => html`
-      <section><${Rows} rows=${rows} /></section>
+      <section class="journal"><${Rows} rows=${rows} /></section>
       <${Truncation} millis=${truncatedAtMillis} />
       <p class="buttons">
         ${parameters.before && html`<a href=${to('changes', { ...parameters, before: '' })}>Newest changes</a>`}
@@ -33,7 +34,7 @@ export function RecentChanges({ filter }) {
     <${Loaded} result=${result}>${({ rows, truncatedAtMillis }) => html`
       <${Rows} rows=${rows.slice(0, RECENT_MAX)} />
       ${rows.length <= RECENT_MAX && html`<${Truncation} millis=${truncatedAtMillis} />`}`}<//>
-    <p><a href=${to('changes', { ...filter, exact: '' })}>${filter.path ? 'All changes at and below this path' : 'All changes of this session'}</a></p>
+    <p><a href=${to('changes', { ...filter, traffic: 'shown' })}>${filter.path ? 'All changes at and below this path' : 'All changes of this session'}</a></p>
   <//>`;
 }
 
@@ -53,7 +54,7 @@ function Rows({ rows }) {
     ]} />`;
 }
 
-const Client = ({ row: { session, name, identities } }) =>
+export const Client = ({ row: { session, name, identities } }) =>
   html`<${SessionLink} id=${session} name=${session ? name : 'the servers'} />${identities.length > 0 && ` (${identities.join(', ')})`}`;
 
 function summaryOf({ operation, detail, before, after }) {

@@ -38,6 +38,7 @@ export function EditDialog({ edit }) {
   const [previewed, setPreviewed] = useState();
   const [problem, setProblem] = useState();
   const [busy, setBusy] = useState(false);
+  const hasCrLf = fromBase64(edit.data ?? '').includes('\r\n'); // a text area drops the \r
   const creates = edit.action === 'CREATE';
 
   async function preview(event) {
@@ -45,7 +46,7 @@ export function EditDialog({ edit }) {
     const request = {
       action: edit.action,
       path: creates ? (edit.path === '/' ? '' : edit.path) + '/' + draft.name : edit.path,
-      data: edit.asks ? toBase64(draft.text) : edit.data,
+      data: edit.asks ? toBase64(hasCrLf ? draft.text.replace(/\r?\n/g, '\r\n') : draft.text) : edit.data,
     };
     const { data, problem } = await call('preview', request);
     setProblem(problem);

@@ -23,7 +23,8 @@ export function Overview() {
   return html`<${Loaded} result=${overview}>${(data) => html`
     <h1 class=${'summary ' + (data.warnings.length > 0 ? 'bad' : 'good')}>${sentence(data, locks)}</h1>
     <p class="note">
-      <a href=${to('sessions')}>${count(data.sessions, 'session')}</a>, <a href=${to('tree')}>${count(data.znodes, 'znode')}</a>.
+      <a href=${to('sessions')}>${count(data.sessions, 'session')}</a>, <a href=${to('tree')}>${count(data.znodes, 'znode')}</a>,${' '}
+      <a href=${to('recipes')}>locks, leaders, services, queues and configuration</a>.
       ${locks.length > 0 && ' Clients wait for '}
       ${locks.slice(0, LOCKS_NAMED_MAX).map((path, index) => html`${index > 0 && ', '}<${PathLink} key=${path} path=${path} />`)}
     </p>
@@ -54,6 +55,7 @@ function Servers({ servers }) {
     .sort((one, other) => other.electionMillis - one.electionMillis || other.election.length - one.election.length)[0];
   return html`<${Table} rows=${servers} id=${(server) => server.id} columns=${[
       ['Server', ({ id }) => html`<span class=${'swatch color-' + ((id - 1) % 8)} /> ${id}`],
+      ['Peer address', (server) => server.address],
       ['Role', (server) => html`<${Badge} tone=${tone(server)}>${server.role}<//>`],
       ['Lag', lag],
       ['Disk free', reported((report) => (report.usableBytes < 0 ? 'unknown' : bytes(report.usableBytes))), 'number'],
@@ -68,7 +70,7 @@ function Servers({ servers }) {
 
 function lag({ behind, lagMillis }) {
   if (behind < 0) return 'unknown';
-  return lagMillis < 1000 ? 'none' : html`<${Badge} tone="bad">${duration(lagMillis)}, ${count(behind, 'write')}<//>`;
+  return lagMillis < 1000 ? 'none' : html`<${Badge} tone="bad">${count(behind, 'write')}, for ${duration(lagMillis)}<//>`;
 }
 
 /** One line for each server. */

@@ -1,6 +1,7 @@
 // All recipes in one view, and the details of one recipe for the view of its znode.
-import { useApi } from './api.js';
-import { Ago, Badge, Difference, EditButton, EditHint, Facts, Filters, Loaded, Note, PathLink, Section, SessionLink, Table, clock, count, html, nameOf, number, since } from './parts.js';
+import { useApi, useShared } from './api.js';
+import { Client } from './changes.js';
+import { Ago, Badge, Difference, EditButton, EditHint, Facts, Filters, Loaded, Note, PathLink, Section, SessionLink, Table, clock, count, html, nameOf, number, since, to } from './parts.js';
 import { Timeline } from './timeline.js';
 
 const KINDS = { LOCK: 'Lock', READ_WRITE_LOCK: 'Read-write lock', SEMAPHORE: 'Semaphore', ELECTION: 'Election' };
@@ -9,22 +10,22 @@ const NAMED_MAX = 4;
 
 const pathOf = (recipe) => recipe.path;
 const pathColumn = (heading) => [heading, (recipe) => html`<${PathLink} path=${recipe.path} />`];
-const holdersOf = (line) => line.requests.filter((request) => request.holds);
-const waitersOf = (line) => line.requests.filter((request) => !request.holds);
-const isElection = (line) => line.kind === 'ELECTION';
+const holdersOf = (lock) => lock.requests.filter((request) => request.holds);
+const waitersOf = (lock) => lock.requests.filter((request) => !request.holds);
+const isElection = (lock) => lock.kind === 'ELECTION';
 
 export function Recipes({ parameters }) {
   const result = useApi('recipes', parameters);
   return html`<h1>Recipes</h1>
     <${Filters} view="recipes" parameters=${parameters} fields=${[['q', 'Path contains'], ['minutes', 'Timeline of', WINDOWS]]} />
-    <${Loaded} result=${result}>${({ lines, services, queues, configs, timeline, truncated }) => html`
+    <${Loaded} result=${result}>${({ locks, services, queues, configs, timeline, truncated }) => html`
       ${truncated && html`<p class="warning">Each list shows at most 100 recipes. Use the filter to find the others.</p>`}
       <${Section} title="Who held what"><${Timeline} chart=${timeline} /><//>
       <${Section} title="Locks">
-        <${Lines} lines=${lines.filter((line) => !isElection(line))} headings=${['Lock', 'Holder', 'Held for', 'Waiters, in order']} empty="No client holds a lock." />
+        <${Locks} locks=${locks.filter((lock) => !isElection(lock))} headings=${['Lock', 'Holder', 'Held for', 'Waiters, in order']} empty="No client holds a lock." />
       <//>
       <${Section} title="Leaders">
-        <${Lines} lines=${lines.filter(isElection)} headings=${['Election', 'Leader', 'Has led for', 'Candidates, in order']} empty="No client takes part in an election." />
+        <${Locks} locks=${locks.filter(isElection)} headings=${['Election', 'Leader', 'Has led for', 'Candidates, in order']} empty="No client takes part in an election." />
       <//>
       <${Section} title="Services">
         <${Table} rows=${services} id=${pathOf} empty="No instance is registered." columns=${[
@@ -39,7 +40,7 @@ export function Recipes({ parameters }) {
           ['Ready', (queue) => number(queue.ready), 'number'],
           ['In flight', (queue) => number(queue.inFlight), 'number'],
           ['Delayed', (queue) => number(queue.delayed), 'number'],
-          ['Dead letters', (queue) => (queue.dead > 0 ? html`<${Badge} tone="bad">${number(queue.dead)}<//>` : 0), 'number'],
+          ['Dead letters', (queue) => (queue.dead > 0 ? html`<a class="badge bad" href=${to('tree', { path: queue.path })}>${number(queue.dead)}</a>` : 0), 'number'],
           ['Oldest ready item', ({ oldest }) => oldest && html`${oldest.preview}, <${Ago} millis=${oldest.sinceMillis} />`],
         ]} />
       <//>
@@ -53,13 +54,13 @@ export function Recipes({ parameters }) {
       <//>`}<//>`;
 }
 
-function Lines({ lines, headings: [recipe, holder, time, waiters], empty }) {
-  return html`<${Table} rows=${lines} id=${pathOf} empty=${empty} columns=${[
+function Locks({ locks, headings: [recipe, holder, time, waiters], empty }) {
+  return html`<${Table} rows=${locks} id=${pathOf} empty=${empty} columns=${[
     pathColumn(recipe),
-    [holder, (line) => (line.delayedUntilMillis ? 'nobody (lock delay)' : html`<${Owners} requests=${holdersOf(line)} total=${holdersOf(line).length} />`)],
-    ['Token', (line) => holdersOf(line)[0]?.owner.token, 'data'],
-    [time, (line) => holdersOf(line).slice(0, 1).map(timeOf)],
-    [waiters, (line) => html`<${Owners} requests=${waitersOf(line)} total=${line.waiters} />`],
+    [holder, (lock) => (lock.delayedUntilMillis ? 'nobody (lock delay)' : html`<${Owners} requests=${holdersOf(lock)} total=${holdersOf(lock).length} />`)],
+    ['Token', (lock) => holdersOf(lock)[0]?.owner.token, 'data'],
+    [time, (lock) => holdersOf(lock).slice(0, 1).map(timeOf)],
+    [waiters, (lock) => html`<${Owners} requests=${waitersOf(lock)} total=${lock.waiters} />`],
   ]} />`;
 }
 
@@ -87,24 +88,24 @@ function Health({ instance: { health, draining } }) {
 export function RecipeAt({ path }) {
   const { data } = useApi('recipe', { path });
   return data && html`
-    ${data.lines.map((line) => html`<${Line} line=${line} />`)}
+    ${data.locks.map((lock) => html`<${Lock} lock=${lock} />`)}
     ${data.timeline.rows.length > 0 && html`<${Section} title="Who held it"><${Timeline} chart=${data.timeline} /><//>`}
     ${data.services.map((service) => html`<${Service} service=${service} />`)}
     ${data.queues.map((queue) => html`<${Queue} queue=${queue} />`)}
     ${data.configs.map((config) => html`<${Config} config=${config} />`)}`;
 }
 
-function Line({ line }) {
-  const holders = holdersOf(line);
-  const [holds, waits] = isElection(line) ? ['leads', 'candidate'] : ['holds', 'waits'];
-  return html`<${Section} title=${KINDS[line.kind]}>
+function Lock({ lock }) {
+  const holders = holdersOf(lock);
+  const [holds, waits] = isElection(lock) ? ['leads', 'candidate'] : ['holds', 'waits'];
+  return html`<${Section} title=${KINDS[lock.kind]}>
     <p class="lead">
-      ${line.delayedUntilMillis
-        ? `The last holder was lost. The lock delay keeps the others out until ${clock(line.delayedUntilMillis)}.`
-        : html`${isElection(line) ? 'Led by ' : 'Held by '}<${Owners} requests=${holders} total=${holders.length} />${holders.length === 1 && ' for ' + timeOf(holders[0])}.`}
-      ${' '}${line.waiters === 0 ? 'Nobody waits.' : `${count(line.waiters, 'client')} ${line.waiters === 1 ? 'waits' : 'wait'}.`}
+      ${lock.delayedUntilMillis
+        ? `The last holder was lost. The lock delay keeps the others out until ${clock(lock.delayedUntilMillis)}.`
+        : html`${isElection(lock) ? 'Led by ' : 'Held by '}<${Owners} requests=${holders} total=${holders.length} />${holders.length === 1 && html`<${Holding} request=${holders[0]} />`}.`}
+      ${' '}${lock.waiters === 0 ? 'Nobody waits.' : `${count(lock.waiters, 'client')} ${lock.waiters === 1 ? 'waits' : 'wait'}.`}
     </p>
-    <${Table} rows=${line.requests} id=${(request) => request.owner.token} columns=${[
+    <${Table} rows=${lock.requests} id=${(request) => request.owner.token} columns=${[
       ['Place', (request, index) => index + 1],
       ['State', (request) => html`<${Badge} tone=${request.holds ? 'good' : ''}>${request.holds ? holds : waits}<//>`],
       ['Client', (request) => html`<${Owner} request=${request} />`],
@@ -113,6 +114,11 @@ function Line({ line }) {
       ['Session', (request) => request.owner.session, 'data'],
     ]} />
   <//>`;
+}
+
+function Holding({ request }) {
+  const address = useApi('session', { id: request.owner.session }, 0).data?.session.connection?.address;
+  return [address && ` at ${address}`, ` for ${timeOf(request)}`, request.heldSinceMillis > 0 && `, since ${clock(request.heldSinceMillis)}`];
 }
 
 const Service = ({ service }) => html`<${Section} title=${'Service with ' + count(service.count, 'instance')}>
@@ -144,17 +150,18 @@ const Queue = ({ queue }) => html`
       ['Reason', (item) => item.reason],
       ['Attempts', (item) => item.attempts, 'number'],
       ['Failed', (item) => html`<${Ago} millis=${item.sinceMillis} />`],
-      ['Repair', ({ path }) => html`
+      useShared().editing && ['Repair', ({ path }) => html`
         <${EditButton} edit=${{ title: 'Requeue', action: 'REQUEUE', path }}>Requeue<//>${' '}
         <${EditButton} edit=${{ title: 'Delete', action: 'DELETE', path }}>Delete<//>`],
-    ]} />
+    ].filter(Boolean)} />
     ${queue.dead > queue.deadLetters.length && html`<${Note}>The others are in <${PathLink} path=${queue.path + '/dead'} />.<//>`}
     ${queue.dead > 0 && html`<${EditHint}>requeue or delete them<//>`}
   <//>`;
 
 const Config = ({ config: { path, versions } }) => html`<${Section} title="Versions of this configuration">
-  ${versions.map(({ version, timeMillis, difference, data }, index) => html`<details key=${version} open=${index === 0 || undefined}>
-    <summary>Version ${version}${index === 0 && ' (current)'}, <${Ago} millis=${timeMillis} /></summary>
+  ${versions.map(({ version, timeMillis, change, difference, data }, index) => html`<details key=${version} open=${index === 0 || undefined}>
+    <summary>Version ${version}${index === 0 && ' (current)'}, ${clock(timeMillis)}, <${Ago} millis=${timeMillis} />${change?.name && ', by ' + change.name}</summary>
+    ${change && html`<${Note}>Written by <${Client} row=${change} /> at ${change.address}.<//>`}
     <${Difference} lines=${difference} />
     ${index > 0 && data != null && html`<p>
       <${EditButton} edit=${{ title: 'Roll back to version ' + version, action: 'SET', path, data }}>Roll back to version ${version}<//>

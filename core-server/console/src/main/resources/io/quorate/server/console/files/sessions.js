@@ -7,6 +7,9 @@ const LIST_EVERY_MILLIS = 10_000;
 
 const NAMELESS = '(no name)';
 
+/** The client is disconnected, or its server has not answered. */
+const UNKNOWN = 'unknown';
+
 const connected = (show) => ({ connection }) => (connection ? show(connection) : '');
 
 export function Sessions({ parameters }) {
@@ -19,7 +22,7 @@ export function Sessions({ parameters }) {
         <${Table} rows=${clients} id=${(client) => client.name + client.address + client.protocol} columns=${[
           ['Client', ({ name, address }) => html`<a href=${to('sessions', { q: name, address })}>${name || NAMELESS}</a>`],
           ['Sessions', (client) => number(client.sessions), 'number'],
-          ['Address', (client) => client.address || 'not connected'],
+          ['Address', (client) => client.address || UNKNOWN],
           ['Protocol', (client) => client.protocol],
           ['Watches', (client) => number(client.watches), 'number'],
           ['Requests', (client) => number(client.requests), 'number'],
@@ -29,7 +32,7 @@ export function Sessions({ parameters }) {
         <${Table} rows=${sessions} id=${(session) => session.id} columns=${[
           ['Session', (session) => html`<${SessionLink} id=${session.id} />`, 'data'],
           ['Client', (session) => session.name || NAMELESS],
-          ['Address', ({ connection }) => connection?.address ?? 'not connected'],
+          ['Address', ({ connection }) => connection?.address ?? UNKNOWN],
           ['Protocol', connected((connection) => connection.protocol)],
           ['Server', connected((connection) => connection.server), 'number'],
           ['Connected', connected((connection) => html`<${Ago} millis=${connection.sinceMillis} />`)],
@@ -46,7 +49,7 @@ export function Session({ parameters: { id } }) {
     <${Loaded} result=${result}>${({ session: { name, timeoutMillis, connection }, owned, watches, truncated }) => html`
       <${Facts} facts=${[
         ['Client', name && html`<a href=${to('sessions', { q: name })}>${name}</a>`],
-        ['Address', connection ? html`<a href=${to('sessions', { address: connection.address })}>${connection.address}</a>` : 'not connected'],
+        ['Address', connection ? html`<a href=${to('sessions', { address: connection.address })}>${connection.address}</a>` : UNKNOWN],
         ['Protocol', connection?.protocol],
         ['Identities', connection?.identities.join(', ')],
         ['Connected', connection && html`to <a href=${to('sessions', { server: connection.server })}>server ${connection.server}</a>, <${Ago} millis=${connection.sinceMillis} />`],

@@ -10,13 +10,13 @@ export function Tree({ parameters }) {
   const path = parameters.path || '/';
   const result = useApi('znode', { path });
   return html`<${Crumbs} path=${path} />
+    ${result.data && html`<${Actions} znode=${result.data} />`}
+    <${RecipeAt} path=${path} />
     <${Loaded} result=${result}>${(znode) => html`
-      <${Actions} znode=${znode} />
-      <${RecipeAt} path=${path} />
       ${znode.row.children > 0 && html`<${Children} row=${znode.row} parameters=${parameters} />`}
       ${znode.value.bytes > 0 && html`<${Data} value=${znode.value} />`}
       <${Details} znode=${znode} />`}<//>
-    <${RecentChanges} filter=${{ path, exact: 1 }} />`;
+    <${RecentChanges} filter=${{ path }} />`;
 }
 
 function Crumbs({ path }) {
@@ -62,7 +62,7 @@ function Rows({ rows, textOf = (path) => path }) {
     ['Znode', ({ path, ephemeral }) => html`<${PathLink} path=${path} text=${textOf(path)} /> ${ephemeral && html`<${Badge}>ephemeral<//>`}`],
     ['Znodes in subtree', readable((row) => number(row.znodes)), 'number'],
     ['Data in subtree', readable((row) => bytes(row.bytes)), 'number'],
-    ['Modified', readable((row) => row.modifiedMillis > 0 && html`<${Ago} millis=${row.modifiedMillis} />`)],
+    ['Own data changed', readable((row) => row.modifiedMillis > 0 && html`<${Ago} millis=${row.modifiedMillis} />`)],
     ['Data', (row) => row.preview ?? 'You may not read this znode.', 'data'],
   ]} />`;
 }
@@ -74,7 +74,7 @@ const Data = ({ value }) => html`<${Section} title=${`Data: ${value.format}, ${b
 <//>`;
 
 function Details({ znode: { row, stat, acl, quotas, owner, ownerName } }) {
-  const watchers = useApi('watchers', { path: row.path }).data ?? [];
+  const watchers = useApi('watchers', { path: row.path }).data;
   return html`<${Section} title="Stat, access and quota">
     <${Facts} facts=${[
       ['Type', owner ? html`ephemeral, owned by <${SessionLink} id=${owner} name=${ownerName} />` : stat.container ? 'container' : 'persistent'],
@@ -83,13 +83,20 @@ function Details({ znode: { row, stat, acl, quotas, owner, ownerName } }) {
       ['Expires', stat.expiresAtMillis > 0 && new Date(stat.expiresAtMillis).toLocaleString('en-GB')],
       ['Subtree', `${count(row.znodes, 'znode')}, ${bytes(row.bytes)}`],
       ...['version', 'cversion', 'aversion', 'czxid', 'mzxid', 'pzxid'].map((name) => [name, stat[name]]),
-      ['Access control list', acl.join(', ')],
+      ['Access control list', acl.map(inWords).join('; ')],
       ...(quotas.length === 0 ? [['Quota', 'none']] : quotas.map((quota) => ['Quota of ' + quota.path, describe(quota)])),
-      ['Watched by', watchers.length === 0 ? 'nobody' : html`
+      ['Watched by', !watchers ? 'unknown' : watchers.length === 0 ? 'nobody' : html`
         ${watchers.slice(0, WATCHERS_NAMED_MAX).map((session, index) => html`${index > 0 && ', '}<${SessionLink} id=${session.id} name=${session.name} />`)}
         ${watchers.length > WATCHERS_NAMED_MAX && ' and others'}`],
     ]} />
   <//>`;
+}
+
+/** Turns world:anyone:rw into world:anyone may read, write. */
+function inWords(entry) {
+  const permissions = { c: 'create', d: 'delete', r: 'read', w: 'write', a: 'administer' };
+  const colon = entry.lastIndexOf(':');
+  return `${entry.slice(0, colon)} may ${[...entry.slice(colon + 1)].map((letter) => permissions[letter]).join(', ') || 'do nothing'}`;
 }
 
 function describe({ limits, znodes, bytes: used }) {

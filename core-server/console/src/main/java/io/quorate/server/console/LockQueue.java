@@ -14,8 +14,12 @@ import org.jspecify.annotations.Nullable;
  * The requests for a lock, a semaphore or a leadership, in the order in which they came. It
  * understands the znodes of our recipes and those of Curator and kazoo.
  */
-final class RequestLine {
+final class LockQueue {
+  /** After the loss of a holder, nobody gets the lock until this znode has expired. */
+  static final String DELAY_MARKER = "held";
+
   private static final int REQUESTS_MAX = 100_000;
+  private static final int DIGITS = 10;
 
   enum Kind {
     LOCK,
@@ -29,6 +33,10 @@ final class RequestLine {
    * @param mode "read", "write", a number of permits, or empty
    */
   record Request(String name, Kind kind, String mode, int number) {
+    /**
+     * Matches the part before the number: anything that ends in {@code lock-} (kazoo: {@code
+     * __lock__}), or one of the other labels. Curator puts {@code _c_UUID-} before a label.
+     */
     private static final Pattern NAME =
         Pattern.compile(
             "(?:.*(?=lock-|__lock__)|_c_[-0-9a-f]{36}-)?"
@@ -36,6 +44,9 @@ final class RequestLine {
 
     /** Returns null if a znode with this name is no request. */
     static @Nullable Request parse(String name) {
+      if (name.length() < DIGITS || !Character.isDigit(name.charAt(name.length() - DIGITS + 1))) {
+        return null; // much faster than the pattern
+      }
       Matcher matcher = NAME.matcher(name);
       Integer number = matcher.lookingAt() ? SequentialNames.number(matcher.group(), name) : null;
       if (number == null) {
@@ -58,23 +69,30 @@ final class RequestLine {
   private final List<String> turns;
   private final long permits;
   private Kind kind = Kind.LOCK;
+  private boolean isDelayed;
 
-  RequestLine(ReadableTree tree, String path) {
+  LockQueue(ReadableTree tree, String path) {
     for (String name : tree.children(path, REQUESTS_MAX)) {
       Request request = Request.parse(name);
       if (request != null) {
         add(request);
       }
     }
-    // The request that follows a turn has the name of the turn as its prefix.
+    // With a policy, a client first waits in "turns". When its turn comes, it also requests the
+    // lock, under a name that begins with that of its turn. Such a client must not count twice.
+    List<Request> front = first(2);
     turns =
         tree.children(ZnodePath.child(path, "turns"), REQUESTS_MAX).stream()
-            .filter(turn -> first(2).stream().noneMatch(each -> each.name().startsWith(turn + ".")))
+            .filter(turn -> front.stream().noneMatch(each -> each.name().startsWith(turn + ".")))
             .map(turn -> "turns/" + turn)
             .toList();
+    FoundZnode marker = tree.at(ZnodePath.child(path, DELAY_MARKER));
+    isDelayed = marker != null && marker.dueMillis() != 0;
     FoundZnode directory = tree.at(path);
     String limit =
-        directory == null ? "" : Value.preview(ReadableTree.dataOf(directory)).split(" ", 2)[0];
+        directory == null
+            ? ""
+            : Value.plainPreview(ReadableTree.dataOf(directory)).split(" ", 2)[0];
     permits = limit.matches("[0-9]{1,10}") ? Long.parseLong(limit) : 1;
   }
 
@@ -85,6 +103,10 @@ final class RequestLine {
 
   void remove(Request request) {
     requests.remove(request);
+  }
+
+  void setDelayed(boolean delayed) {
+    isDelayed = delayed;
   }
 
   Kind kind() {
@@ -105,7 +127,7 @@ final class RequestLine {
     return requests.stream().limit(count).toList();
   }
 
-  /** Returns the requests whose turn it is. */
+  /** Returns the requests that hold the lock. */
   List<Request> holders() {
     List<Request> holders = new ArrayList<>();
     long left = permits;
@@ -119,7 +141,7 @@ final class RequestLine {
                     || (request.mode().equals("read") && holders.get(0).mode().equals("read"));
             case SEMAPHORE -> left >= 0;
           };
-      if (!holds) {
+      if (!holds || isDelayed) {
         break;
       }
       holders.add(request);
