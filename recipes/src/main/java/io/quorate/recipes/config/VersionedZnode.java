@@ -1,9 +1,12 @@
 package io.quorate.recipes.config;
 
 import io.quorate.client.Children;
+import io.quorate.client.CreateOptions;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
+import io.quorate.client.ZnodeAcl;
+import io.quorate.data.Acl;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.InvalidValueException;
@@ -68,8 +71,16 @@ final class VersionedZnode {
     }
     return (kept == 0
             ? done(List.<Op>of())
-            : entries(client).thenApply(names -> notes(current, data, names, kept)))
+            : entries(client)
+                .thenCombine(aclOf(client), (names, acl) -> notes(current, data, names, kept, acl)))
         .thenCompose(notes -> replace(client, current, data, notes));
+  }
+
+  /**
+   * The history must not reveal a protected value. If the znode is gone, the write fails anyway.
+   */
+  private CompletableFuture<List<Acl>> aclOf(QuorateClient client) {
+    return Settled.orIfGone(client.getAclAsync(path).thenApply(ZnodeAcl::acl), Acl.OPEN);
   }
 
   private CompletableFuture<Znode> replace(
@@ -94,16 +105,17 @@ final class VersionedZnode {
   }
 
   /** Stores the new value, and the present one if it is missing. Deletes the oldest ones. */
-  private List<Op> notes(Znode current, byte[] data, List<String> names, int kept) {
+  private List<Op> notes(Znode current, byte[] data, List<String> names, int kept, List<Acl> acl) {
+    CreateOptions options = CreateOptions.DEFAULT.withAcl(acl);
     long czxid = current.stat().czxid();
     int version = current.stat().version();
     List<Op> ops = new ArrayList<>();
     int earlier = names.size();
     if (!names.contains(name(czxid, version))) {
-      ops.add(Op.create(entry(czxid, version), current.data()));
+      ops.add(Op.create(entry(czxid, version), current.data(), options));
       earlier++;
     }
-    ops.add(Op.create(entry(czxid, version + 1), data));
+    ops.add(Op.create(entry(czxid, version + 1), data, options));
     for (String old : names.subList(0, Math.max(0, earlier - kept))) {
       ops.add(Op.delete(ZnodePath.child(history, old)));
     }

@@ -683,6 +683,24 @@ class ConfigTrapsTest extends EnsembleFixture {
   }
 
   @Test
+  void historyOfAProtectedValue_isProtected() throws InterruptedException {
+    QuorateClient owner = client("owner");
+    owner.addCredential(Identity.DIGEST, "ann:secret".getBytes(UTF_8));
+    try (Config<Limits> config = limits(owner).history(5)) {
+      config.set(new Limits(1));
+      owner.setAcl(path, Acl.CREATOR_ALL, -1);
+      config.set(new Limits(2));
+      config.set(new Limits(3));
+
+      String history =
+          ZnodePath.parent(path).replaceFirst("/?$", "/.history/") + ZnodePath.name(path);
+      String second = ZnodePath.child(history, owner.children(history).names().get(1));
+      assertThatThrownBy(() -> client("stranger").get(second)).isInstanceOf(NoAuthException.class);
+      assertThat(config.rollBackTo(1)).isEqualTo(3);
+    }
+  }
+
+  @Test
   void updateOfADeletedValue_beginsWithTheOneThatIsShown() throws InterruptedException {
     QuorateClient client = client("a");
     try (Config<Limits> config = limits(client).initially(new Limits(1)).start()) {
