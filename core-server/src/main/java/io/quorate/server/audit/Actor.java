@@ -3,6 +3,8 @@ package io.quorate.server.audit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.data.Identity;
+import io.quorate.server.base.ByteReader;
+import io.quorate.server.base.ByteWriter;
 import io.quorate.server.statemachine.Caller;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +42,16 @@ public record Actor(long sessionId, String clientName, String address, List<Stri
       }
     }
     return new Actor(sessionId, clientName, address, names);
+  }
+
+  byte[] encode() {
+    ByteWriter out = new ByteWriter(64).putLong(sessionId).putString(clientName).putString(address);
+    return out.putList(identities, out::putString).toBytes();
+  }
+
+  static Actor decode(ByteReader in) {
+    return new Actor(
+        in.readLong(), in.readString(), in.readString(), in.readList(1, ByteReader::readString));
   }
 
   private static String digestName(Identity identity) {

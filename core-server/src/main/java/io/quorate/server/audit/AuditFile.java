@@ -50,7 +50,6 @@ final class AuditFile implements AutoCloseable {
   private final AtomicLong lostInAll = new AtomicLong();
 
   // Confined to the thread.
-  private long taken;
   private long lost;
   private AuditLine.Position newest;
   private final LogLimit logLimit = new LogLimit(1, TimeUnit.MINUTES.toNanos(1));
@@ -114,8 +113,7 @@ final class AuditFile implements AutoCloseable {
   private void writeWaiting() {
     Journal.Unread unread;
     do {
-      unread = journal.auditedAfter(taken);
-      taken += unread.lost() + unread.entries().size();
+      unread = journal.takeAudited();
       lose(unread.lost());
       write(unread.entries());
     } while (unread.lost() > 0 || !unread.entries().isEmpty());

@@ -1,6 +1,5 @@
 package io.quorate.server.audit;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.server.base.ByteReader;
 import io.quorate.server.base.ByteWriter;
 import java.nio.ByteBuffer;
@@ -18,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The newest operations of the ensemble, in memory. The audit log and the console read it. When it
- * is full, new entries replace the oldest ones, so the writer never waits for a reader.
+ * is full, new entries replace the oldest ones. While the audit log is far behind, new entries lose
+ * their data, so that large values cannot push its unread entries out.
  *
  * <p>Entries are stored as bytes in a ring of pages that are used again. As objects, they would
  * cost the garbage collector more time than the writes themselves. Thread-safe.
@@ -27,29 +27,40 @@ public final class Journal {
   /** Holds the longest possible entry. */
   private static final int PAGE_BYTES = 256 << 10;
 
-  private static final int PAGES_MIN = 2;
+  /** The audit log is far behind if this part of the pages lies ahead of it. */
+  private static final int BEHIND_PART = 4;
 
-  /** The newest page is the last one. */
-  @GuardedBy("this")
+  // Each record of a page has a type, a length and its bytes. An actor counts for all entries after
+  // it.
+  private static final int HEADER_BYTES = 1 + Integer.BYTES;
+  private static final byte ACTOR = 0;
+  private static final byte ENTRY = 1;
+  private static final byte AUDITED_ENTRY = 2;
+
+  private final int pagesMax;
+
+  // Guarded by this. The newest page is the last one.
   private final List<Page> pages = new ArrayList<>();
-
-  @GuardedBy("this")
   private final ByteWriter encoded = new ByteWriter(256);
-
-  @GuardedBy("this")
+  private Actor lastActor = Actor.ENSEMBLE;
   private long droppedPages;
 
-  /** The number of all entries for the audit log so far. */
-  @GuardedBy("this")
+  // The numbers of entries for the audit log: all so far, and those that it has read or lost.
   private long audited;
-
-  private final long pagesMax;
+  private long taken;
 
   /**
+   * @param firstMillis the time of its first entry
    * @param auditedBefore the number of entries for the audit log in all earlier pages
-   * @param entries for each entry: whether it is audited, its length, its bytes
    */
-  private record Page(long firstMillis, long auditedBefore, ByteWriter entries) {}
+  private record Page(long firstMillis, long auditedBefore, ByteWriter records) {}
+
+  /** An entry of which only the path is decoded. */
+  private record Stored(String path, Actor actor, boolean isAudited, ByteReader rest) {
+    JournalEntry decode() {
+      return JournalEntry.read(path, actor, rest);
+    }
+  }
 
   /**
    * Entries for the audit log.
@@ -60,56 +71,65 @@ public final class Journal {
 
   /** Creates a journal that grows to this size. */
   public Journal(long bytesMax) {
-    pagesMax = Math.max(PAGES_MIN, bytesMax / PAGE_BYTES);
+    pagesMax = (int) Math.max(BEHIND_PART, bytesMax / PAGE_BYTES);
   }
 
   synchronized void add(JournalEntry entry, boolean isAudited) {
+    int behind = pages.size() - 1 - pagesMax / BEHIND_PART;
+    boolean isFarBehind = behind >= 0 && pages.get(behind + 1).auditedBefore() > taken;
     encoded.reset();
-    entry.write(encoded);
-    pageWithRoom(1 + Integer.BYTES + encoded.length(), entry.timeMillis())
-        .putBoolean(isAudited)
-        .putBytes(encoded.toBytes());
+    (isFarBehind ? entry.withoutData() : entry).write(encoded);
+    byte[] actor = entry.actor().equals(lastActor) ? null : entry.actor().encode();
+    ByteWriter page = pages.isEmpty() ? null : pages.get(pages.size() - 1).records();
+    int bytes = 2 * HEADER_BYTES + encoded.length() + (actor == null ? 0 : actor.length);
+    if (page == null || page.length() + bytes > PAGE_BYTES) {
+      page = beginPage(entry.timeMillis());
+      actor = entry.actor().encode();
+    }
+    if (actor != null) {
+      page.putByte(ACTOR).putBytes(actor);
+      lastActor = entry.actor();
+    }
+    page.putByte(isAudited ? AUDITED_ENTRY : ENTRY).putBytes(encoded.toBytes());
     audited += isAudited ? 1 : 0;
   }
 
-  @GuardedBy("this")
-  private ByteWriter pageWithRoom(int bytes, long timeMillis) {
-    ByteWriter page = pages.isEmpty() ? null : pages.get(pages.size() - 1).entries();
-    if (page != null && page.length() + bytes <= PAGE_BYTES) {
-      return page;
-    }
+  private ByteWriter beginPage(long timeMillis) {
+    ByteWriter records;
     if (pages.size() < pagesMax) {
-      page = new ByteWriter(PAGE_BYTES);
+      records = new ByteWriter(PAGE_BYTES);
     } else {
-      page = pages.remove(0).entries();
-      page.reset();
+      records = pages.remove(0).records();
+      records.reset();
       droppedPages++;
     }
-    pages.add(new Page(timeMillis, audited, page));
-    return page;
+    pages.add(new Page(timeMillis, audited, records));
+    return records;
   }
 
-  /** Returns the next entries for the audit log, which has read or lost {@code count} so far. */
-  Unread auditedAfter(long count) {
-    long before;
+  /** Returns the next entries for the audit log. */
+  Unread takeAudited() {
+    long read;
     byte[] bytes;
     synchronized (this) {
-      if (count == audited) {
+      if (taken == audited) {
         return new Unread(0, List.of());
       }
       int index = pages.size() - 1;
-      while (index > 0 && pages.get(index).auditedBefore() > count) {
+      while (index > 0 && pages.get(index).auditedBefore() > taken) {
         index--;
       }
-      before = pages.get(index).auditedBefore();
+      read = taken - pages.get(index).auditedBefore(); // negative if entries were lost
       bytes = copyOf(pages.get(index));
+      taken = index == pages.size() - 1 ? audited : pages.get(index + 1).auditedBefore();
     }
-    List<JournalEntry> entries =
-        split(bytes, true).stream()
-            .skip(Math.max(0, count - before))
-            .map(in -> JournalEntry.read(in.readString(), in))
-            .toList();
-    return new Unread(Math.max(0, before - count), entries);
+    return new Unread(
+        Math.max(0, -read),
+        split(bytes).stream()
+            .filter(Stored::isAudited)
+            .skip(Math.max(0, read))
+            .map(Stored::decode)
+            .toList());
   }
 
   /**
@@ -121,26 +141,21 @@ public final class Journal {
   public Stream<JournalEntry> newestFirst(Predicate<String> paths) {
     Iterator<JournalEntry> entries =
         new Iterator<>() {
-          private final Deque<JournalEntry> ofPage = new ArrayDeque<>();
+          private final Deque<Stored> ofPage = new ArrayDeque<>();
           private long nextPage = newestPage();
 
           @Override
           public boolean hasNext() {
             byte[] page;
             while (ofPage.isEmpty() && (page = copyOfPage(nextPage--)) != null) {
-              for (ByteReader in : split(page, false)) {
-                String path = in.readString();
-                if (paths.test(path)) {
-                  ofPage.push(JournalEntry.read(path, in));
-                }
-              }
+              split(page).stream().filter(entry -> paths.test(entry.path())).forEach(ofPage::push);
             }
             return !ofPage.isEmpty();
           }
 
           @Override
           public JournalEntry next() {
-            return ofPage.pop();
+            return ofPage.pop().decode();
           }
         };
     return StreamSupport.stream(
@@ -161,17 +176,21 @@ public final class Journal {
   }
 
   private static byte[] copyOf(Page page) {
-    return page.entries().toBytes(0, page.entries().length());
+    return page.records().toBytes(0, page.records().length());
   }
 
-  /** Returns a reader for each entry of a page, oldest first. */
-  private static List<ByteReader> split(byte[] page, boolean onlyAudited) {
-    List<ByteReader> entries = new ArrayList<>();
+  /** Returns the entries of a page, oldest first. */
+  private static List<Stored> split(byte[] page) {
+    List<Stored> entries = new ArrayList<>();
+    Actor actor = Actor.ENSEMBLE;
     for (ByteBuffer in = ByteBuffer.wrap(page); in.hasRemaining(); ) {
-      boolean isAudited = in.get() != 0;
+      byte type = in.get();
       int end = in.getInt() + in.position();
-      if (isAudited || !onlyAudited) {
-        entries.add(new ByteReader(page, in.position(), end));
+      ByteReader record = new ByteReader(page, in.position(), end);
+      if (type == ACTOR) {
+        actor = Actor.decode(record);
+      } else {
+        entries.add(new Stored(record.readString(), actor, type == AUDITED_ENTRY, record));
       }
       in.position(end);
     }

@@ -2,6 +2,7 @@ package io.quorate.server.audit;
 
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
+import io.quorate.server.access.Access;
 import io.quorate.server.base.ByteReader;
 import io.quorate.server.base.ByteWriter;
 import java.util.List;
@@ -41,7 +42,7 @@ public record JournalEntry(
   private static final int TEXT_CHARS_MAX = 1 << 10;
   private static final int ID_CHARS_MAX = 256;
   private static final int ACL_ENTRIES_MAX = 16;
-  private static final int READERS_MAX = 64;
+  private static final int READERS_MAX = 16;
 
   /**
    * The data of a znode before and after an operation. A value is null if it was not kept.
@@ -51,14 +52,17 @@ public record JournalEntry(
    */
   public record Change(List<Acl> readers, byte @Nullable [] before, byte @Nullable [] after) {
     public Change {
-      if (!readers.equals(Acl.OPEN)) {
-        readers =
-            readers.stream()
-                .filter(entry -> entry.allows(Acl.READ))
-                .filter(entry -> entry.identity().text().length() <= ID_CHARS_MAX)
-                .limit(READERS_MAX)
-                .toList();
+      readers = readersIn(readers);
+    }
+
+    static List<Acl> readersIn(List<Acl> acl) {
+      if (Access.allows(acl, Acl.READ, List.of())) {
+        return Acl.OPEN;
       }
+      return acl.stream()
+          .filter(entry -> entry.allows(Acl.READ) && entry.identity().id().length() <= ID_CHARS_MAX)
+          .limit(READERS_MAX)
+          .toList();
     }
   }
 
@@ -67,6 +71,9 @@ public record JournalEntry(
       detail =
           "shortened from %d characters of path and %d entries of acl"
               .formatted(path.length(), acl.size());
+    }
+    if (path.length() > TEXT_CHARS_MAX && change != null) {
+      change = new Change(List.of(), null, null); // nobody can look up its present permissions
     }
     path = shortened(path, TEXT_CHARS_MAX);
     detail = shortened(detail, TEXT_CHARS_MAX);
@@ -81,6 +88,24 @@ public record JournalEntry(
         timeMillis, zxid, Actor.ENSEMBLE, operation, "", List.of(), "", detail, null);
   }
 
+  /** Returns a copy without the parts that can be much larger than their request. */
+  JournalEntry withoutData() {
+    if (change == null) {
+      return this;
+    }
+    List<Acl> readers = change.readers().equals(Acl.OPEN) ? Acl.OPEN : List.of();
+    return new JournalEntry(
+        timeMillis,
+        zxid,
+        actor,
+        operation,
+        path,
+        acl,
+        result,
+        detail,
+        new Change(readers, null, null));
+  }
+
   private static String shortened(String text, int charsMax) {
     return text.substring(0, Math.min(text.length(), charsMax));
   }
@@ -91,12 +116,11 @@ public record JournalEntry(
     return new Acl(entry.permissions(), new Identity(parts[0], parts.length < 2 ? "" : parts[1]));
   }
 
-  // ---- the form in memory, which begins with the path
+  // ---- the form in memory, which begins with the path and lacks the actor
 
   void write(ByteWriter out) {
     out.putString(path).putLong(timeMillis).putLong(zxid);
-    out.putLong(actor.sessionId()).putString(actor.clientName()).putString(actor.address());
-    out.putList(actor.identities(), out::putString).putString(operation);
+    out.putString(operation);
     write(acl, out);
     out.putString(result).putString(detail).putBoolean(change != null);
     if (change != null) {
@@ -119,15 +143,11 @@ public record JournalEntry(
   }
 
   /** Reads the rest of an entry after its path. */
-  static JournalEntry read(String path, ByteReader in) {
+  static JournalEntry read(String path, Actor actor, ByteReader in) {
     return new JournalEntry(
         in.readLong(),
         in.readLong(),
-        new Actor(
-            in.readLong(),
-            in.readString(),
-            in.readString(),
-            in.readList(1, ByteReader::readString)),
+        actor,
         in.readString(),
         path,
         readAcl(in),

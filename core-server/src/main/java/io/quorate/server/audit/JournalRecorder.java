@@ -49,8 +49,8 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
   private static final String OK = "ok";
   private static final byte[] NO_DATA = {};
 
-  /** Limits the old values of one transaction, so that it cannot push unread entries out. */
-  private static final int OLD_VALUES_BYTES_MAX = 4 * JournalEntry.VALUE_BYTES_MAX;
+  /** Only so many operations of a transaction get their old znode, which takes time and memory. */
+  private static final int OLD_ZNODES_MAX = 100;
 
   private final AuditConfig config;
   private final AuthConfig auth;
@@ -117,19 +117,19 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
     clientName = session == null ? "" : session.clientName();
     oldZnodes.clear();
     if (command instanceof Command.Write write) {
-      int bytesLeft = OLD_VALUES_BYTES_MAX;
-      for (WriteOp op : operationsOf(write)) {
+      List<WriteOp> ops = operationsOf(write);
+      for (WriteOp op : ops.subList(0, Math.min(ops.size(), OLD_ZNODES_MAX))) {
         FoundZnode znode =
             op instanceof WriteOp.Create || reads(op) ? null : state.znode(op.path());
-        byte[] data = null;
-        if (znode != null && changesData(op)) {
-          int bytes = znode.stat().dataLength();
-          if (bytes <= Math.min(bytesLeft, JournalEntry.VALUE_BYTES_MAX)) {
-            data = kept(znode.data().data());
-            bytesLeft -= bytes;
-          }
+        if (znode == null) {
+          oldZnodes.add(null);
+        } else {
+          boolean keepsData =
+              changesData(op) && znode.stat().dataLength() <= JournalEntry.VALUE_BYTES_MAX;
+          oldZnodes.add(
+              new JournalEntry.Change(
+                  znode.acl(), keepsData ? kept(znode.data().data()) : null, null));
         }
-        oldZnodes.add(znode == null ? null : new JournalEntry.Change(znode.acl(), data, null));
       }
     }
   }
@@ -208,8 +208,10 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
       String path = result instanceof OpResult.Created created ? created.path() : op.path();
       JournalEntry.Change change = null;
       if (!(result instanceof OpResult.Failure) && !reads(op)) {
-        change = changeOf(op, path, earlier.getOrDefault(path, oldZnodes.get(i)), changes);
-        if (i < ops.size() - 1 && changesData(op)) {
+        JournalEntry.Change old =
+            i < oldZnodes.size() ? earlier.getOrDefault(path, oldZnodes.get(i)) : null;
+        change = changeOf(op, path, old, changes);
+        if (i < oldZnodes.size() - 1 && changesData(op)) {
           earlier.put(path, new JournalEntry.Change(change.readers(), change.after(), null));
         }
       }
@@ -225,7 +227,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
   }
 
   /**
-   * @param old the znode before the operation; null if it did not exist
+   * @param old the znode before the operation; null if it is unknown
    * @param changes of the transaction, from this operation on
    */
   private static JournalEntry.Change changeOf(
@@ -241,8 +243,11 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
         break;
       }
     }
-    byte[] before = op instanceof WriteOp.Create ? NO_DATA : old == null ? null : old.before();
-    return new JournalEntry.Change(readers, before, kept(op.data()));
+    readers = JournalEntry.Change.readersIn(readers);
+    // Somebody who may read only the new data must not get the old data.
+    byte[] before = old != null && old.readers().equals(readers) ? old.before() : null;
+    return new JournalEntry.Change(
+        readers, op instanceof WriteOp.Create ? NO_DATA : before, kept(op.data()));
   }
 
   private static byte @Nullable [] kept(byte @Nullable [] data) {

@@ -17,7 +17,7 @@ class JournalTest {
     return new JournalEntry(
         zxid,
         zxid,
-        Actor.ENSEMBLE,
+        new Actor(zxid / 7, "app", "10.0.0.7", List.of()),
         "set",
         "/a",
         List.of(),
@@ -27,32 +27,34 @@ class JournalTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 30, 500})
+  @ValueSource(ints = {1, 30, 500, 30_000})
   void auditedEntries_areReadOrCounted(int entriesBetweenReads) {
     Journal journal = new Journal(1 << 20);
     SplittableRandom random = new SplittableRandom(1);
     List<Long> audited = new ArrayList<>();
     int taken = 0;
     long lost = 0;
-    for (long zxid = 1; zxid <= 3_000; zxid++) {
+    for (long zxid = 1; zxid <= 30_000; zxid++) {
       boolean isAudited = zxid % 400 < 150; // so that whole pages have no audited entry
       journal.add(entry(zxid, random.nextInt(20_000)), isAudited);
       if (isAudited) {
         audited.add(zxid);
       }
       while (zxid % entriesBetweenReads == 0 && taken < audited.size()) {
-        Journal.Unread unread = journal.auditedAfter(taken);
+        Journal.Unread unread = journal.takeAudited();
         assertThat(unread.lost() + unread.entries().size()).isPositive();
         lost += unread.lost();
         taken += (int) unread.lost();
         for (JournalEntry entry : unread.entries()) {
           assertThat(entry.zxid()).isEqualTo(audited.get(taken++));
+          assertThat(entry.actor().sessionId()).isEqualTo(entry.zxid() / 7);
         }
       }
     }
 
     assertThat(taken).isEqualTo(audited.size());
-    assertThat(lost > 0).isEqualTo(entriesBetweenReads == 500);
+    // The values of 500 entries are five times the journal, but it drops them first.
+    assertThat(lost > 0).isEqualTo(entriesBetweenReads == 30_000);
   }
 
   @Test

@@ -281,7 +281,7 @@ final class QuorateCommand {
           boolean stat)
       throws InterruptedException {
     ZnodeAcl found = client.connect().getAcl(path);
-    found.acl().forEach(entry -> print(AclText.of(entry)));
+    found.acl().forEach(entry -> print(TextTable.printable(AclText.of(entry))));
     if (stat) {
       print("");
       printStat(found.stat());

@@ -24,10 +24,11 @@ final class Api {
   }
 
   /** Returns the data of the response, or throws a {@link Problem}. */
-  Object call(String method, WebConsole.Request request) {
+  Object call(String method, WebConsole.Request request, Budget budget) {
     if (request.headers().getOrDefault("sec-fetch-site", "").endsWith("-site")) {
       throw new Problem(403, "The console does not answer the pages of other sites.");
     }
+    budget.checkTime(); // the request may have waited for a thread
     User user = User.of(request, server.config());
     if (method.equals("me")) {
       List<String> names = user.verified().stream().map(Identity::text).toList();
@@ -37,12 +38,12 @@ final class Api {
       throw new Problem(403, "Sign in with an identity that has the role viewer (auth.viewers).");
     }
     if (request.method().equals("POST")) {
-      return post(method, request, user);
+      return post(method, request, user, budget);
     }
     if (method.equals("overview")) {
       return Overview.of(server.id(), reports.ofServers());
     }
-    try (ReadableTree tree = node.tree(user)) {
+    try (ReadableTree tree = node.tree(user, budget)) {
       return read(method, new Query(request.parameters()), tree);
     }
   }
@@ -66,7 +67,7 @@ final class Api {
     };
   }
 
-  private Object post(String method, WebConsole.Request request, User user) {
+  private Object post(String method, WebConsole.Request request, User user, Budget budget) {
     // A cross-site request with JSON needs a CORS preflight, which we never allow.
     if (!request.headers().getOrDefault("content-type", "").startsWith("application/json")) {
       throw new Problem(415, "Expected the content type application/json.");
@@ -78,7 +79,7 @@ final class Api {
       return edits.enable(user);
     }
     Edits.Edit edit = Json.read(request.body(), Edits.Edit.class);
-    try (ReadableTree tree = node.tree(user)) {
+    try (ReadableTree tree = node.tree(user, budget)) {
       return switch (method) {
         case "preview" -> edits.preview(edit, tree);
         case "edit" -> edits.apply(edit, tree, user);

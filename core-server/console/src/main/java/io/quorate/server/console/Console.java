@@ -87,20 +87,21 @@ public final class Console implements WebConsole {
       if (!request.path().startsWith(API)) {
         return CompletableFuture.completedFuture(ConsoleFiles.page(request.path()));
       }
-      return CompletableFuture.supplyAsync(() -> call(request), browsers);
+      Budget budget = new Budget();
+      return CompletableFuture.supplyAsync(() -> call(request, budget), browsers);
     } catch (RejectedExecutionException e) {
       return CompletableFuture.completedFuture(
           new Page(503, "text/plain", "The console of this server is busy. Try again."));
     }
   }
 
-  private Page call(Request request) {
+  private Page call(Request request, Budget budget) {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     long startNanos = threads.getCurrentThreadCpuTime();
     Object data = null;
     Problem problem = null;
     try {
-      data = api.call(request.path().substring(API.length()), request);
+      data = api.call(request.path().substring(API.length()), request, budget);
     } catch (Problem e) {
       problem = e;
     } catch (RuntimeException e) {

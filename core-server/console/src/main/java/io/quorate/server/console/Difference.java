@@ -2,48 +2,55 @@ package io.quorate.server.console;
 
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Compares two values line by line. */
 final class Difference {
   private static final int CONTEXT_LINES = 3;
 
   /** The time of a comparison grows with the square of this number. */
-  private static final int LINES_MAX = 2_000;
+  private static final int LINES_MAX = 500;
 
   private Difference() {}
 
   /**
    * Returns a unified diff without the names of files. Each line begins with a blank, {@code -},
-   * {@code +} or {@code @}. It is empty if the values are equal.
+   * {@code +} or {@code @}. It is empty if the values are equal, and it says if it is incomplete.
    */
   static List<String> of(byte[] before, byte[] after) {
     if (Arrays.equals(before, after)) {
       return List.of();
     }
-    List<String> lines = of(Value.of(before).text(), Value.of(after).text());
-    return lines.isEmpty()
-        ? List.of("@ The values differ only in a part that the console does not show.")
-        : lines;
+    List<String> old = linesOf(before);
+    List<String> now = linesOf(after);
+    int start = Math.max(0, commonLines(old, now) - CONTEXT_LINES);
+    List<String> oldPart = old.subList(start, Math.min(old.size(), start + LINES_MAX));
+    List<String> nowPart = now.subList(start, Math.min(now.size(), start + LINES_MAX));
+    List<String> diff =
+        UnifiedDiffUtils.generateUnifiedDiff(
+            "", "", oldPart, DiffUtils.diff(oldPart, nowPart), CONTEXT_LINES);
+    List<String> lines = new ArrayList<>(diff.subList(Math.min(2, diff.size()), diff.size()));
+    if (Math.max(before.length, after.length) > Value.SHOWN_BYTES_MAX
+        || Math.max(old.size(), now.size()) > start + LINES_MAX) {
+      lines.add("@ The values are too long to compare in full. They may differ further.");
+    } else if (lines.isEmpty()) {
+      lines.add("@ The values differ only in their layout, such as the white space of JSON.");
+    }
+    return lines;
   }
 
   /** Keeps carriage returns and a last empty line, so that their changes show. */
-  private static List<String> linesOf(String text) {
-    return text.isEmpty() ? List.of() : List.of(text.split("\n", -1));
+  private static List<String> linesOf(byte[] data) {
+    return data.length == 0 ? List.of() : List.of(Value.of(data).text().split("\n", -1));
   }
 
-  private static List<String> of(String before, String after) {
-    List<String> old = linesOf(before);
-    List<String> now = linesOf(after);
-    if (Math.max(old.size(), now.size()) > LINES_MAX) {
-      return Stream.concat(old.stream().map("-"::concat), now.stream().map("+"::concat)).toList();
+  private static int commonLines(List<String> old, List<String> now) {
+    int count = 0;
+    while (count < Math.min(old.size(), now.size()) && old.get(count).equals(now.get(count))) {
+      count++;
     }
-    return UnifiedDiffUtils.generateUnifiedDiff(
-            "", "", old, DiffUtils.diff(old, now), CONTEXT_LINES)
-        .stream()
-        .skip(2)
-        .toList();
+    return count;
   }
 }

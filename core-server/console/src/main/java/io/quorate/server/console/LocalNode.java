@@ -20,8 +20,8 @@ final class LocalNode {
   }
 
   /** Returns the present state as a user may see it. The caller must close it. */
-  ReadableTree tree(User user) {
-    return new ReadableTree(ask(view -> view.state().view(), StateView::close), user);
+  ReadableTree tree(User user, Budget budget) {
+    return new ReadableTree(ask(view -> view.state().view(), StateView::close), user, budget);
   }
 
   /** Calls a function that takes about a millisecond at most. */

@@ -35,12 +35,13 @@ final class LockQueue {
   record Request(String name, Kind kind, String mode, int number) {
     /**
      * Matches the part before the number: anything that ends in {@code lock-} (kazoo: {@code
-     * __lock__}), or one of the other labels. Curator puts {@code _c_UUID-} before a label.
+     * __lock__} or {@code __rlock__}), or one of the other labels. Curator puts {@code _c_UUID-}
+     * before a label.
      */
     private static final Pattern NAME =
         Pattern.compile(
-            "(?:.*(?=lock-|__lock__)|_c_[-0-9a-f]{36}-)?"
-                + "(lock-|__lock__|participant-|latch-|read-|write-|__READ__|__WRIT__|permits-([0-9]{1,9})-)");
+            "(?:.*(?=lock-|__r?lock__)|_c_[-0-9a-f]{36}-)?"
+                + "(lock-|__r?lock__|participant-|latch-|read-|write-|__READ__|__WRIT__|permits-([0-9]{1,9})-)");
 
     /** Returns null if a znode with this name is no request. */
     static @Nullable Request parse(String name) {
@@ -55,7 +56,8 @@ final class LockQueue {
       return switch (matcher.group(1)) {
         case "lock-", "__lock__" -> new Request(name, Kind.LOCK, "", number);
         case "participant-", "latch-" -> new Request(name, Kind.ELECTION, "", number);
-        case "read-", "__READ__" -> new Request(name, Kind.READ_WRITE_LOCK, "read", number);
+        case "read-", "__READ__", "__rlock__" ->
+            new Request(name, Kind.READ_WRITE_LOCK, "read", number);
         case "write-", "__WRIT__" -> new Request(name, Kind.READ_WRITE_LOCK, "write", number);
         default -> new Request(name, Kind.SEMAPHORE, matcher.group(2), number);
       };
@@ -135,8 +137,7 @@ final class LockQueue {
       left -= request.kind() == Kind.SEMAPHORE ? Long.parseLong(request.mode()) : 0;
       boolean holds =
           switch (request.kind()) {
-            case LOCK, ELECTION -> holders.isEmpty();
-            case READ_WRITE_LOCK ->
+            case LOCK, ELECTION, READ_WRITE_LOCK ->
                 holders.isEmpty()
                     || (request.mode().equals("read") && holders.get(0).mode().equals("read"));
             case SEMAPHORE -> left >= 0;

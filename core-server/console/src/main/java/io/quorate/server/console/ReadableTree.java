@@ -13,9 +13,13 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The state at one zxid, without the znodes that a user may not read. */
-record ReadableTree(StateView state, User user) implements AutoCloseable {
+record ReadableTree(StateView state, User user, Budget budget) implements AutoCloseable {
+  /** Recipes are not sought at longer paths, and their ancestors are not looked up. */
+  static final int PATH_CHARS_MAX = 1 << 10;
+
   /** Returns null if the znode does not exist, or if the user may not read it. */
   @Nullable FoundZnode at(String path) {
+    budget.checkTime();
     FoundZnode znode = state.tree().at(path);
     return znode != null && user.may(Acl.READ, znode.acl()) ? znode : null;
   }
@@ -35,7 +39,9 @@ record ReadableTree(StateView state, User user) implements AutoCloseable {
   /** Whether the user may read a znode or, if it does not exist, its nearest ancestor. */
   boolean reveals(String path) {
     String existing = path;
-    while (ZnodePath.isValid(existing) && !state.tree().exists(existing)) {
+    while (path.length() <= PATH_CHARS_MAX
+        && ZnodePath.isValid(existing)
+        && !state.tree().exists(existing)) {
       existing = ZnodePath.parent(existing);
     }
     return at(existing) != null;
@@ -48,6 +54,7 @@ record ReadableTree(StateView state, User user) implements AutoCloseable {
     for (boolean more = true; parent != null && more && names.size() < max; ) {
       String after = names.isEmpty() ? "" : names.get(names.size() - 1);
       OpResult.ChildNames page = parent.children(after, max - names.size());
+      page.names().forEach(name -> budget.spend(name.length()));
       names.addAll(page.names());
       more = page.more();
     }
@@ -62,6 +69,7 @@ record ReadableTree(StateView state, User user) implements AutoCloseable {
   void walk(String root, BiPredicate<String, FoundZnode> visitor) {
     ZnodeCursor cursor = state.tree().cursor();
     for (boolean more = cursor.next(); more; ) {
+      budget.checkTime();
       String path = cursor.path();
       boolean descends;
       if (contains(root, path)) {

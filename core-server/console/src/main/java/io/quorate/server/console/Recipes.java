@@ -35,6 +35,7 @@ record Recipes(ReadableTree tree, Journal journal) {
   /** The number of children that we read to recognize a recipe. A queue has nine. */
   private static final int NAMES_TO_RECOGNIZE = 12;
 
+  private static final int INSTANCES_NAMED_MAX = 8;
   private static final int VERSIONS_MAX = 1_001;
   private static final int DIFFERENCES_MAX = 20;
   private static final String CONFIG_ROOT = "/config";
@@ -158,7 +159,10 @@ record Recipes(ReadableTree tree, Journal journal) {
     Timeline timeline = Timeline.replay(tree, journal, fromMillis, locks, wanted);
     return new Listing(
         locks.stream().map(path -> lock(path, timeline)).toList(),
-        first.apply(Kind.SERVICE).map(this::service).toList(),
+        first
+            .apply(Kind.SERVICE)
+            .map(path -> service(path, inDetail ? LIST_MAX : INSTANCES_NAMED_MAX))
+            .toList(),
         first.apply(Kind.QUEUE).map(path -> queue(path, inDetail)).toList(),
         first.apply(Kind.CONFIG).map(path -> config(path, inDetail)).toList(),
         timeline.chart(),
@@ -174,17 +178,20 @@ record Recipes(ReadableTree tree, Journal journal) {
     tree.walk(
         ZnodePath.ROOT,
         (path, znode) -> {
-          if (znode.childCount() == 0) {
+          if (znode.childCount() == 0 || path.length() > ReadableTree.PATH_CHARS_MAX) {
             return false;
           }
           boolean isHistory = znode.name().equals(RecipePaths.HISTORY);
-          if (isHistory || ReadableTree.contains(CONFIG_ROOT, path)) {
+          if (configs.size() <= LIST_MAX
+              && (isHistory || ReadableTree.contains(CONFIG_ROOT, path))) {
             configsNamedIn(path, isHistory ? ZnodePath.parent(path) : path)
                 .filter(wanted)
+                .limit(Math.max(0, LIST_MAX + 1 - configs.size()))
                 .forEach(configs::add);
           }
           Kind kind = isHistory ? null : kindOf(path, znode);
           if (kind != null && wanted.test(path)) {
+            tree.budget().spend(path.length());
             found.computeIfAbsent(kind, any -> new ArrayList<>()).add(path);
           }
           return !isHistory && kind != Kind.QUEUE && znode.descendants() > znode.childCount();
@@ -197,6 +204,7 @@ record Recipes(ReadableTree tree, Journal journal) {
   private Stream<String> configsNamedIn(String folder, String parent) {
     return tree.children(folder, VERSIONS_MAX).stream()
         .map(name -> ZnodePath.child(parent, name))
+        .filter(path -> path.length() <= ReadableTree.PATH_CHARS_MAX)
         .filter(
             path -> {
               FoundZnode config = tree.at(path);
@@ -262,19 +270,24 @@ record Recipes(ReadableTree tree, Journal journal) {
 
   // ---- services
 
-  private Service service(String path) {
-    List<Member> members =
-        tree.children(path, LIST_MAX).stream()
-            .map(name -> member(ZnodePath.child(path, name)))
-            .filter(Objects::nonNull)
-            .toList();
-    return new Service(
-        path, childCount(path) > LIST_MAX ? childCount(path) : members.size(), members);
+  private Service service(String path, int instancesMax) {
+    List<Member> members = new ArrayList<>();
+    for (String child : paths(path, instancesMax)) {
+      Member member = member(child);
+      if (member != null) {
+        tree.budget().spend(tree.require(child).stat().dataLength());
+        members.add(member);
+      }
+    }
+    int children = childCount(path);
+    return new Service(path, children > instancesMax ? children : members.size(), members);
   }
 
   private @Nullable Member member(String path) {
     FoundZnode znode = tree.at(path);
-    if (znode == null || (znode.owner() == 0 && !path.startsWith("/services/"))) {
+    if (znode == null
+        || znode.stat().dataLength() > Value.SHOWN_BYTES_MAX
+        || (znode.owner() == 0 && !path.startsWith("/services/"))) {
       return null;
     }
     Instance instance = Formats.instanceOf(znode.name(), ReadableTree.dataOf(znode));

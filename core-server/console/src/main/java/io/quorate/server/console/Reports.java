@@ -163,7 +163,11 @@ final class Reports {
     ServerView.ConnectionInfo info = view.connectionOf(sessionId);
     return info == null
         ? new Watching(null, List.of())
-        : new Watching(describe(info, view), view.watches().pathsOf(info.id(), LIST_MAX));
+        : new Watching(
+            describe(info, view),
+            view.watches().pathsOf(info.id(), LIST_MAX).stream()
+                .filter(path -> path.length() <= ReadableTree.PATH_CHARS_MAX)
+                .toList());
   }
 
   private Connection describe(ServerView.ConnectionInfo info, ServerView view) {

@@ -114,14 +114,16 @@ record Sessions(ReadableTree tree, LocalNode node, Reports reports) {
     OpResult.Paths ephemerals =
         node.ask(view -> view.state().ephemeralsAfter(id, "", Reports.LIST_MAX));
     Map<String, LockQueue> queues = new HashMap<>();
+    Reports.Connection connection = watching.connection();
     return new Detail(
-        session(info, watching.connection()),
+        session(info, connection),
         ephemerals.paths().stream()
             .filter(path -> tree.at(path) != null)
             .map(path -> new Owned(path, roleOf(path, queues)))
             .toList(),
         watching.paths().stream().distinct().filter(tree::reveals).toList(),
-        ephemerals.more() || watching.paths().size() == Reports.LIST_MAX);
+        ephemerals.more()
+            || (connection != null && connection.watches() > watching.paths().size()));
   }
 
   private String roleOf(String path, Map<String, LockQueue> queues) {

@@ -31,6 +31,9 @@ final class Timeline {
   private static final int ROWS_MAX = 30;
   private static final int SPANS_MAX = 300;
 
+  /** Each step looks at all holders of its lock, and a read lock can have thousands. */
+  private static final int WORK_MAX = 100_000;
+
   private final ReadableTree tree;
   private final long fromMillis;
   private final Map<String, History> histories = new HashMap<>();
@@ -93,6 +96,7 @@ final class Timeline {
         journal.newestFirst(path -> path.isEmpty() || belongsToALock(path, wanted)).iterator();
     long lastMillis = System.currentTimeMillis();
     while (entries.hasNext() && lastMillis >= oldestMillis) {
+      tree.budget().checkTime();
       JournalEntry entry = entries.next();
       if (entry.operation().equals(JournalEntry.GAP)) {
         knownFromMillis = lastMillis;
@@ -182,6 +186,7 @@ final class Timeline {
     private final List<Tenure> tenures = new ArrayList<>();
     private long oldestRequestMillis = Long.MAX_VALUE;
     private long truncatedAtMillis;
+    private long work;
 
     private record Tenure(LockQueue.Request request, long fromMillis, long toMillis) {}
 
@@ -244,7 +249,8 @@ final class Timeline {
         }
       }
       holders.forEach(holder -> spanEnds.putIfAbsent(holder, timeMillis));
-      if (tenures.size() >= SPANS_MAX) {
+      work += holders.size();
+      if (tenures.size() >= SPANS_MAX || work > WORK_MAX) {
         truncatedAtMillis = timeMillis;
       }
     }

@@ -33,8 +33,8 @@ record Value(
   private static final int PREVIEW_CHARS_MAX = 80;
   private static final int BYTES_PER_LINE = 16;
 
-  /** A value with deeper JSON counts as text, because its indentation would be too large. */
-  private static final int JSON_DEPTH_MAX = 32;
+  /** Deep JSON grows a lot when it is indented. Beyond this length, it counts as text. */
+  private static final int INDENTED_CHARS_MAX = 4 * SHOWN_BYTES_MAX;
 
   private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,30}(\\.[0-9]{1,30})?");
 
@@ -59,7 +59,7 @@ record Value(
     }
     String json = isComplete ? indented(text) : null;
     if (json != null) {
-      Formats.Known known = Formats.ofJson(data);
+      Formats.Known known = Formats.ofJson(json.getBytes(UTF_8));
       return new Value(known.format(), known.summary(), json, data.length, true, whole);
     }
     String format = text.isEmpty() ? "empty" : NUMBER.matcher(text).matches() ? "number" : "text";
@@ -132,7 +132,7 @@ record Value(
           generator.copyCurrentEvent(parser);
         }
       } while (!parser.getParsingContext().inRoot()
-          && parser.getParsingContext().getNestingDepth() <= JSON_DEPTH_MAX);
+          && out.getBuffer().length() <= INDENTED_CHARS_MAX);
       generator.flush();
       return parser.nextToken() == null ? out.toString() : null;
     } catch (IOException e) {

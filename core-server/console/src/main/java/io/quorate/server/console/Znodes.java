@@ -170,7 +170,8 @@ record Znodes(ReadableTree tree) {
         largest.stream().sorted(ascending.reversed().thenComparing(Row::path)).toList(), false);
   }
 
-  private static Row row(String path, FoundZnode znode) {
+  private Row row(String path, FoundZnode znode) {
+    tree.budget().spend(path.length());
     return new Row(
         path,
         znode.childCount(),

@@ -31,7 +31,7 @@ export function Recipes({ parameters }) {
         <${Table} rows=${services} id=${pathOf} empty="No instance is registered." columns=${[
           pathColumn('Service'),
           ['Instances', (service) => number(service.count), 'number'],
-          ['Health', (service) => service.instances.slice(0, 2 * NAMED_MAX).map(({ instance }) => html`<span class="item">${instance.id} <${Health} instance=${instance} /></span> `)],
+          ['Health', (service) => service.instances.map(({ instance }) => html`<span class="item">${instance.id} <${Health} instance=${instance} /></span> `)],
         ]} />
       <//>
       <${Section} title="Queues">

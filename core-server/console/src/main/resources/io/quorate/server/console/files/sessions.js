@@ -56,7 +56,7 @@ export function Session({ parameters: { id } }) {
         ['Requests', connection && number(connection.requests)],
         ['Timeout', duration(timeoutMillis)],
       ]} />
-      ${truncated && html`<p class="warning">Each list shows at most 500 paths.</p>`}
+      ${truncated && html`<p class="warning">Some paths are left out, because they are too many or too long.</p>`}
       <${Section} title="Locks and ephemeral znodes">
         <${Table} rows=${owned} id=${(each) => each.path} columns=${[
           ['This session', ({ role, path }) => (role ? html`${role} <${PathLink} path=${parentOf(path)} />` : 'owns')],

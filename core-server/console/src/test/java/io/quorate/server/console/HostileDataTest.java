@@ -1,0 +1,117 @@
+package io.quorate.server.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.client.CreateOptions;
+import io.quorate.client.Op;
+import io.quorate.client.QuorateClient;
+import io.quorate.data.Acl;
+import io.quorate.data.CreateMode;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.config.Config;
+import io.quorate.server.access.AclText;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.Transaction;
+import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.Test;
+
+/** Goal: whatever clients store, the answers of the console stay small and reveal no secret. */
+class HostileDataTest extends ConsoleFixture {
+  private static final int ANSWER_CHARS_MAX = 4 << 20;
+
+  private QuorateClient client() {
+    start(1);
+    return connect("app").client();
+  }
+
+  private static CreateOptions protectedBy(String acl) {
+    return CreateOptions.DEFAULT.withAcl(AclText.parse(acl));
+  }
+
+  /** A copy of the list for each operation would need more memory than this JVM has. */
+  @Test
+  void hugeTransactionOnALongAccessControlList_stopsNoServer() throws Exception {
+    QuorateClient client = client();
+    String entries =
+        IntStream.range(0, 63)
+            .mapToObj(i -> "digest:" + i + "中".repeat(230) + ":x:r")
+            .collect(Collectors.joining(","));
+    client.create("/pad", null, protectedBy(entries));
+    ZooKeeper zooKeeper = new ZooKeeper(addressOf(1), 30_000, event -> {});
+    clients.add(zooKeeper);
+    Transaction transaction = zooKeeper.transaction();
+    for (int i = 0; i < 39_000; i++) {
+      transaction.setData("/pad", new byte[0], -1);
+    }
+
+    assertThatThrownBy(transaction::commit).isInstanceOf(KeeperException.NoAuthException.class);
+  }
+
+  @Test
+  void longPaths_areNoRecipes() throws InterruptedException {
+    QuorateClient client = client();
+    String parent = "/config/" + "a".repeat(60_000);
+    client.create("/config", null);
+    client.create(parent, null);
+    for (int i = 0; i < 100; i++) {
+      client.create(parent + "/" + i, bytes("x"));
+    }
+
+    assertThat(get("recipes").path("configs")).isEmpty();
+  }
+
+  @Test
+  void deepJson_isNotBlownUp() throws InterruptedException {
+    start(1);
+    Config<byte[]> config = connect("app").config("/deep", Codec.BYTES).history(20);
+    for (int version = 0; version < 10; version++) {
+      config.set(bytes("[".repeat(30) + (version + ",").repeat(32_000) + "0" + "]".repeat(30)));
+    }
+
+    assertThat(get("recipe?path=/deep").toString()).hasSizeLessThan(ANSWER_CHARS_MAX);
+    assertThat(get("znode?path=/deep").at("/value/format").asText()).isEqualTo("text");
+  }
+
+  @Test
+  void manyLongNames_endTheRequest() throws InterruptedException {
+    QuorateClient client = client();
+    client.create("/l", null);
+    for (int i = 0; i < 150; i++) {
+      client.create("/l/" + "a".repeat(60_000) + "lock-", null, CreateMode.PERSISTENT_SEQUENTIAL);
+    }
+
+    assertThat(request("recipe?path=/l", null).problem()).contains("too much data");
+  }
+
+  @Test
+  void transaction_doesNotPairOldDataWithNewReaders() throws InterruptedException {
+    QuorateClient client = client();
+    client.create("/recreated", bytes("hush"), protectedBy("digest:ann:x:r"));
+    client.create("/opened", bytes("hush"), protectedBy("world:anyone:a"));
+    client.multi(
+        Op.delete("/recreated"), Op.create("/recreated", null), Op.set("/recreated", bytes("x")));
+    client.multi(Op.setAcl("/opened", Acl.OPEN), Op.set("/opened", bytes("x")));
+
+    assertThat(get("changes").toString()).contains("/opened", "/recreated").doesNotContain("hush");
+  }
+
+  @Test
+  void valueOfAPathThatTheJournalShortens_isNotKept() throws InterruptedException {
+    QuorateClient client = client();
+    client.create("/" + "a".repeat(2_000), bytes("hush"));
+
+    assertThat(get("changes").toString()).doesNotContain("hush");
+  }
+
+  @Test
+  void differenceOfLongValues_saysThatItIsIncomplete() {
+    assertThat(Difference.of(bytes("a\n" + "x".repeat(70_000)), bytes("b\n" + "x".repeat(60_000))))
+        .last()
+        .asString()
+        .contains("too long");
+    assertThat(Difference.of(bytes("a\nb\n"), bytes("c\nb\r\n"))).contains("-b", "+b\r");
+  }
+}
