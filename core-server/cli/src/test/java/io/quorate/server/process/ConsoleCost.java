@@ -6,6 +6,7 @@ import io.quorate.server.cli.Browser;
 import io.quorate.server.cli.ServerProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Measures how much open consoles slow the writes. Three servers have a million znodes and 10,000
@@ -47,8 +49,9 @@ public final class ConsoleCost {
   /**
    * @param perSecond writes per second
    * @param perCpuSecond writes per second of the three servers' processor time
+   * @param consoleShare of that time, used by the threads of the console and the admin port
    */
-  private record Rate(double perSecond, double perCpuSecond) {}
+  private record Rate(double perSecond, double perCpuSecond, double consoleShare) {}
 
   private ConsoleCost(ServerProcesses servers, QuorateClient client) {
     this.servers = servers;
@@ -102,11 +105,13 @@ public final class ConsoleCost {
     }
     List<Double> rates = new ArrayList<>();
     List<Double> cpuRates = new ArrayList<>();
+    List<Double> shares = new ArrayList<>();
     for (int pair = 0; pair < pairs; pair++) {
       Rate before = pair % 2 == 0 ? runWithout(browsers) : null;
       Rate open = runWith(browsers, pair);
       Rate closed = before != null ? before : runWithout(browsers);
       rates.add(open.perSecond() / closed.perSecond());
+      shares.add(open.consoleShare());
       cpuRates.add(open.perCpuSecond() / closed.perCpuSecond());
       System.out.printf(
           Locale.ROOT,
@@ -115,8 +120,9 @@ public final class ConsoleCost {
           closed.perSecond(),
           open.perSecond());
     }
-    print("writes per second", rates);
-    print("writes per second of the servers' CPU", cpuRates);
+    print("writes per second, with / without", rates);
+    print("writes per second of the servers' CPU, with / without", cpuRates);
+    print("share of the console in the servers' CPU", shares);
   }
 
   private static void print(String name, List<Double> ratios) {
@@ -124,7 +130,7 @@ public final class ConsoleCost {
     int count = sorted.size();
     System.out.printf(
         Locale.ROOT,
-        "%s, with / without: median %.3f, quartiles %.3f and %.3f%n",
+        "%s: median %.3f, quartiles %.3f and %.3f%n",
         name,
         sorted.get(count / 2),
         sorted.get(count / 4),
@@ -153,6 +159,7 @@ public final class ConsoleCost {
     SplittableRandom random = new SplittableRandom(1);
     Pipeline pipeline = new Pipeline(IN_FLIGHT);
     long cpuMillis = cpuMillis();
+    long consoleNanos = consoleNanos();
     long startNanos = System.nanoTime();
     long writes = 0;
     for (; System.nanoTime() - startNanos < RUN.toNanos(); writes++) {
@@ -162,8 +169,33 @@ public final class ConsoleCost {
               "/tree/" + random.nextInt(DIRECTORIES) + "/" + random.nextInt(CHILDREN), DATA));
     }
     pipeline.drain();
+    long usedMillis = cpuMillis() - cpuMillis;
     return new Rate(
-        writes * 1e9 / (System.nanoTime() - startNanos), writes * 1e3 / (cpuMillis() - cpuMillis));
+        writes * 1e9 / (System.nanoTime() - startNanos),
+        writes * 1e3 / usedMillis,
+        (consoleNanos() - consoleNanos) / 1e6 / usedMillis);
+  }
+
+  private long consoleNanos() throws IOException {
+    long nanos = 0;
+    for (int id : servers.members()) {
+      try (Stream<Path> threads = Files.list(Path.of("/proc/" + servers.pid(id) + "/task"))) {
+        for (Path thread : threads.toList()) {
+          try {
+            // Linux shortens the names of threads to 15 characters.
+            if (Files.readString(thread.resolve("comm"))
+                .strip()
+                .matches("quorate-.-(conso|admin)")) {
+              nanos +=
+                  Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", 2)[0]);
+            }
+          } catch (NoSuchFileException e) {
+            // The JVM has ended a thread of its compiler.
+          }
+        }
+      }
+    }
+    return nanos;
   }
 
   private long cpuMillis() {
