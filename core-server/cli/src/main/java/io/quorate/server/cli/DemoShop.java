@@ -37,6 +37,7 @@ final class DemoShop implements AutoCloseable {
   private static final String ORDERS = "/queues/orders";
   private static final int ORDERS_MAX = 100;
   private static final int DEAD_LETTERS_MAX = 10;
+  private static final int BILLING_ROUNDS_MIN = 10;
   private static final int LEAKED_SESSIONS_MAX = 12;
   private static final Codec<String> TEXT =
       Codec.of("a text", text -> text.getBytes(UTF_8), bytes -> new String(bytes, UTF_8));
@@ -164,7 +165,7 @@ final class DemoShop implements AutoCloseable {
 
   private void bill(Quorate quorate, String name) throws InterruptedException {
     LeaderLatch election = quorate.leader("/leaders/billing", name).start();
-    while (!election.isLeader() || !oneIn(5)) {
+    for (int round = 0; round < BILLING_ROUNDS_MIN || !election.isLeader() || !oneIn(3); round++) {
       try (Grant prices = quorate.readWriteLock("/locks/prices").readLock().acquire()) {
         pause(1, 4);
       }
@@ -193,7 +194,7 @@ final class DemoShop implements AutoCloseable {
     String number = name.substring(name.indexOf('-') + 1);
     Instance instance = Instance.at("10.0.0." + number, 8080).id(name).zone("zone-" + number);
     Registration registration = quorate.register("payments", instance).start();
-    pause(20, 180);
+    pause(60, 180);
     registration.set(instance.health(Health.DEGRADED));
     pause(20, 40);
     tell(name + " fails, and leaves the service payments");

@@ -108,7 +108,8 @@ public final class Browser implements AutoCloseable {
         "//*[self::a or self::button or self::summary][starts-with(normalize-space(), '"
             + text
             + "')]",
-        WebElement::click);
+        // A click at a position could hit another link, because live data moves the rows.
+        element -> driver.executeScript("arguments[0].click()", element));
   }
 
   /** Replaces the text of the field with this label. */

@@ -29,13 +29,7 @@ class BrowserTest {
   void everyView_worksWhileTheLeaderDies(@TempDir Path directory) throws Exception {
     try (DemoProcess demo = new DemoProcess(directory);
         Browser browser = new Browser()) {
-      DemoProcess.Server leader = demo.leader();
-      String url =
-          demo.servers().stream()
-              .filter(server -> !server.equals(leader))
-              .findFirst()
-              .orElseThrow()
-              .url();
+      String url = demo.servers().get(0).url();
       browser.open(url);
       browser.awaitText(
           "All 3 servers agree\\. Server \\d has led for \\d+ (s|min)\\.",
@@ -49,6 +43,17 @@ class BrowserTest {
       browser.reachByKeyboard("Overview");
       check(browser, "overview", "All 3 servers agree", "Writes per second");
 
+      DemoProcess.Server leader = demo.leader();
+      url =
+          demo.servers().stream()
+              .filter(server -> !server.equals(leader))
+              .findFirst()
+              .orElseThrow()
+              .url();
+      browser.open("about:blank");
+      assertOnlyAsked(demo.servers().get(0).url(), browser);
+      browser.open(url);
+      browser.awaitText("All 3 servers agree");
       ProcessHandle.of(leader.pid()).orElseThrow().destroyForcibly();
       browser.awaitText(
           "2 of 3 servers", "has no connection to server", "unreachable", "has led for");
@@ -70,12 +75,16 @@ class BrowserTest {
       }
 
       assertThat(browser.errors()).isEmpty();
-      assertThat(browser.requests())
-          .isNotEmpty()
-          .allMatch(each -> each.startsWith(url + "/") || each.startsWith("data:"));
+      assertOnlyAsked(url, browser);
       assertThat(demo.stop()).as(demo.output()).isZero();
       assertThat(demo.servers()).allSatisfy(server -> assertThat(server.data()).doesNotExist());
     }
+  }
+
+  private static void assertOnlyAsked(String url, Browser browser) throws IOException {
+    assertThat(browser.requests())
+        .isNotEmpty()
+        .allMatch(each -> each.startsWith(url + "/") || each.startsWith("data:"));
   }
 
   private static void visitRecipes(Browser browser) throws IOException {
