@@ -3,7 +3,6 @@ package io.quorate.client;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.client.connection.ConnectionSecurity;
 import io.quorate.client.connection.ServerAddress;
-import io.quorate.client.connection.SessionIo;
 import io.quorate.client.session.SessionConfig;
 import io.quorate.data.Credential;
 import io.quorate.data.ZnodePath;
@@ -51,14 +50,6 @@ public final class QuorateClientBuilder {
   QuorateClientBuilder(String servers, Function<ConnectionSecurity, ClientPlatform> platform) {
     this.servers = servers;
     this.platform = platform;
-  }
-
-  /**
-   * Returns a builder for one client that connects through {@code io} instead of sockets. The
-   * console uses this inside a server. Applications use {@link QuorateClient#builder}.
-   */
-  public static QuorateClientBuilder over(SessionIo io) {
-    return new QuorateClientBuilder("localhost", security -> ClientPlatform.ofJvm(io));
   }
 
   /**

@@ -55,6 +55,7 @@ class ServerConfigTest {
         limits.identity.sessions = 100; x509:CN=a b 10
         limits.identity.requests = off
         limits.identity.bytes = 1MiB
+        journal.bytes.max = 8MiB
         audit.file.bytes = 1MiB
         audit.files.kept = 2
         audit.reads = on

@@ -43,7 +43,8 @@ class BenchmarkTest {
   @Test
   void servers_haveTheJvmOptionsOfTheStartScript() throws Exception {
     String script = Files.readString(Path.of("../core-server/cli/src/main/dist/bin/quorate"));
-    String forServers = script.substring(script.indexOf("server | ensemble)")).split(";;", 2)[0];
+    String forServers =
+        script.substring(script.indexOf("server | ensemble | demo)")).split(";;", 2)[0];
 
     assertThat(Ensemble.FLAGS)
         .filteredOn(flag -> flag.startsWith("-XX:"))

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * processes; they check what they count themselves.
  */
 class FiguresTest {
-  private static final Pattern MAIN = Pattern.compile("run-test-main\" (\\S+)");
+  private static final Pattern MAIN = Pattern.compile("run-test-main\"? (\\S+)");
 
   @Test
   @Tag("long")
@@ -52,6 +52,7 @@ class FiguresTest {
       strings = {
         "blackbox",
         "explore",
+        "console-cost",
         "fuzz",
         "kill-rounds",
         "many-connections",

@@ -3,8 +3,8 @@ package io.quorate.server.console;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.quorate.Quorate;
+import io.quorate.client.InProcessClients;
 import io.quorate.client.Op;
-import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.QuorateException;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodePath;
@@ -130,7 +130,7 @@ final class Edits {
     }
     try (Quorate quorate =
         Quorate.on(
-            QuorateClientBuilder.over(new LocalIo(server, user, lastConnectionId::decrementAndGet))
+            InProcessClients.builder(new LocalIo(server, user, lastConnectionId::decrementAndGet))
                 .clientName("console of server " + server.id())
                 .requestTimeout(TIMEOUT)
                 .build())) {
