@@ -112,9 +112,9 @@ public final class Quorate implements AutoCloseable {
   }
 
   /**
-   * Returns who holds and who waits for the lock, read-write lock, semaphore or election at {@code
-   * path}. The holders come first, then the waiters in the order in which they came. The result is
-   * for display only, because clients can come and go during the read.
+   * Returns the holders and the waiters of the lock, read-write lock, semaphore or election at
+   * {@code path}. The holders come first, then the waiters in the order in which they came. The
+   * result is for display only, because clients can come and go during the read.
    */
   public List<LockRequest> requests(String path) throws InterruptedException {
     return Waits.forAnswer(client, "the requests at " + path, () -> requestsAsync(path));

@@ -1,5 +1,6 @@
 /**
- * The admin port, which serves liveness, readiness, metrics and status over HTTP.
+ * The admin port, which serves liveness, readiness, metrics, status, backups and the console over
+ * HTTP.
  *
  * <p>It has its own thread and reads the last published status, so that it can report a node that
  * hangs.

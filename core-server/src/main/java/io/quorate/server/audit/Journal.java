@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * is full, new entries replace the oldest ones. While the audit log is far behind, new entries lose
  * their data, so that large values cannot push its unread entries out.
  *
- * <p>Entries are stored as bytes in a ring of pages that are used again. As objects, they would
- * cost the garbage collector more time than the writes themselves. Thread-safe.
+ * <p>Entries are stored as bytes in a ring of pages that are used again. So the garbage collector
+ * has no long-lived objects to copy. Thread-safe.
  */
 public final class Journal {
   /** Holds the longest possible entry. */

@@ -244,7 +244,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
       }
     }
     readers = JournalEntry.Change.readersIn(readers);
-    // Somebody who may read only the new data must not get the old data.
+    // The old data is kept only if the same identities could read it.
     byte[] before = old != null && old.readers().equals(readers) ? old.before() : null;
     return new JournalEntry.Change(
         readers, op instanceof WriteOp.Create ? NO_DATA : before, kept(op.data()));
