@@ -1,8 +1,13 @@
 package io.quorate.recipes.discovery;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
 import io.quorate.recipes.Json;
+import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +27,13 @@ final class InstancePayload {
   static final int BYTES_MAX = 64 << 10;
 
   private static final String HTTPS = "https";
-  private static final Codec<Map<String, Object>> JSON = Json.mapOf(Object.class);
+
+  /** Reads without an object mapper, which takes about 70 ms to start. */
+  private static final JsonFactory PARSERS = new JsonFactory();
+
+  private static final class Writer {
+    static final Codec<Map<String, Object>> JSON = Json.mapOf(Object.class);
+  }
 
   private InstancePayload() {}
 
@@ -53,7 +64,7 @@ final class InstancePayload {
     fields.put("draining", instance.draining());
     fields.put("attributes", instance.attributes());
     fields.put("registration", registration);
-    byte[] bytes = JSON.encode(fields);
+    byte[] bytes = Writer.JSON.encode(fields);
     if (bytes.length > BYTES_MAX) {
       throw new IllegalArgumentException(
           "expected an instance of at most %d bytes of JSON, found %d: %s"
@@ -67,17 +78,46 @@ final class InstancePayload {
    */
   static Instance decode(String id, byte @Nullable [] bytes) {
     return Codec.<Instance>of(
-            "an instance", instance -> new byte[0], data -> instance(id, JSON.decode(data)))
+            "an instance", instance -> new byte[0], data -> instance(id, fields(data)))
         .decode(bytes == null ? new byte[0] : bytes);
   }
 
   /** Returns whether {@code registration} wrote these bytes. */
   static boolean isOf(String registration, byte @Nullable [] bytes) {
     try {
-      return bytes != null && registration.equals(JSON.decode(bytes).get("registration"));
-    } catch (CodecException e) {
+      return bytes != null && registration.equals(fields(bytes).get("registration"));
+    } catch (IOException e) {
       return false;
     }
+  }
+
+  private static Map<String, Object> fields(byte[] bytes) throws IOException {
+    try (JsonParser parser = PARSERS.createParser(bytes)) {
+      if (parser.nextToken() != JsonToken.START_OBJECT) {
+        throw new IOException("expected a JSON object");
+      }
+      return fields(parser);
+    } catch (JsonProcessingException e) {
+      throw new IOException(e.getOriginalMessage(), e); // one line
+    }
+  }
+
+  /** Reads the rest of an object. A value is a map or a text, or a list without its elements. */
+  private static Map<String, Object> fields(JsonParser parser) throws IOException {
+    Map<String, Object> fields = new TreeMap<>();
+    while (parser.nextToken() == JsonToken.FIELD_NAME) {
+      String name = parser.currentName();
+      switch (parser.nextToken()) {
+        case START_OBJECT -> fields.put(name, fields(parser));
+        case START_ARRAY -> {
+          parser.skipChildren();
+          fields.put(name, List.of());
+        }
+        case VALUE_NULL -> fields.remove(name);
+        default -> fields.put(name, parser.getText());
+      }
+    }
+    return fields;
   }
 
   private static Instance instance(String id, Map<String, Object> fields) {
@@ -85,7 +125,7 @@ final class InstancePayload {
     Map<String, String> attributes = attributes(fields);
     String status = attributes.getOrDefault("instance_status", ""); // of Spring Cloud
     boolean disabled =
-        Boolean.FALSE.equals(fields.get("enabled"))
+        "false".equals(fields.get("enabled"))
             || !(status.isBlank() || status.equalsIgnoreCase("UP"));
     String health = text(fields, "health", Health.UP.name());
     return new Instance(

@@ -21,12 +21,16 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
 
 /** Parses a command line, runs the command and reports its errors. */
@@ -38,24 +42,28 @@ final class Cli {
   /** Commands that talk to servers, but cannot use the session of a shell. */
   private static final List<String> OWN_CONNECTION = List.of("backup", "diff", "lock", "shell");
 
+  private final QuorateCommand quorate;
   private final CliContext context;
+  private final String[] args;
+  private final CommandLine line;
 
-  private Cli(CliContext context) {
-    this.context = context;
+  Cli(QuorateCommand quorate, String... args) {
+    this.quorate = quorate;
+    this.context = quorate.context();
+    this.args = args;
+    this.line = parser(quorate, args);
+    line.registerConverter(Duration.class, Cli::duration);
+    line.setOut(new PrintWriter(context.out(), true, StandardCharsets.UTF_8));
+    line.setErr(new PrintWriter(context.err(), true, StandardCharsets.UTF_8));
+    line.setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF));
+    line.setExpandAtFiles(false); // data and the words of a command may start with @
+    line.setExecutionExceptionHandler((failure, command, parsed) -> failed(command, failure));
+    line.setParameterExceptionHandler((failure, arguments) -> refused(failure));
   }
 
-  /** Runs a command and returns its exit code. Never throws. */
-  static int run(CliContext context, String... args) {
-    return run(new QuorateCommand(context), args);
-  }
-
-  /** As above, with the context and the client of {@code quorate}. */
-  static int run(QuorateCommand quorate, String... args) {
-    return new Cli(quorate.context()).execute(quorate, args);
-  }
-
-  private int execute(QuorateCommand quorate, String... args) {
-    String damaged = damaged(args);
+  /** Runs the command and returns its exit code. Never throws. */
+  int run() {
+    String damaged = damaged();
     if (damaged != null) {
       context
           .err()
@@ -67,19 +75,24 @@ final class Cli {
       return ExitCodes.USAGE;
     }
     try (quorate.client) {
-      return commandLine(quorate, args).execute(args);
+      return line.execute(args);
     }
   }
 
   /**
-   * Creates the parser. It knows only the commands whose names are among the arguments, because
-   * each command costs time. Without such a name it knows all commands, for the help.
+   * Creates the parser. It knows only the command that the arguments name, because each command
+   * costs about 10 ms. Without such a name it knows all commands, for the help.
    */
-  static CommandLine parser(QuorateCommand quorate, CliContext context, String... args) {
-    List<Object> commands =
-        new ArrayList<>(CommandLine.getCommandMethods(QuorateCommand.class, null));
+  static CommandLine parser(QuorateCommand quorate, String... args) {
+    CliContext context = quorate.context();
+    List<Object> commands = methods(quorate);
     commands.addAll(
         List.of(
+            new CreateCommand(quorate),
+            new GetCommand(quorate),
+            new LsCommand(quorate),
+            new RmCommand(quorate),
+            new SetCommand(quorate),
             new WhoCommand(quorate),
             new LeaderCommand(quorate),
             new QueueCommand(quorate),
@@ -106,10 +119,7 @@ final class Cli {
       commands.removeIf(each -> LOCAL.contains(name(each)) || OWN_CONNECTION.contains(name(each)));
       hide(line.getCommandSpec(), "--connect", "--auth", "--auth-file", "--token-file", "--tls");
     }
-    List<Object> named =
-        commands.stream().filter(command -> List.of(args).contains(name(command))).toList();
-    (named.isEmpty() ? commands : named)
-        .stream().sorted(Comparator.comparing(Cli::name)).forEach(line::addSubcommand);
+    add(line, commands, List.of(args));
     for (String local : LOCAL) {
       hide(line, local, "--connect", "--timeout", "--auth", "--auth-file", "--token-file", "--tls");
     }
@@ -119,38 +129,60 @@ final class Cli {
     return line;
   }
 
+  private static void add(CommandLine parent, List<Object> commands, List<String> args) {
+    Map<String, Object> byName = new TreeMap<>();
+    commands.forEach(command -> byName.put(name(command), command));
+    for (String name : candidates(byName.keySet(), args)) {
+      Object command = byName.get(name);
+      parent.addSubcommand(command);
+      if (!(command instanceof Method)) {
+        add(parent.getSubcommands().get(name), methods(command), args);
+      }
+    }
+  }
+
+  /** Returns the commands that the arguments may select, or all if they name none. */
+  private static Set<String> candidates(Set<String> names, List<String> args) {
+    Set<String> named = new HashSet<>();
+    boolean afterOption = false;
+    for (String arg : args) {
+      if (names.contains(arg)) {
+        named.add(arg);
+        if (!afterOption) {
+          break; // it is not the value of an option
+        }
+      }
+      afterOption = arg.startsWith("-");
+    }
+    return named.isEmpty() ? names : named;
+  }
+
+  private static List<Object> methods(Object command) {
+    return new ArrayList<>(CommandLine.getCommandMethods(command.getClass(), null));
+  }
+
   private static String name(Object command) {
     AnnotatedElement annotated = command instanceof Method method ? method : command.getClass();
     return annotated.getAnnotation(Command.class).name();
   }
 
-  private CommandLine commandLine(QuorateCommand quorate, String... args) {
-    CommandLine line = parser(quorate, context, args);
-    line.registerConverter(Duration.class, Cli::duration);
-    line.setOut(new PrintWriter(context.out(), true, StandardCharsets.UTF_8));
-    line.setErr(new PrintWriter(context.err(), true, StandardCharsets.UTF_8));
-    line.setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF));
-    line.setExpandAtFiles(false); // data and the words of a command may start with @
-    line.setExecutionExceptionHandler(
-        (failure, command, parsed) -> {
-          if (failure instanceof InterruptedException) {
-            return ExitCodes.INTERRUPTED;
-          }
-          report(command.getCommandSpec().qualifiedName(), failure, quorate.verbose);
-          return exitCode(failure);
-        });
-    line.setParameterExceptionHandler(
-        (failure, arguments) -> {
-          if (arguments.length == 0) {
-            line.usage(context.err());
-            return ExitCodes.USAGE;
-          }
-          context.err().println("quorate: " + describe(failure));
-          CommandSpec command = failure.getCommandLine().getCommandSpec();
-          context.err().println("Try: " + command.qualifiedName() + " --help");
-          return ExitCodes.USAGE;
-        });
-    return line;
+  private int failed(CommandLine command, Exception failure) {
+    if (failure instanceof InterruptedException) {
+      return ExitCodes.INTERRUPTED;
+    }
+    report(command.getCommandSpec().qualifiedName(), failure);
+    return exitCode(failure);
+  }
+
+  private int refused(ParameterException failure) {
+    if (args.length == 0) {
+      line.usage(context.err());
+    } else {
+      context.err().println("quorate: " + describe(failure));
+      CommandSpec command = failure.getCommandLine().getCommandSpec();
+      context.err().println("Try: " + command.qualifiedName() + " --help");
+    }
+    return ExitCodes.USAGE;
   }
 
   /** Removes inherited options that have no effect on a command. */
@@ -179,7 +211,7 @@ final class Cli {
    * Names the first text that the JVM damaged. It decodes arguments and the environment by the
    * locale, and replaces bytes that it cannot decode by U+FFFD.
    */
-  private @Nullable String damaged(String... args) {
+  private @Nullable String damaged() {
     if (isDamaged(context.connect())) {
       return "QUORATE_CONNECT";
     }
@@ -198,7 +230,8 @@ final class Cli {
     return text.indexOf('\uFFFD') >= 0;
   }
 
-  private void report(String command, Exception failure, boolean verbose) {
+  private void report(String command, Exception failure) {
+    boolean verbose = quorate.verbose;
     if (failure instanceof ConfigException invalid) {
       context.err().println(command + ": the configuration is invalid:");
       invalid.problems().forEach(problem -> context.err().println("  " + problem));

@@ -12,13 +12,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code quorate config}. */
 @Command(
     name = "config",
     description = "Reads and changes the configuration of an application, with its history.",
+    addMethodSubcommands = false, // see Cli.parser
     synopsisSubcommandLabel = "<get|set|history|diff|rollback>")
 final class ConfigCommand {
   /** The length up to which this command lets a history grow. */
@@ -54,19 +54,9 @@ final class ConfigCommand {
       name = "set",
       description =
           "Stores a value, keeps the previous one in the history, and prints the version.")
-  void set(
-      @Parameters(index = "0", paramLabel = "PATH") String path,
-      @Parameters(
-              index = "1",
-              arity = "0..1",
-              paramLabel = "DATA",
-              description = QuorateCommand.DATA)
-          @Nullable String text,
-      @Option(names = "--file", paramLabel = "FILE", description = QuorateCommand.FILE)
-          @Nullable String file)
-      throws IOException, InterruptedException {
-    byte[] data = quorate.requiredData(text, file);
-    quorate.print("version = " + withHistory(path).set(data));
+  void set(@Mixin DataInput input) throws IOException, InterruptedException {
+    byte[] data = input.required(quorate.context());
+    quorate.print("version = " + withHistory(input.path).set(data));
   }
 
   record History(List<Revision> versions) implements Display.View {

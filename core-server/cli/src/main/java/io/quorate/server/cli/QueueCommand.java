@@ -13,16 +13,15 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code quorate queue}. */
 @Command(
     name = "queue",
     description = "Shows work queues, puts items and handles dead letters.",
+    addMethodSubcommands = false, // see Cli.parser
     synopsisSubcommandLabel = "<stat|put|dead|requeue|discard>")
 final class QueueCommand {
   private static final int PREVIEW_CHARS = 60;
@@ -108,19 +107,9 @@ final class QueueCommand {
   }
 
   @Command(name = "put", description = "Puts an item and prints its id. Creates a missing queue.")
-  void put(
-      @Parameters(index = "0", paramLabel = "PATH") String path,
-      @Parameters(
-              index = "1",
-              arity = "0..1",
-              paramLabel = "DATA",
-              description = QuorateCommand.DATA)
-          @Nullable String text,
-      @Option(names = "--file", paramLabel = "FILE", description = QuorateCommand.FILE)
-          @Nullable String file)
-      throws IOException, InterruptedException {
-    byte[] data = quorate.requiredData(text, file);
-    quorate.print(quorate.recipes().queue(path, Codec.BYTES).put(data));
+  void put(@Mixin DataInput input) throws IOException, InterruptedException {
+    byte[] data = input.required(quorate.context());
+    quorate.print(quorate.recipes().queue(input.path, Codec.BYTES).put(data));
   }
 
   @Command(

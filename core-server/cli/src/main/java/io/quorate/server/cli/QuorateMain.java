@@ -16,8 +16,11 @@ public final class QuorateMain {
 
   private QuorateMain() {}
 
-  public static void main(String[] args) {
-    openJarsInBackground();
+  public static void main(String[] args) throws InterruptedException {
+    Preload preload = new Preload();
+    preload.start();
+    // Loading picocli's converters for these types takes time. Cli has its own for Duration.
+    System.setProperty("picocli.converters.excludes", "java\\.(time|sql).*");
     StandardOutput stdout = new StandardOutput();
     PrintStream out = utf8(stdout);
     PrintStream err = utf8(new FileOutputStream(FileDescriptor.err));
@@ -27,35 +30,26 @@ public final class QuorateMain {
     StopSignal stop = new StopSignal();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> onShutdown(stop, out, err), "stop"));
 
-    int result =
-        Cli.run(
-            new CliContext(
-                out,
-                err,
-                System.in,
-                connect == null || connect.isBlank() ? CONNECT_DEFAULT : connect,
-                auth == null ? "" : auth.strip(),
-                tls == null ? "" : tls.strip(),
-                System.getenv().getOrDefault("HOME", ""),
-                System.console() != null,
-                stop),
-            args);
+    CliContext context =
+        new CliContext(
+            out,
+            err,
+            System.in,
+            connect == null || connect.isBlank() ? CONNECT_DEFAULT : connect,
+            auth == null ? "" : auth.strip(),
+            tls == null ? "" : tls.strip(),
+            System.getenv().getOrDefault("HOME", ""),
+            System.console() != null,
+            stop);
+    Cli cli = new Cli(new QuorateCommand(context), args);
+    preload.join();
+    int result = cli.run();
     out.flush();
     // A server that is asked to end may find that the reader of its output has ended first.
     int exitCode = stop.isRequested() ? result : stdout.exitCode(result, err);
     err.flush();
     stop.finished(exitCode);
     System.exit(exitCode);
-  }
-
-  /**
-   * The first search for a missing class or resource opens all jars, which takes about 25 ms. Netty
-   * makes such a search. This one runs on another core while the arguments are parsed.
-   */
-  private static void openJarsInBackground() {
-    Thread search = new Thread(() -> ClassLoader.getSystemResource("missing"), "open-jars");
-    search.setDaemon(true);
-    search.start();
   }
 
   /** Writes UTF-8 on every platform, and each line at once. */

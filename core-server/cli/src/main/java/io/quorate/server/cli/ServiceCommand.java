@@ -15,6 +15,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "service",
     description = "Shows the services that applications have registered.",
+    addMethodSubcommands = false, // see Cli.parser
     synopsisSubcommandLabel = "<ls>")
 final class ServiceCommand {
   private final QuorateCommand quorate;

@@ -75,8 +75,7 @@ final class Shell {
               .terminal(terminal)
               .parser(parser)
               .completer(
-                  new ShellCompleter(
-                      Cli.parser(nextCommand(), context).getCommandSpec(), client.connect()))
+                  new ShellCompleter(Cli.parser(nextCommand()).getCommandSpec(), client.connect()))
               .history(new HistoryWithoutSecrets())
               .variable(LineReader.HISTORY_FILE, historyFile())
               .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true) // data may contain !
@@ -128,7 +127,7 @@ final class Shell {
       words.remove(0);
       words.add("--help");
     }
-    exitCode = Cli.run(nextCommand(), words.toArray(String[]::new));
+    exitCode = new Cli(nextCommand(), words.toArray(String[]::new)).run();
     return true;
   }
 

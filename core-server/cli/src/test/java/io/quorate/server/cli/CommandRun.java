@@ -57,18 +57,20 @@ final class CommandRun {
 
   private void execute(byte[] input, String... args) {
     exitCode =
-        Cli.run(
-            new CliContext(
-                new PrintStream(out, true, UTF_8),
-                new PrintStream(err, true, UTF_8),
-                new ByteArrayInputStream(input),
-                connect,
-                "",
-                "",
-                "",
-                false,
-                stop),
-            args);
+        new Cli(
+                new QuorateCommand(
+                    new CliContext(
+                        new PrintStream(out, true, UTF_8),
+                        new PrintStream(err, true, UTF_8),
+                        new ByteArrayInputStream(input),
+                        connect,
+                        "",
+                        "",
+                        "",
+                        false,
+                        stop)),
+                args)
+            .run();
     stop.finished(exitCode);
   }
 

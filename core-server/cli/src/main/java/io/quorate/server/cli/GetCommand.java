@@ -1,0 +1,48 @@
+package io.quorate.server.cli;
+
+import io.quorate.client.Znode;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate get}. */
+@Command(name = "get", description = "Prints the data of a znode and a line end.")
+final class GetCommand implements Callable<Integer> {
+  private final QuorateCommand quorate;
+
+  @Parameters(paramLabel = "PATH")
+  private String path = "";
+
+  @Option(
+      names = {"-s", "--stat"},
+      description = QuorateCommand.STAT)
+  private boolean stat;
+
+  @Option(names = "--raw", description = "Print only the bytes of the data.")
+  private boolean raw;
+
+  @Option(names = "--linearizable", description = QuorateCommand.LINEARIZABLE)
+  private boolean linearizable;
+
+  GetCommand(QuorateCommand quorate) {
+    this.quorate = quorate;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    Znode znode = quorate.client.connect().get(path, QuorateCommand.consistency(linearizable));
+    byte[] data = znode.data();
+    if (data != null) {
+      quorate.context().out().write(data, 0, data.length);
+    }
+    if (!raw) {
+      quorate.print("");
+    }
+    if (stat) {
+      quorate.print("");
+      quorate.printStat(znode.stat());
+    }
+    return ExitCodes.OK;
+  }
+}
