@@ -21,8 +21,8 @@ public final class ZnodeCursor {
   private byte[] path = {'/'};
   private @Nullable Object slot;
 
-  /** A znode whose children are being visited. */
-  private record Level(byte[] path, OrderedPages.Cursor<Object> children) {}
+  /** A znode whose children are being visited. Its path is a prefix of the current path. */
+  private record Level(int pathLength, OrderedPages.Cursor<Object> children) {}
 
   ZnodeCursor(ZnodePages pages, InnerZnode root) {
     this.pages = pages;
@@ -36,7 +36,7 @@ public final class ZnodeCursor {
       return true;
     }
     if (slot instanceof InnerZnode parent) {
-      above.push(new Level(path, pages.all(parent.children)));
+      above.push(new Level(path.length, pages.all(parent.children)));
     }
     return skipSubtree();
   }
@@ -47,7 +47,7 @@ public final class ZnodeCursor {
       Level level = above.element();
       if (level.children.hasNext()) {
         slot = level.children.next();
-        path = ZnodeRecord.path(level.path, ZnodePages.record(slot));
+        path = ZnodeRecord.path(path, level.pathLength, ZnodePages.record(slot));
         return true;
       }
       above.remove();

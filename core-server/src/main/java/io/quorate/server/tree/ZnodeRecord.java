@@ -148,8 +148,8 @@ final class ZnodeRecord {
   }
 
   /** The path of a znode below a parent. */
-  static byte[] path(byte[] parent, byte[] record) {
-    int parentLength = parent.length == 1 ? 0 : parent.length; // the root ends in a slash
+  static byte[] path(byte[] parent, int length, byte[] record) {
+    int parentLength = length == 1 ? 0 : length; // the root ends in a slash
     int nameLength = nameLength(record);
     byte[] path = Arrays.copyOf(parent, parentLength + 1 + nameLength);
     path[parentLength] = '/';

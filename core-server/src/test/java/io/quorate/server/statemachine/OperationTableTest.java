@@ -14,6 +14,7 @@ import static io.quorate.data.ErrorCode.NO_NODE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.quorate.server.tree.ZnodeCursor;
 import io.quorate.data.CreateMode;
 import io.quorate.data.DataLimits;
 import io.quorate.data.ErrorCode;
@@ -300,6 +301,27 @@ class OperationTableTest {
         (OpResult.ChildNames) subject.machine.read(new ReadOp.Children("/wide", "", 1_000));
     assertThat(page.more()).isTrue();
     assertThat(page.names()).hasSize(66);
+  }
+
+  /** A copy of the path for each level would need more memory than this JVM has. */
+  @Test
+  void cursorsDeepBelowALongName_needLittleMemory() {
+    String path = "/" + "中".repeat(60_000);
+    for (int depth = 1; depth < 200; depth++) {
+      subject.create(path);
+      path += "/d";
+    }
+    subject.create(path);
+
+    try (StateView view = subject.machine.view()) {
+      List<ZnodeCursor> cursors = Stream.generate(view.tree()::cursor).limit(70).toList();
+      for (ZnodeCursor cursor : cursors) {
+        while (cursor.depth() < 200) {
+          cursor.next();
+        }
+      }
+      assertThat(cursors.stream().map(ZnodeCursor::path)).containsOnly(path);
+    }
   }
 
   @Test
