@@ -74,6 +74,14 @@ public final class ZnodePath {
     return parent.equals(ROOT) ? ROOT + name : parent + "/" + name;
   }
 
+  /** Returns whether a path is {@code root} or lies below it. */
+  public static boolean isInSubtree(String path, String root) {
+    return path.startsWith(root)
+        && (root.equals(ROOT)
+            || path.length() == root.length()
+            || path.charAt(root.length()) == '/');
+  }
+
   private static boolean isForbidden(char c) {
     return c <= 0x1F || (c >= 0x7F && c <= 0x9F) || (c >= 0xD800 && c <= 0xF8FF) || c >= 0xFFF0;
   }

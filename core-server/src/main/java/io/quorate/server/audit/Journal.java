@@ -90,7 +90,7 @@ public final class Journal {
       page.putByte(ACTOR).putBytes(actor);
       lastActor = entry.actor();
     }
-    page.putByte(isAudited ? AUDITED_ENTRY : ENTRY).putBytes(encoded.toBytes());
+    page.putByte(isAudited ? AUDITED_ENTRY : ENTRY).putContent(encoded);
     audited += isAudited ? 1 : 0;
   }
 

@@ -5,6 +5,7 @@ import io.quorate.data.Identity;
 import io.quorate.server.access.Access;
 import io.quorate.server.base.ByteReader;
 import io.quorate.server.base.ByteWriter;
+import io.quorate.server.statemachine.OperationFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -35,9 +36,6 @@ public record JournalEntry(
   /** The operation of the first entry of a new leader. */
   public static final String ELECTION = "election";
 
-  /** Longer values are not kept. */
-  public static final int VALUE_BYTES_MAX = 32 << 10;
-
   // A request may have a megabyte of path or list, even if it fails.
   private static final int TEXT_CHARS_MAX = 1 << 10;
   private static final int ID_CHARS_MAX = 256;
@@ -55,7 +53,7 @@ public record JournalEntry(
       readers = readersIn(readers);
     }
 
-    static List<Acl> readersIn(List<Acl> acl) {
+    private static List<Acl> readersIn(List<Acl> acl) {
       if (Access.allows(acl, Acl.READ, List.of())) {
         return Acl.OPEN;
       }
@@ -83,7 +81,8 @@ public record JournalEntry(
   }
 
   /** Returns an entry about the ensemble, without a client and a znode. */
-  static JournalEntry ofEnsemble(long timeMillis, long zxid, String operation, String detail) {
+  public static JournalEntry ofEnsemble(
+      long timeMillis, long zxid, String operation, String detail) {
     return new JournalEntry(
         timeMillis, zxid, Actor.ENSEMBLE, operation, "", List.of(), "", detail, null);
   }
@@ -121,24 +120,11 @@ public record JournalEntry(
   void write(ByteWriter out) {
     out.putString(path).putLong(timeMillis).putLong(zxid);
     out.putString(operation);
-    write(acl, out);
+    OperationFormat.putAclOrOpen(out, acl);
     out.putString(result).putString(detail).putBoolean(change != null);
     if (change != null) {
-      write(change.readers(), out);
+      OperationFormat.putAclOrOpen(out, change.readers());
       out.putBytes(change.before()).putBytes(change.after());
-    }
-  }
-
-  private static void write(List<Acl> acl, ByteWriter out) {
-    boolean open = acl.equals(Acl.OPEN);
-    out.putBoolean(open);
-    if (!open) {
-      out.putList(
-          acl,
-          entry ->
-              out.putInt(entry.permissions())
-                  .putString(entry.identity().scheme())
-                  .putString(entry.identity().id()));
     }
   }
 
@@ -150,18 +136,12 @@ public record JournalEntry(
         actor,
         in.readString(),
         path,
-        readAcl(in),
+        OperationFormat.readAclOrOpen(in),
         in.readString(),
         in.readString(),
         in.readBoolean()
-            ? new Change(readAcl(in), in.readBytesOrNull(), in.readBytesOrNull())
+            ? new Change(
+                OperationFormat.readAclOrOpen(in), in.readBytesOrNull(), in.readBytesOrNull())
             : null);
-  }
-
-  private static List<Acl> readAcl(ByteReader in) {
-    return in.readBoolean()
-        ? Acl.OPEN
-        : in.readList(
-            1, one -> new Acl(one.readInt(), new Identity(one.readString(), one.readString())));
   }
 }

@@ -23,18 +23,15 @@ import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Caller;
 import io.quorate.server.statemachine.Command;
+import io.quorate.server.statemachine.OldZnode;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.status.NodeObserver;
-import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.ZnodeChange;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -48,9 +45,6 @@ import org.jspecify.annotations.Nullable;
 public final class JournalRecorder implements NodeObserver, AutoCloseable {
   private static final String OK = "ok";
   private static final byte[] NO_DATA = {};
-
-  /** Only so many operations of a transaction get their old znode, which takes time and memory. */
-  private static final int OLD_ZNODES_MAX = 100;
 
   private final AuditConfig config;
   private final AuthConfig auth;
@@ -73,9 +67,8 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
   private String electionCause = "";
   private boolean hadLeader;
 
-  // What the present command is about to change.
+  /** Of the present command, which may end its session. */
   private String clientName = "";
-  private final List<JournalEntry.@Nullable Change> oldZnodes = new ArrayList<>();
 
   /**
    * Also begins the audit log, if the configuration names a file.
@@ -115,23 +108,6 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
   public void commandApplying(Command command, StateMachine state) {
     SessionInfo session = state.session(sessionOf(command));
     clientName = session == null ? "" : session.clientName();
-    oldZnodes.clear();
-    if (command instanceof Command.Write write) {
-      List<WriteOp> ops = operationsOf(write);
-      for (WriteOp op : ops.subList(0, Math.min(ops.size(), OLD_ZNODES_MAX))) {
-        FoundZnode znode =
-            op instanceof WriteOp.Create || reads(op) ? null : state.znode(op.path());
-        if (znode == null) {
-          oldZnodes.add(null);
-        } else {
-          boolean keepsData =
-              changesData(op) && znode.stat().dataLength() <= JournalEntry.VALUE_BYTES_MAX;
-          oldZnodes.add(
-              new JournalEntry.Change(
-                  znode.acl(), keepsData ? kept(znode.data().data()) : null, null));
-        }
-      }
-    }
   }
 
   @Override
@@ -192,8 +168,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
   }
 
   private void recordWrite(Source source, List<WriteOp> ops, ApplyResult applied) {
-    Iterator<ZnodeChange> changes = applied.changes().iterator();
-    Map<String, JournalEntry.Change> earlier = new HashMap<>();
+    Iterator<OldZnode> oldZnodes = applied.oldZnodes().iterator();
     for (int i = 0; i < ops.size(); i++) {
       WriteOp op = ops.get(i);
       OpResult result =
@@ -208,12 +183,10 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
       String path = result instanceof OpResult.Created created ? created.path() : op.path();
       JournalEntry.Change change = null;
       if (!(result instanceof OpResult.Failure) && !reads(op)) {
-        JournalEntry.Change old =
-            i < oldZnodes.size() ? earlier.getOrDefault(path, oldZnodes.get(i)) : null;
-        change = changeOf(op, path, old, changes);
-        if (i < oldZnodes.size() - 1 && changesData(op)) {
-          earlier.put(path, new JournalEntry.Change(change.readers(), change.after(), null));
-        }
+        OldZnode old = oldZnodes.next();
+        change =
+            new JournalEntry.Change(
+                old.acl(), old.data(), changesData(op) ? kept(op.data()) : null);
       }
       record(
           source,
@@ -226,32 +199,8 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
     }
   }
 
-  /**
-   * @param old the znode before the operation; null if it is unknown
-   * @param changes of the transaction, from this operation on
-   */
-  private static JournalEntry.Change changeOf(
-      WriteOp op, String path, JournalEntry.@Nullable Change old, Iterator<ZnodeChange> changes) {
-    List<Acl> readers = old == null ? List.of() : old.readers();
-    if (!changesData(op)) {
-      return new JournalEntry.Change(readers, null, null);
-    }
-    while (changes.hasNext()) {
-      ZnodeChange change = changes.next();
-      if (change.type() != WatchEvent.Type.NODE_CHILDREN_CHANGED && change.path().equals(path)) {
-        readers = change.acl();
-        break;
-      }
-    }
-    readers = JournalEntry.Change.readersIn(readers);
-    // The old data is kept only if the same identities could read it.
-    byte[] before = old != null && old.readers().equals(readers) ? old.before() : null;
-    return new JournalEntry.Change(
-        readers, op instanceof WriteOp.Create ? NO_DATA : before, kept(op.data()));
-  }
-
   private static byte @Nullable [] kept(byte @Nullable [] data) {
-    return data == null ? NO_DATA : data.length <= JournalEntry.VALUE_BYTES_MAX ? data : null;
+    return data == null ? NO_DATA : data.length <= OldZnode.DATA_BYTES_MAX ? data : null;
   }
 
   private void recordSessionEnd(Source source, String operation, ApplyResult result) {
@@ -419,7 +368,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
 
   private static boolean isIn(List<String> subtrees, String path) {
     for (String root : subtrees) {
-      if (root.equals(ZnodePath.ROOT) || root.equals(path) || path.startsWith(root + "/")) {
+      if (ZnodePath.isInSubtree(path, root)) {
         return true;
       }
     }

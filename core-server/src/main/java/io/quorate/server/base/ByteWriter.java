@@ -72,6 +72,11 @@ public final class ByteWriter {
     return putRaw(value, 0, value.length);
   }
 
+  /** Writes the count and the bytes of another writer. */
+  public ByteWriter putContent(ByteWriter other) {
+    return putInt(other.length).putRaw(other.bytes, 0, other.length);
+  }
+
   public ByteWriter putRaw(byte[] value, int offset, int count) {
     reserve(count);
     System.arraycopy(value, offset, bytes, length, count);

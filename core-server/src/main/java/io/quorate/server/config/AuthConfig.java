@@ -117,7 +117,8 @@ public record AuthConfig(
     return views ? UserRole.VIEWER : UserRole.NONE;
   }
 
-  private static boolean isLoopback(Identity identity) {
+  /** Returns whether an identity is an address of this machine. */
+  public static boolean isLoopback(Identity identity) {
     return identity.scheme().equals(Identity.IP) && HostPort.isLoopback(identity.id());
   }
 

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * undone step by step.
  */
 final class ApplyContext {
+  private static final byte[] NO_DATA = {};
+
   private final ZnodeTree tree;
   private final SessionTable sessions;
   private final LifetimeIndex lifetimes;
@@ -38,6 +40,9 @@ final class ApplyContext {
   private final long timeMillis;
   private final Caller caller;
   private final List<ZnodeChange> changes = new ArrayList<>(2);
+
+  private final List<OldZnode> oldZnodes = new ArrayList<>(1);
+  private int oldBytesLeft = OldZnode.TRANSACTION_BYTES_MAX;
 
   /** Lists in {@link #changes}, each held once: thousands of ephemerals end with their session. */
   private final Map<List<Acl>, List<Acl>> lists = new HashMap<>(0);
@@ -81,6 +86,10 @@ final class ApplyContext {
 
   List<ZnodeChange> changes() {
     return changes;
+  }
+
+  List<OldZnode> oldZnodes() {
+    return oldZnodes;
   }
 
   /** The soft limits that the entry exceeded, one line of text each. */
@@ -169,18 +178,24 @@ final class ApplyContext {
       enterLifetimes(path);
     }
     updateQuota(path);
+    oldZnodes.add(new OldZnode(terms.acl(), NO_DATA));
     changes.add(new ZnodeChange(WatchEvent.Type.NODE_CREATED, path, zxid, terms.acl()));
     changes.add(new ZnodeChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, parent, zxid, parentAcl));
     return stat;
   }
 
-  /** Deletes a znode that exists, has no children and is not built in. */
+  /** Deletes a znode for the servers. It must exist, have no children and not be built in. */
   void delete(String path) {
-    delete(path, existing(path));
+    remove(path, existing(path));
   }
 
-  /** Deletes a znode that the caller has found already. */
+  /** Deletes a znode for a client. */
   void delete(String path, FoundZnode found) {
+    oldZnodes.add(new OldZnode(list(found), oldData(found)));
+    remove(path, found);
+  }
+
+  private void remove(String path, FoundZnode found) {
     Invariant.check(!TreeLimits.isBuiltIn(path), "a built-in znode can't be deleted");
     String parent = ZnodePath.parent(path);
     List<Acl> acl = list(found);
@@ -200,6 +215,7 @@ final class ApplyContext {
   /** Returns the stat after the change. */
   ZnodeStat setData(String path, byte @Nullable [] data, int version, FoundZnode found) {
     List<Acl> acl = list(found);
+    oldZnodes.add(new OldZnode(acl, oldData(found)));
     boolean hasLifetime = found.hasLifetime();
     leaveLifetimes(path, found);
     ZnodeStat stat = tree.setData(found, data, version, zxid, timeMillis);
@@ -214,10 +230,24 @@ final class ApplyContext {
   /** Returns the stat after the change. Fires no watch. */
   ZnodeStat setTerms(String path, ZnodeTerms terms) {
     FoundZnode found = existing(path);
+    List<Acl> acl = list(found);
+    oldZnodes.add(new OldZnode(acl, null));
+    if (!acl.equals(terms.acl())) {
+      oldBytesLeft = 0; // the new readers must not see data that this transaction replaces
+    }
     leaveLifetimes(path, found);
     ZnodeStat stat = tree.setTerms(found, terms);
     enterLifetimes(path);
     return stat;
+  }
+
+  private byte @Nullable [] oldData(FoundZnode znode) {
+    int length = znode.stat().dataLength();
+    if (length > Math.min(OldZnode.DATA_BYTES_MAX, oldBytesLeft)) {
+      return null;
+    }
+    oldBytesLeft -= length;
+    return length == 0 ? NO_DATA : znode.data().data();
   }
 
   private List<Acl> list(FoundZnode znode) {
@@ -288,6 +318,7 @@ final class ApplyContext {
     }
     undo.clear();
     changes.clear();
+    oldZnodes.clear();
     warnings.clear();
   }
 

@@ -12,9 +12,16 @@ import java.util.List;
  * @param answerZxid zxid of this entry or, for a repeated write, of the entry that was answered
  *     first
  * @param changes of the tree, in their order, for watches
+ * @param oldZnodes for the journal: one for each operation of a write that changed a znode
  */
-public record ApplyResult(OpResult answer, long answerZxid, List<ZnodeChange> changes) {
+public record ApplyResult(
+    OpResult answer, long answerZxid, List<ZnodeChange> changes, List<OldZnode> oldZnodes) {
   public ApplyResult {
     changes = List.copyOf(changes);
+    oldZnodes = List.copyOf(oldZnodes);
+  }
+
+  ApplyResult(OpResult answer, long answerZxid, List<ZnodeChange> changes) {
+    this(answer, answerZxid, changes, List.of());
   }
 }

@@ -9,7 +9,6 @@ import io.quorate.server.session.Refusal;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.session.SessionLimits;
 import io.quorate.server.session.SessionTable;
-import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.ZnodeChange;
 import io.quorate.server.tree.ZnodeTree;
 import java.util.ArrayList;
@@ -192,11 +191,6 @@ public final class StateMachine {
   /** Answers a read of the server itself, which has all permissions. */
   public OpResult read(ReadOp op) {
     return read(op, Caller.ENSEMBLE);
-  }
-
-  /** Finds a znode; null if there is none. The result is valid until the next command. */
-  public @Nullable FoundZnode znode(String path) {
-    return tree.at(path);
   }
 
   /** The newest applied or skipped entry; 0 before the first. */
@@ -386,7 +380,7 @@ public final class StateMachine {
       quotaWarnings.addAll(context.warnings());
     }
     sessions.settle(OperationFormat.encodeAnswer(zxid, result));
-    return new ApplyResult(result, zxid, context.changes());
+    return new ApplyResult(result, zxid, context.changes(), context.oldZnodes());
   }
 
   private ApplyResult refusedWrite(long zxid, Command.RefusedWrite write) {

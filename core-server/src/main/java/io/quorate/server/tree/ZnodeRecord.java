@@ -147,11 +147,11 @@ final class ZnodeRecord {
     return new String(record, nameFrom(record), nameLength(record), UTF_8);
   }
 
-  /** The path of a znode below a parent. */
-  static byte[] path(byte[] parent, int length, byte[] record) {
+  /** The path of a znode whose parent has the first {@code length} bytes as its path. */
+  static byte[] path(byte[] bytes, int length, byte[] record) {
     int parentLength = length == 1 ? 0 : length; // the root ends in a slash
     int nameLength = nameLength(record);
-    byte[] path = Arrays.copyOf(parent, parentLength + 1 + nameLength);
+    byte[] path = Arrays.copyOf(bytes, parentLength + 1 + nameLength);
     path[parentLength] = '/';
     System.arraycopy(record, nameFrom(record), path, parentLength + 1, nameLength);
     return path;

@@ -14,7 +14,6 @@ import static io.quorate.data.ErrorCode.NO_NODE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.quorate.server.tree.ZnodeCursor;
 import io.quorate.data.CreateMode;
 import io.quorate.data.DataLimits;
 import io.quorate.data.ErrorCode;
@@ -25,6 +24,7 @@ import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodeStat;
 import io.quorate.server.tree.TreeLimits;
 import io.quorate.server.tree.ZnodeChange;
+import io.quorate.server.tree.ZnodeCursor;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -30,6 +30,10 @@ final class ChildServer {
   /** Returns the command that started this program, without its arguments. */
   static List<String> thisProgram() {
     List<String> command = new ArrayList<>();
+    if (Files.isExecutable(Path.of("/bin/sh"))) {
+      // A terminal sends Ctrl-C to the servers too. They must run until their clients have closed.
+      command.addAll(List.of("/bin/sh", "-c", "trap '' INT; exec \"$@\"", "sh"));
+    }
     command.add(ProcessHandle.current().info().command().orElse("java"));
     command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
     command.add("-cp");

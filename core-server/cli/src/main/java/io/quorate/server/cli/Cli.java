@@ -132,11 +132,12 @@ final class Cli {
   private static void add(CommandLine parent, List<Object> commands, List<String> args) {
     Map<String, Object> byName = new TreeMap<>();
     commands.forEach(command -> byName.put(name(command), command));
-    for (String name : candidates(byName.keySet(), args)) {
-      Object command = byName.get(name);
-      parent.addSubcommand(command);
+    byName.keySet().retainAll(candidates(byName.keySet(), args));
+    for (Object command : byName.values()) {
+      CommandLine child = new CommandLine(command);
+      parent.addSubcommand(child);
       if (!(command instanceof Method)) {
-        add(parent.getSubcommands().get(name), methods(command), args);
+        add(child, methods(command), args);
       }
     }
   }

@@ -5,10 +5,13 @@ import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodeStat;
+import io.quorate.server.audit.JournalRecorder;
 import io.quorate.server.codec.CommandCodec;
 import io.quorate.server.codec.PeerMessageCodec;
 import io.quorate.server.codec.SnapshotCodec;
 import io.quorate.server.codec.SnapshotLoader;
+import io.quorate.server.config.ServerConfig;
+import io.quorate.server.node.RealClock;
 import io.quorate.server.replication.EntryKind;
 import io.quorate.server.replication.LogEntry;
 import io.quorate.server.replication.Message;
@@ -53,6 +56,11 @@ public class HotPaths {
   private static final byte[] DATA = new byte[100];
 
   private final StateMachine state = new StateMachine();
+  private final JournalRecorder recorder =
+      new JournalRecorder(
+          ServerConfig.of(
+              "server.id", 1, "data.dir", "unused", "ensemble.servers", "1@127.0.0.1:2888"),
+          new RealClock());
   private long zxid;
   private long number;
 
@@ -107,6 +115,15 @@ public class HotPaths {
   @Benchmark
   public ApplyResult applySet() {
     return apply(write(new WriteOp.SetData(PATH, DATA, -1)));
+  }
+
+  /** As above, with the entry in the journal. */
+  @Benchmark
+  public void applyAndRecordSet() {
+    Command set = write(new WriteOp.SetData(PATH, DATA, -1));
+    recorder.commandApplying(set, state);
+    ApplyResult result = apply(set);
+    recorder.commandApplied(zxid, zxid, set, result);
   }
 
   @Benchmark

@@ -7,14 +7,10 @@ import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
-import io.quorate.server.transport.Await;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -25,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Goal: the shell works for scripts and for people. Method: piped input, and a real terminal. */
 @QuorateEnsemble(servers = 1)
 class ShellTest {
-  private static final String CTRL_C = "\003";
   private static final String CTRL_D = "\004";
 
   private final EmbeddedEnsemble ensemble;
@@ -79,7 +74,7 @@ class ShellTest {
             .mapToObj(i -> Op.create("/many/n-" + i + "-end", ("value " + i).getBytes(UTF_8)))
             .toList());
 
-    try (Terminal terminal = new Terminal(home)) {
+    try (Terminal terminal = new Terminal(home, "shell", "--connect", ensemble.connectString())) {
       terminal.expect("quorate> ");
       terminal.enter("cre\t--ephem\t/mine\r", "/mine\r\n");
       terminal.enter("get /ma\tn-1987\t\r", "value 1987");
@@ -87,10 +82,10 @@ class ShellTest {
       terminal.enter("get /many/n\t-1765\t\r", "value 1765");
       terminal.type("watch /mine\r");
       terminal.expect("Ctrl-C ends it");
-      terminal.enter(CTRL_C, "");
+      terminal.enter(Terminal.CTRL_C, "");
       terminal.type("rm /mine");
       terminal.expect("rm /mine");
-      terminal.enter(CTRL_C, "");
+      terminal.enter(Terminal.CTRL_C, "");
       terminal.enter("get /mine --auth digest:ann:secret\r", "Unknown option");
       assertThat(client.exists("/mine")).isPresent();
 
@@ -110,60 +105,5 @@ class ShellTest {
   private CommandRun shell(String input, String... options) {
     String[] args = Stream.concat(Stream.of("shell"), Stream.of(options)).toArray(String[]::new);
     return CommandRun.withInput(input, ensemble.connectString(), args);
-  }
-
-  /** A shell in a pseudo-terminal. */
-  private final class Terminal implements AutoCloseable {
-    private final Process process;
-    private final Path screen;
-
-    /** The length of the output that was expected so far. */
-    private int seen;
-
-    Terminal(Path home) throws IOException {
-      String shell =
-          CommandRun.process("shell", "--connect", ensemble.connectString()).command().stream()
-              .map(word -> "'" + word + "'")
-              .collect(Collectors.joining(" "));
-      screen = home.resolve("screen");
-      // A build in the background ignores SIGINT, and its children would inherit that.
-      String command = "stty cols 120 rows 40; exec env --default-signal=INT " + shell;
-      ProcessBuilder builder = new ProcessBuilder("script", "-qefc", command, "/dev/null");
-      builder.environment().put("HOME", home.toString());
-      builder.environment().put("SHELL", "/bin/sh");
-      builder.environment().put("TERM", "xterm");
-      process = builder.redirectErrorStream(true).redirectOutput(screen.toFile()).start();
-    }
-
-    void type(String keys) throws IOException {
-      process.getOutputStream().write(keys.getBytes(UTF_8));
-      process.getOutputStream().flush();
-    }
-
-    /** Types keys, then waits for an answer and for the next prompt. */
-    void enter(String keys, String answer) throws IOException {
-      type(keys);
-      expect(answer);
-      expect("quorate> ");
-    }
-
-    void expect(String text) {
-      Await.until(() -> text + " in " + output(), () -> output().indexOf(text, seen) >= 0);
-      seen = output().indexOf(text, seen) + text.length();
-    }
-
-    private String output() {
-      try {
-        return new String(Files.readAllBytes(screen), UTF_8);
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
-
-    @Override
-    public void close() {
-      process.descendants().forEach(ProcessHandle::destroyForcibly);
-      process.destroyForcibly();
-    }
   }
 }

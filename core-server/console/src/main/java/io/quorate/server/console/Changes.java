@@ -22,7 +22,7 @@ record Changes(ReadableTree tree, Journal journal) {
   private static final int PAGE_MAX = 100;
 
   /** A page ends here even inside a transaction. */
-  private static final int ROWS_MAX = 2_000;
+  private static final int ROWS_MAX = 500;
 
   /**
    * @param session empty for a change by the servers
@@ -63,7 +63,7 @@ record Changes(ReadableTree tree, Journal journal) {
     String root = query.text("path").strip().replaceFirst("(?<=.)/$", "");
     Predicate<String> isWanted =
         root.startsWith(ZnodePath.ROOT)
-            ? path -> ReadableTree.contains(root, path)
+            ? path -> ZnodePath.isInSubtree(path, root)
             : path -> query.matches("path", path);
     boolean hidesTraffic = query.text("traffic").equals("hidden");
     long before = query.number("before", Long.MAX_VALUE);
@@ -75,10 +75,11 @@ record Changes(ReadableTree tree, Journal journal) {
     Iterator<JournalEntry> entries =
         journal
             .newestFirst(
-                path ->
-                    path.isEmpty()
-                        || (isWanted.test(path)
-                            && !(hidesTraffic && Recipes.isTraffic(tree, path))))
+                path -> {
+                  tree.budget().checkTime();
+                  return path.isEmpty()
+                      || (isWanted.test(path) && !(hidesTraffic && Recipes.isTraffic(tree, path)));
+                })
             .takeWhile(entry -> entry.timeMillis() >= fromMillis)
             .filter(entry -> entry.zxid() < before)
             .filter(
@@ -92,7 +93,12 @@ record Changes(ReadableTree tree, Journal journal) {
     while (entries.hasNext()) {
       JournalEntry entry = entries.next();
       // The next page begins before a zxid, so a page ends only between two transactions.
-      if (rows.size() >= PAGE_MAX && (entry.zxid() != lastZxid || rows.size() >= ROWS_MAX)) {
+      if (rows.size() >= PAGE_MAX && entry.zxid() != lastZxid) {
+        return new Rows(rows, true, 0);
+      }
+      if (rows.size() == ROWS_MAX) {
+        String hint = "This transaction has more changes. Use a filter to find them.";
+        rows.add(row(JournalEntry.ofEnsemble(entry.timeMillis(), lastZxid, "more", hint)));
         return new Rows(rows, true, 0);
       }
       rows.add(row(entry));
@@ -102,21 +108,34 @@ record Changes(ReadableTree tree, Journal journal) {
     return new Rows(rows, false, truncatedAt > fromMillis ? truncatedAt : 0);
   }
 
-  /** Returns the change of {@code path} at {@code zxid}. */
+  /** Returns the change of {@code path} at {@code zxid}, from before to after the transaction. */
   Detail at(Query query) {
     long zxid = query.number("zxid", 0);
-    JournalEntry entry =
+    Iterator<JournalEntry> entries =
         journal
             .newestFirst(query.path()::equals)
             .filter(each -> each.zxid() == zxid && isVisible(tree, each))
-            .findFirst()
-            .orElseThrow(
-                () -> new Problem("The journal of this server does not have this change."));
-    JournalEntry.Change change = Objects.requireNonNull(entry.change());
-    byte[] before = change.before();
-    byte[] after = change.after();
+            .iterator();
+    if (!entries.hasNext()) {
+      throw new Problem("The journal of this server does not have this change.");
+    }
+    JournalEntry entry = entries.next();
+    JournalEntry first = entry;
+    while (entries.hasNext()) {
+      JournalEntry earlier = entries.next();
+      if (changesData(earlier)) {
+        first = earlier;
+        entry = changesData(entry) ? entry : earlier;
+      }
+    }
+    byte[] before = Objects.requireNonNull(first.change()).before();
+    byte[] after = Objects.requireNonNull(entry.change()).after();
     return new Detail(
         row(entry), before == null || after == null ? null : Difference.of(before, after), before);
+  }
+
+  private static boolean changesData(JournalEntry entry) {
+    return entry.operation().matches("create|set|delete");
   }
 
   private static boolean matches(Query query, JournalEntry entry) {

@@ -32,7 +32,7 @@ record Diagnosis(
   /**
    * @param next what the operator should do
    */
-  record Warning(int server, String text, String next) {}
+  record Warning(String text, String next) {}
 
   /** A reason for lag, as the end of a sentence. */
   private record Cause(String text, String next) {}
@@ -168,6 +168,6 @@ record Diagnosis(
   }
 
   private Warning warning(String text, String next) {
-    return new Warning(id, "Server " + id + " " + text + ".", next);
+    return new Warning("Server " + id + " " + text + ".", next);
   }
 }

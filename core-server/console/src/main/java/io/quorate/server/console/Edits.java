@@ -3,16 +3,20 @@ package io.quorate.server.console;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.quorate.Quorate;
+import io.quorate.client.CreateOptions;
 import io.quorate.client.InProcessClients;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateException;
+import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.Codec;
+import io.quorate.recipes.config.Config;
 import io.quorate.recipes.internal.Envelope;
 import io.quorate.server.QuorateServer;
+import io.quorate.server.access.AclText;
 import io.quorate.server.tree.FoundZnode;
 import java.time.Duration;
 import java.util.Arrays;
@@ -20,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +36,6 @@ final class Edits {
   private static final Duration PERMIT_TIME = Duration.ofMinutes(10);
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final int PERMITS_MAX = 1_000;
-  private static final int HISTORY_MAX = 1_000;
 
   private final QuorateServer server;
 
@@ -98,8 +102,12 @@ final class Edits {
 
   Preview preview(Edit edit, ReadableTree tree) {
     if (edit.validAction() == Action.CREATE) {
-      return new Preview(
-          withTitle("+znode " + edit.validPath(), Difference.of(new byte[0], edit.newData())), "");
+      String acl =
+          aclOfParent(edit, tree).stream()
+              .map(entry -> AclText.of(new Acl(entry.permissions(), entry.identity().masked())))
+              .collect(Collectors.joining(","));
+      String title = "+znode " + edit.validPath() + " with the ACL of its parent, " + acl;
+      return new Preview(withTitle(title, Difference.of(new byte[0], edit.newData())), "");
     }
     FoundZnode znode = tree.require(edit.validPath());
     byte[] data = ReadableTree.dataOf(znode);
@@ -115,6 +123,11 @@ final class Edits {
             ? withTitle("-znode " + edit.validPath(), difference)
             : difference,
         mzxid);
+  }
+
+  private static List<Acl> aclOfParent(Edit edit, ReadableTree tree) {
+    String path = edit.validPath();
+    return tree.require(path.equals(ZnodePath.ROOT) ? path : ZnodePath.parent(path)).acl();
   }
 
   private static List<String> withTitle(String title, List<String> difference) {
@@ -135,7 +148,8 @@ final class Edits {
                 .requestTimeout(TIMEOUT)
                 .build())) {
       if (edit.validAction() == Action.CREATE) {
-        quorate.client().create(edit.validPath(), edit.newData());
+        CreateOptions options = CreateOptions.DEFAULT.withAcl(aclOfParent(edit, tree));
+        quorate.client().create(edit.validPath(), edit.newData(), options);
       } else {
         change(edit, tree, quorate);
       }
@@ -174,7 +188,7 @@ final class Edits {
       byte[] seen = ReadableTree.dataOf(znode);
       quorate
           .config(path, Codec.BYTES)
-          .history(Math.min(versions, HISTORY_MAX))
+          .history(Math.min(versions, Config.HISTORY_MAX))
           .update(
               present -> {
                 if (!Arrays.equals(present, seen)) {

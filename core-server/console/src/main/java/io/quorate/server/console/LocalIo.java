@@ -108,7 +108,7 @@ final class LocalIo extends ClientIo {
 
     @Override
     public String hostAddress() {
-      return user.identities().get(0).id();
+      return user.address();
     }
 
     @Override

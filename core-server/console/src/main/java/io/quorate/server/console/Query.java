@@ -1,7 +1,6 @@
 package io.quorate.server.console;
 
 import io.quorate.data.ZnodePath;
-import java.util.Locale;
 import java.util.Map;
 
 /** The parameters of a request. An invalid one is a {@link Problem}. */
@@ -36,7 +35,16 @@ record Query(Map<String, String> parameters) {
 
   /** Whether a text contains a parameter, in upper or lower case. */
   boolean matches(String name, String text) {
-    String wanted = text(name).strip().toLowerCase(Locale.ROOT);
-    return wanted.isEmpty() || text.toLowerCase(Locale.ROOT).contains(wanted);
+    String wanted = lowerCase(text(name).strip());
+    return wanted.isEmpty() || lowerCase(text).contains(wanted);
+  }
+
+  /** {@link String#toLowerCase} needs quadratic time for a word of capital sigmas. */
+  private static String lowerCase(String text) {
+    char[] chars = text.toCharArray();
+    for (int i = 0; i < chars.length; i++) {
+      chars[i] = Character.toLowerCase(chars[i]);
+    }
+    return new String(chars);
   }
 }

@@ -72,22 +72,14 @@ record ReadableTree(StateView state, User user, Budget budget) implements AutoCl
       budget.checkTime();
       String path = cursor.path();
       boolean descends;
-      if (contains(root, path)) {
+      if (ZnodePath.isInSubtree(path, root)) {
         FoundZnode znode = cursor.znode();
         descends = user.may(Acl.READ, znode.acl()) && visitor.test(path, znode);
       } else {
-        descends = contains(path, root);
+        descends = ZnodePath.isInSubtree(root, path);
       }
       more = descends ? cursor.next() : cursor.skipSubtree();
     }
-  }
-
-  /** Whether a path is in the subtree of {@code root}. */
-  static boolean contains(String root, String path) {
-    return path.startsWith(root)
-        && (root.length() == 1
-            || path.length() == root.length()
-            || path.charAt(root.length()) == '/');
   }
 
   /** Returns null if the session is not open. */

@@ -7,12 +7,10 @@ import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.internal.Envelope;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.server.audit.Journal;
-import io.quorate.server.audit.JournalEntry;
 import io.quorate.server.tree.FoundZnode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -88,6 +86,7 @@ record Recipes(ReadableTree tree, Journal journal) {
       List<Item> deadLetters) {}
 
   /**
+   * @param timeMillis 0 if it is unknown
    * @param change that wrote it; null if the journal does not have it
    * @param difference to the version before; null if that is unknown
    */
@@ -183,7 +182,7 @@ record Recipes(ReadableTree tree, Journal journal) {
           }
           boolean isHistory = znode.name().equals(RecipePaths.HISTORY);
           if (configs.size() <= LIST_MAX
-              && (isHistory || ReadableTree.contains(CONFIG_ROOT, path))) {
+              && (isHistory || ZnodePath.isInSubtree(path, CONFIG_ROOT))) {
             configsNamedIn(path, isHistory ? ZnodePath.parent(path) : path)
                 .filter(wanted)
                 .limit(Math.max(0, LIST_MAX + 1 - configs.size()))
@@ -225,7 +224,10 @@ record Recipes(ReadableTree tree, Journal journal) {
     if (names.contains("ready") && names.contains("inflight")) {
       return Kind.QUEUE;
     }
-    if (names.stream().anyMatch(name -> LockQueue.Request.parse(name) != null)) {
+    Stream<String> amongOthers =
+        LockQueue.PREFIXES.stream().flatMap(prefix -> znode.children(prefix, 1).names().stream());
+    if (Stream.concat(names.stream(), amongOthers)
+        .anyMatch(name -> LockQueue.Request.parse(name) != null)) {
       return Kind.LOCK;
     }
     return names.stream()
@@ -332,7 +334,7 @@ record Recipes(ReadableTree tree, Journal journal) {
                 path,
                 znode.stat().ctimeMillis(),
                 item.attempts(),
-                item.reason(),
+                item.because(item.reason()).reason(), // shortens it
                 Value.preview(item.payload())));
       }
     }
@@ -366,12 +368,12 @@ record Recipes(ReadableTree tree, Journal journal) {
       }
     }
     kept.put((long) present.stat().version(), present);
-    Map<Long, JournalEntry> writes = new HashMap<>();
+    TreeMap<Long, Changes.Row> writes = new TreeMap<>();
     journal
         .newestFirst(path::equals)
-        .filter(entry -> Changes.isVisible(tree, entry))
+        .filter(entry -> entry.operation().matches("create|set") && Changes.isVisible(tree, entry))
         .limit(VERSIONS_MAX)
-        .forEach(entry -> writes.putIfAbsent(entry.zxid(), entry));
+        .forEach(entry -> writes.putIfAbsent(entry.zxid(), Changes.row(entry)));
     List<Version> versions = new ArrayList<>();
     for (Map.Entry<Long, FoundZnode> entry :
         kept.descendingMap().entrySet().stream().limit(DIFFERENCES_MAX).toList()) {
@@ -381,14 +383,20 @@ record Recipes(ReadableTree tree, Journal journal) {
           previous != null
               ? ReadableTree.dataOf(previous)
               : entry.getKey() == 0 ? new byte[0] : null;
-      JournalEntry write =
-          writes.get(
-              entry.getKey() == 0 ? present.stat().czxid() : entry.getValue().stat().mzxid());
+      // A write that bypasses the recipe enters the history late, together with the next version.
+      ZnodeStat stat = entry.getValue().stat();
+      FoundZnode next = kept.get(entry.getKey() + 1);
+      boolean isLate = next != null && next.stat().mzxid() == stat.mzxid();
+      Long zxid = isLate ? writes.lowerKey(stat.mzxid()) : Long.valueOf(stat.mzxid());
+      Changes.Row write =
+          entry.getKey() == 0
+              ? writes.get(present.stat().czxid())
+              : zxid == null ? null : writes.get(zxid);
       versions.add(
           new Version(
               entry.getKey(),
-              entry.getValue().stat().mtimeMillis(),
-              write == null ? null : Changes.row(write),
+              write != null ? write.timeMillis() : isLate ? 0 : stat.mtimeMillis(),
+              write,
               before == null ? null : Difference.of(before, data),
               data.length <= Value.SHOWN_BYTES_MAX ? data : null));
     }

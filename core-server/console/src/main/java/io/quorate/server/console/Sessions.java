@@ -75,6 +75,7 @@ record Sessions(ReadableTree tree, LocalNode node, Reports reports) {
     List<Session> matching = new ArrayList<>();
     Map<List<String>, Client> clients = new HashMap<>();
     for (SessionInfo info : tree.state().sessions().infosAfter(0, Integer.MAX_VALUE)) {
+      tree.budget().checkTime();
       Reports.Connection connection = connections.get(info.id());
       Session session = session(info, connection);
       String server = connection == null ? "" : String.valueOf(connection.server());
@@ -128,7 +129,7 @@ record Sessions(ReadableTree tree, LocalNode node, Reports reports) {
 
   private String roleOf(String path, Map<String, LockQueue> queues) {
     String name = ZnodePath.name(path);
-    if (LockQueue.Request.parse(name) == null) {
+    if (LockQueue.Request.parse(name) == null || tree.at(ZnodePath.parent(path)) == null) {
       return "";
     }
     LockQueue queue =

@@ -122,7 +122,10 @@ final class Timeline {
       elections.add(new Election(entry.timeMillis(), entry.detail()));
     } else if (entry.change() != null) {
       String path = ZnodePath.parent(entry.path());
-      if (isShown && histories.size() < historiesMax && tree.reveals(path)) {
+      if (isShown
+          && histories.size() < historiesMax
+          && tree.reveals(path)
+          && Changes.isVisible(tree, entry)) {
         histories.computeIfAbsent(path, History::new);
       }
       History history = histories.get(path);

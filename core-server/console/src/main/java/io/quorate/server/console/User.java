@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
 /**
  * The person at a browser.
  *
- * @param identities the address of the browser, and what its certificate and its login prove
+ * @param identities the address of the browser, and what its certificate and its login prove. A
+ *     loopback address is left out if the browser may be elsewhere
  */
 record User(List<Identity> identities, UserRole role, boolean mayView, boolean mayEdit) {
   /** Another site can point its own name to this server (DNS rebinding), but not these names. */
@@ -29,23 +30,31 @@ record User(List<Identity> identities, UserRole role, boolean mayView, boolean m
 
   static User of(WebConsole.Request request, ServerConfig config) {
     AuthConfig auth = config.auth();
-    List<Identity> identities = request.identities();
-    boolean signedIn = identities.stream().anyMatch(User::isVerified);
-    boolean addressSuffices =
+    boolean mayBeLocal =
         SAFE_HOST.matcher(request.headers().getOrDefault("host", "")).matches()
             && Collections.disjoint(request.headers().keySet(), PROXY_HEADERS)
             && config.tls().clientCertificates() != Need.REQUIRED;
+    List<Identity> identities =
+        request.identities().stream()
+            .filter(identity -> mayBeLocal || !AuthConfig.isLoopback(identity))
+            .toList();
     UserRole role = auth.roleOf(identities);
-    boolean mayView =
-        role.includes(UserRole.VIEWER)
-            && !auth.lacksIdentity(identities)
-            && (signedIn || addressSuffices);
+    boolean mayView = role.includes(UserRole.VIEWER) && !auth.lacksIdentity(identities);
     boolean mayEdit = role.includes(UserRole.OPERATOR) || auth.trustsLocally(identities);
     return new User(identities, role, mayView, mayView && mayEdit);
   }
 
   private static boolean isVerified(Identity identity) {
     return Identity.VERIFIED_SCHEMES.contains(identity.scheme());
+  }
+
+  /** Returns the IP address; empty if it is unknown. */
+  String address() {
+    return identities.stream()
+        .filter(each -> each.scheme().equals(Identity.IP))
+        .map(Identity::id)
+        .findFirst()
+        .orElse("");
   }
 
   /** Returns the identities without the address. */

@@ -27,12 +27,19 @@ class AccessTest extends ConsoleFixture {
     Path users = directory.resolve("users");
     Files.write(
         users,
-        Stream.of("vera", "otto", "ada")
+        Stream.of("nora", "vera", "otto", "ada")
             .map(name -> Users.passwordLine(name, "secret", 1_000))
             .toList());
     Stream<Object> settings =
         Stream.of(
-            "auth.users.file", users, "auth.operators", "user:otto", "auth.admins", "user:ada");
+            "auth.users.file",
+            users,
+            "auth.viewers",
+            "user:vera",
+            "auth.operators",
+            "user:otto",
+            "auth.admins",
+            "user:ada");
     start(1, Stream.concat(settings, Stream.of(more)).toArray());
   }
 
@@ -79,6 +86,54 @@ class AccessTest extends ConsoleFixture {
     assertThat(request("znode", null).status()).isEqualTo(403);
     signIn("vera", "secret");
     assertThat(request("znode", null).status()).isEqualTo(200);
+  }
+
+  @Test
+  void addressOfALocalProxy_givesNoRights() throws Exception {
+    startWithUsers();
+    admin().create("/local", null, acl(CreateMode.PERSISTENT, "ip:127.0.0.1:rw,user:otto:r"));
+
+    signIn("nora", "secret");
+    assertThat(request("znode", null).status()).isEqualTo(403);
+    signIn("vera", "secret");
+    assertThat(request("znode?path=/local", null).problem()).contains("does not let you");
+    signIn("otto", "secret");
+    assertThat(edit("SET", "/local", "a")).contains("/local");
+  }
+
+  @Test
+  void releasedLock_staysHidden() throws Exception {
+    startWithUsers();
+    QuorateClient admin = admin();
+    admin.create("/hush", null, acl(CreateMode.PERSISTENT, "user:otto:r"));
+    CreateOptions request = acl(CreateMode.EPHEMERAL_SEQUENTIAL, "user:otto:r");
+    admin.delete(admin.create("/hush/lock-", null, request).path());
+    admin.delete("/hush");
+
+    assertThat(get("recipes").toString()).doesNotContain("hush");
+    signIn("otto", "secret");
+    assertThat(get("recipes").toString()).contains("hush");
+  }
+
+  @Test
+  void requestForAnUnreadableLock_hasNoRole() throws Exception {
+    startWithUsers();
+    QuorateClient admin = admin();
+    admin.create("/l", null, acl(CreateMode.PERSISTENT, "user:otto:r"));
+    admin.create("/l/lock-", null, CreateMode.EPHEMERAL_SEQUENTIAL);
+
+    String session = "session?id=" + get("sessions").at("/sessions/0/id").asText();
+    assertThat(each(get(session).path("owned"), "/role")).containsExactly("");
+  }
+
+  @Test
+  void newZnode_isProtectedLikeItsParent() throws Exception {
+    startWithUsers();
+    admin().create("/vault", null, acl(CreateMode.PERSISTENT, "user:otto:cr"));
+
+    signIn("otto", "secret");
+    assertThat(edit("CREATE", "/vault/password", "hush")).isEmpty();
+    assertThat(admin().getAcl("/vault/password").acl()).isEqualTo(AclText.parse("user:otto:cr"));
   }
 
   @Test

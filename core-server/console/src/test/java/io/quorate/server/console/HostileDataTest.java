@@ -8,9 +8,14 @@ import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
+import io.quorate.data.Zxid;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.config.Config;
+import io.quorate.recipes.internal.Envelope;
 import io.quorate.server.access.AclText;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.KeeperException;
@@ -96,6 +101,53 @@ class HostileDataTest extends ConsoleFixture {
     client.multi(Op.setAcl("/opened", Acl.OPEN), Op.set("/opened", bytes("x")));
 
     assertThat(get("changes").toString()).contains("/opened", "/recreated").doesNotContain("hush");
+  }
+
+  @Test
+  void longTransaction_hidesNoChange() throws InterruptedException {
+    QuorateClient client = client();
+    client.create("/a", bytes("first"));
+    List<Op> ops = new ArrayList<>(Collections.nCopies(100, Op.check("/a", 0)));
+    ops.add(Op.setAcl("/a", Acl.OPEN));
+    ops.add(Op.set("/a", bytes("second")));
+    ops.add(Op.set("/a", bytes("third")));
+    String zxid = Zxid.format(client.multi(ops).zxid());
+
+    assertThat(each(get("changes?path=/a").path("rows"), "/operation"))
+        .containsExactly("set", "set", "setAcl", "create");
+    assertThat(each(get("change?path=/a&zxid=" + zxid).path("difference"), ""))
+        .contains("-first", "+third");
+  }
+
+  @Test
+  void transactionThatExceedsAPage_saysSo() throws InterruptedException {
+    QuorateClient client = client();
+    client.multi(IntStream.range(0, 600).mapToObj(i -> Op.create("/" + i, null)).toList());
+
+    assertThat(each(get("changes").path("rows"), "/detail")).last().asString().contains("filter");
+  }
+
+  /** {@code String.toLowerCase} needs quadratic time for this letter. */
+  @Test
+  void searchAmongGreekNames_ends() throws InterruptedException {
+    QuorateClient client = client();
+    for (int i = 0; i < 5; i++) {
+      client.create("/" + "Σ".repeat(65_000) + i, null);
+    }
+
+    assertThat(request("search?q=missing", null).problem()).isEmpty();
+  }
+
+  @Test
+  void longReasonOfADeadLetter_isShortened() throws InterruptedException {
+    QuorateClient client = client();
+    for (String folder : List.of("", "/ready", "/inflight", "/dead")) {
+      client.create("/q" + folder, null);
+    }
+    client.create(
+        "/q/dead/a", new Envelope("a", 0, false, 1, "x".repeat(30_000), new byte[0]).encode());
+
+    assertThat(get("recipe?path=/q").at("/queues/0/deadLetters/0/reason").asText()).hasSize(300);
   }
 
   @Test

@@ -46,6 +46,30 @@ class RecipesTest extends ConsoleFixture {
   }
 
   @Test
+  void lockWithManyOtherChildren_isFound() throws InterruptedException {
+    Quorate app = connect("app");
+    app.client().create("/orders", null);
+    for (int i = 0; i < 20; i++) {
+      app.client().create("/orders/" + i, null);
+    }
+
+    try (Grant all = app.lock("/orders").acquire()) {
+      assertThat(each(get("recipes").path("locks"), "/path")).containsExactly("/orders");
+    }
+  }
+
+  @Test
+  void plainWriteToAConfiguration_keepsItsAuthor() throws InterruptedException {
+    Config<byte[]> config = connect("app").config("/c", Codec.BYTES).history(5);
+    config.set(bytes("a"));
+    connect("operator").client().set("/c", bytes("b"));
+    config.set(bytes("c"));
+
+    assertThat(each(get("recipe?path=/c").at("/configs/0/versions"), "/change/name"))
+        .containsExactly("app", "operator", "app");
+  }
+
+  @Test
   void lock_showsItsHolderAndItsPast() {
     Quorate first = connect("first");
     Grant earlier = enqueue("/l", first.lock("/l")).join();

@@ -19,12 +19,14 @@ const CHARTS = [
 
 export function Overview() {
   const overview = useApi('overview');
-  const locks = useApi('contention').data ?? [];
+  const contention = useApi('contention');
+  const locks = (!contention.problem && contention.data) || [];
   return html`<${Loaded} result=${overview}>${(data) => html`
     <h1 class=${'summary ' + (data.warnings.length > 0 ? 'bad' : 'good')}>${sentence(data, locks)}</h1>
     <p class="note">
       <a href=${to('sessions')}>${count(data.sessions, 'session')}</a>, <a href=${to('tree')}>${count(data.znodes, 'znode')}</a>,${' '}
       <a href=${to('recipes')}>locks, leaders, services, queues and configuration</a>.
+      ${contention.problem && !overview.problem && ' The waiters for locks are unknown: ' + contention.problem}
       ${locks.length > 0 && ' Clients wait for '}
       ${locks.slice(0, LOCKS_NAMED_MAX).map((path, index) => html`${index > 0 && ', '}<${PathLink} key=${path} path=${path} />`)}
     </p>

@@ -86,13 +86,13 @@ function Health({ instance: { health, draining } }) {
 // ---- one recipe
 
 export function RecipeAt({ path }) {
-  const { data } = useApi('recipe', { path });
-  return data && html`
+  const result = useApi('recipe', { path });
+  return (result.data || result.problem) && html`<${Loaded} result=${result}>${(data) => html`
     ${data.locks.map((lock) => html`<${Lock} lock=${lock} />`)}
     ${data.timeline.rows.length > 0 && html`<${Section} title="Who held it"><${Timeline} chart=${data.timeline} /><//>`}
     ${data.services.map((service) => html`<${Service} service=${service} />`)}
     ${data.queues.map((queue) => html`<${Queue} queue=${queue} />`)}
-    ${data.configs.map((config) => html`<${Config} config=${config} />`)}`;
+    ${data.configs.map((config) => html`<${Config} config=${config} />`)}`}<//>`;
 }
 
 function Lock({ lock }) {
@@ -160,7 +160,7 @@ const Queue = ({ queue }) => html`
 
 const Config = ({ config: { path, versions } }) => html`<${Section} title="Versions of this configuration">
   ${versions.map(({ version, timeMillis, change, difference, data }, index) => html`<details key=${version} open=${index === 0 || undefined}>
-    <summary>Version ${version}${index === 0 && ' (current)'}, ${clock(timeMillis)}, <${Ago} millis=${timeMillis} />${change?.name && ', by ' + change.name}</summary>
+    <summary>Version ${version}${index === 0 && ' (current)'}${timeMillis > 0 && html`, ${clock(timeMillis)}, <${Ago} millis=${timeMillis} />`}${change?.name && ', by ' + change.name}</summary>
     ${change && html`<${Note}>Written by <${Client} row=${change} /> at ${change.address}.<//>`}
     <${Difference} lines=${difference} />
     ${index > 0 && data != null && html`<p>

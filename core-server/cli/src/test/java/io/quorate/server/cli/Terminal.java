@@ -1,0 +1,67 @@
+package io.quorate.server.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.server.transport.Await;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+
+/** A command in a pseudo-terminal, which {@code script} of util-linux provides. */
+final class Terminal implements AutoCloseable {
+  static final String CTRL_C = "\003";
+
+  final Process process;
+  private final Path screen;
+
+  /** The length of the output that was expected so far. */
+  private int seen;
+
+  Terminal(Path home, String... args) throws IOException {
+    String words =
+        CommandRun.process(args).command().stream()
+            .map(word -> "'" + word + "'")
+            .collect(Collectors.joining(" "));
+    screen = home.resolve("screen");
+    // A build in the background ignores SIGINT, and its children would inherit that.
+    String command = "stty cols 120 rows 40; exec env --default-signal=INT " + words;
+    ProcessBuilder builder = new ProcessBuilder("script", "-qefc", command, "/dev/null");
+    builder.environment().put("HOME", home.toString());
+    builder.environment().put("SHELL", "/bin/sh");
+    builder.environment().put("TERM", "xterm");
+    process = builder.redirectErrorStream(true).redirectOutput(screen.toFile()).start();
+  }
+
+  void type(String keys) throws IOException {
+    process.getOutputStream().write(keys.getBytes(UTF_8));
+    process.getOutputStream().flush();
+  }
+
+  /** Types keys, then waits for an answer and for the next prompt. */
+  void enter(String keys, String answer) throws IOException {
+    type(keys);
+    expect(answer);
+    expect("quorate> ");
+  }
+
+  void expect(String text) {
+    Await.until(() -> text + " in " + output(), () -> output().indexOf(text, seen) >= 0);
+    seen = output().indexOf(text, seen) + text.length();
+  }
+
+  String output() {
+    try {
+      return new String(Files.readAllBytes(screen), UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    process.descendants().forEach(ProcessHandle::destroyForcibly);
+    process.destroyForcibly();
+  }
+}
