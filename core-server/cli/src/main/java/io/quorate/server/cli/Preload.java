@@ -1,6 +1,7 @@
 package io.quorate.server.cli;
 
 import java.util.List;
+import java.util.logging.Logger;
 
 /**
  * Initializes the slowest classes of the client on a second core, while picocli builds the parser.
@@ -9,14 +10,13 @@ import java.util.List;
  * initialize classes that depend on each other.
  */
 final class Preload extends Thread {
+  /** None of them may log a warning or load a native library, because all commands run this. */
   private static final List<String> CLASSES =
       List.of(
           "io.netty.util.internal.PlatformDependent",
           "io.netty.util.concurrent.GlobalEventExecutor",
-          "io.netty.channel.epoll.Epoll",
           "io.netty.channel.nio.NioIoHandler",
           "io.netty.channel.socket.nio.NioSocketChannel",
-          "io.netty.channel.DefaultChannelId",
           "io.netty.channel.DefaultChannelPipeline",
           "io.netty.channel.AdaptiveRecvByteBufAllocator",
           "io.netty.bootstrap.Bootstrap",
@@ -24,10 +24,7 @@ final class Preload extends Thread {
           "io.netty.handler.codec.ByteToMessageDecoder",
           "io.micrometer.core.instrument.composite.CompositeMeterRegistry",
           "io.micrometer.core.instrument.distribution.DistributionStatisticConfig",
-          "io.quorate.client.ClientCore",
-          "io.quorate.protocol.wire.Wire$ClientFrame",
-          "io.quorate.protocol.wire.Wire$ServerFrame",
-          "com.google.protobuf.CodedOutputStream");
+          "io.quorate.client.ClientCore");
 
   Preload() {
     super("preload");
@@ -42,5 +39,7 @@ final class Preload extends Thread {
         throw new IllegalStateException(e);
       }
     }
+    // Protobuf needs java.util.logging, which searches all jars. That can overlap with connecting.
+    new Thread(Logger::getGlobal, "preload-logging").start();
   }
 }

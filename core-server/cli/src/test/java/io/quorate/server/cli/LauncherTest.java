@@ -92,7 +92,7 @@ class LauncherTest {
 
   @Test
   void toolsLog_ifTheyKeepRunningOrTheUserAsks() throws Exception {
-    String none = "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider";
+    String none = "-Dslf4j.provider=io.quorate.server.cli.NoLogging";
     assertThat(run(Map.of(), "get", "/a")).contains(none);
     assertThat(run(Map.of("QUORATE_LOG", "DEBUG"), "get", "/a")).doesNotContain(none);
     assertThat(run(Map.of(), "--timeout", "1s", "watch", "/a")).doesNotContain(none);
