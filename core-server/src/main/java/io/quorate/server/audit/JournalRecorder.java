@@ -67,7 +67,9 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
   private String electionCause = "";
   private boolean hadLeader;
 
-  /** Of the present command, which may end its session. */
+  /**
+   * The client of the present command. It is read early, because the command may end its session.
+   */
   private String clientName = "";
 
   /**

@@ -41,7 +41,9 @@ final class ApplyContext {
   private final Caller caller;
   private final List<ZnodeChange> changes = new ArrayList<>(2);
 
+  /** One for each operation that changed a znode. The journal pairs them by their order. */
   private final List<OldZnode> oldZnodes = new ArrayList<>(1);
+
   private int oldBytesLeft = OldZnode.TRANSACTION_BYTES_MAX;
 
   /** Lists in {@link #changes}, each held once: thousands of ephemerals end with their session. */
@@ -184,12 +186,12 @@ final class ApplyContext {
     return stat;
   }
 
-  /** Deletes a znode for the servers. It must exist, have no children and not be built in. */
-  void delete(String path) {
+  /** Deletes a znode whose lifetime or session has ended. It must exist and have no children. */
+  void deleteExpired(String path) {
     remove(path, existing(path));
   }
 
-  /** Deletes a znode for a client. */
+  /** Deletes a znode for a client's operation, and keeps its old data for the journal. */
   void delete(String path, FoundZnode found) {
     oldZnodes.add(new OldZnode(list(found), oldData(found)));
     remove(path, found);

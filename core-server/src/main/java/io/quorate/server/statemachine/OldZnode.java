@@ -5,11 +5,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A znode before an operation changed it. A new znode has its first access control list and no
- * data.
+ * The state of a znode before an operation, for the journal. For a create, it has the new access
+ * control list and empty data.
  *
- * @param data null if the operation does not replace it, if it is too long, or if the transaction
- *     has changed an access control list before
+ * @param data null if the operation leaves the data unchanged, if a limit below is exceeded, or if
+ *     an earlier operation of the transaction changed an access control list
  */
 public record OldZnode(List<Acl> acl, byte @Nullable [] data) {
   /** Longer data is not kept. */

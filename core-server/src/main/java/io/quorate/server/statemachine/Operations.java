@@ -235,7 +235,7 @@ final class Operations {
           && stat.mzxid() == target.mzxid()
           && stat.cversion() == target.cversion()
           && (found.isContainer() || (due != 0 && due <= context.timeMillis()))) {
-        context.delete(target.path());
+        context.deleteExpired(target.path());
       }
     }
   }

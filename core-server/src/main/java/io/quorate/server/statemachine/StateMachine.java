@@ -111,7 +111,7 @@ public final class StateMachine {
     }
     ApplyContext context = context(zxid, timeMillis, Caller.ENSEMBLE);
     for (String path : sessions.ephemerals().page(sessionId, "", "", znodesMax).paths()) {
-      context.delete(path);
+      context.deleteExpired(path);
     }
     prepared.addAll(context.changes());
     return true;
@@ -353,7 +353,7 @@ public final class StateMachine {
     sessions.requireAttached(sessionId, attachZxid);
     ApplyContext context = context(zxid, timeMillis, Caller.ENSEMBLE);
     for (String path : sessions.ephemerals().paths(sessionId)) {
-      context.delete(path);
+      context.deleteExpired(path);
     }
     sessions.remove(sessionId);
     List<ZnodeChange> changes = new ArrayList<>(prepared);

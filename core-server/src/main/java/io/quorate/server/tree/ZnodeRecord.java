@@ -147,7 +147,7 @@ final class ZnodeRecord {
     return new String(record, nameFrom(record), nameLength(record), UTF_8);
   }
 
-  /** The path of a znode whose parent has the first {@code length} bytes as its path. */
+  /** Returns the path of a znode. The first {@code length} bytes are its parent's path. */
   static byte[] path(byte[] bytes, int length, byte[] record) {
     int parentLength = length == 1 ? 0 : length; // the root ends in a slash
     int nameLength = nameLength(record);

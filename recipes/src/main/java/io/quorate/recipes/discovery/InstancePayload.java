@@ -31,7 +31,8 @@ final class InstancePayload {
   /** Reads without an object mapper, which takes about 70 ms to start. */
   private static final JsonFactory PARSERS = new JsonFactory();
 
-  private static final class Writer {
+  /** Creates the object mapper at the first write, so that readers do not wait for it. */
+  private static final class LazyEncoder {
     static final Codec<Map<String, Object>> JSON = Json.mapOf(Object.class);
   }
 
@@ -64,7 +65,7 @@ final class InstancePayload {
     fields.put("draining", instance.draining());
     fields.put("attributes", instance.attributes());
     fields.put("registration", registration);
-    byte[] bytes = Writer.JSON.encode(fields);
+    byte[] bytes = LazyEncoder.JSON.encode(fields);
     if (bytes.length > BYTES_MAX) {
       throw new IllegalArgumentException(
           "expected an instance of at most %d bytes of JSON, found %d: %s"
@@ -98,11 +99,14 @@ final class InstancePayload {
       }
       return fields(parser);
     } catch (JsonProcessingException e) {
-      throw new IOException(e.getOriginalMessage(), e); // one line
+      throw new IOException(e.getOriginalMessage(), e); // getMessage has two lines
     }
   }
 
-  /** Reads the rest of an object. A value is a map or a text, or a list without its elements. */
+  /**
+   * Reads the remaining fields of an object. Scalars become strings, objects become maps, and
+   * arrays become empty lists. Null fields are omitted.
+   */
   private static Map<String, Object> fields(JsonParser parser) throws IOException {
     Map<String, Object> fields = new TreeMap<>();
     while (parser.nextToken() == JsonToken.FIELD_NAME) {

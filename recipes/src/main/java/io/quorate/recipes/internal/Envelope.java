@@ -41,8 +41,12 @@ public record Envelope(
   }
 
   public Envelope because(String why) {
-    String brief = why.length() > REASON_CHARS_MAX ? why.substring(0, REASON_CHARS_MAX) : why;
-    return new Envelope(id, priority, roomed, attempts, brief, payload);
+    return new Envelope(id, priority, roomed, attempts, shortened(why), payload);
+  }
+
+  /** Returns the part of a reason that an item stores. */
+  public static String shortened(String reason) {
+    return reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX));
   }
 
   /** The data of a znode, without the difference between none and empty. */

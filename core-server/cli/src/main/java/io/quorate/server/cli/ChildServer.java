@@ -27,8 +27,8 @@ final class ChildServer {
     this.process = process;
   }
 
-  /** Returns the command that started this program, without its arguments. */
-  static List<String> thisProgram() {
+  /** Returns a command that starts this program again, without arguments. It ignores Ctrl-C. */
+  static List<String> serverLauncher() {
     List<String> command = new ArrayList<>();
     if (Files.isExecutable(Path.of("/bin/sh"))) {
       // A terminal sends Ctrl-C to the servers too. They must run until their clients have closed.

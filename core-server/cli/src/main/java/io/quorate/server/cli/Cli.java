@@ -82,10 +82,13 @@ final class Cli {
   /**
    * Creates the parser. It knows only the command that the arguments name, because each command
    * costs about 10 ms. Without such a name it knows all commands, for the help.
+   *
+   * <p>A command with subcommands must set {@code addMethodSubcommands = false}, because this
+   * method selects them in the same way.
    */
   static CommandLine parser(QuorateCommand quorate, String... args) {
     CliContext context = quorate.context();
-    List<Object> commands = methods(quorate);
+    List<Object> commands = commandMethods(quorate);
     commands.addAll(
         List.of(
             new CreateCommand(quorate),
@@ -119,7 +122,7 @@ final class Cli {
       commands.removeIf(each -> LOCAL.contains(name(each)) || OWN_CONNECTION.contains(name(each)));
       hide(line.getCommandSpec(), "--connect", "--auth", "--auth-file", "--token-file", "--tls");
     }
-    add(line, commands, List.of(args));
+    addNamed(line, commands, List.of(args));
     for (String local : LOCAL) {
       hide(line, local, "--connect", "--timeout", "--auth", "--auth-file", "--token-file", "--tls");
     }
@@ -129,7 +132,7 @@ final class Cli {
     return line;
   }
 
-  private static void add(CommandLine parent, List<Object> commands, List<String> args) {
+  private static void addNamed(CommandLine parent, List<Object> commands, List<String> args) {
     Map<String, Object> byName = new TreeMap<>();
     commands.forEach(command -> byName.put(name(command), command));
     byName.keySet().retainAll(candidates(byName.keySet(), args));
@@ -137,7 +140,7 @@ final class Cli {
       CommandLine child = new CommandLine(command);
       parent.addSubcommand(child);
       if (!(command instanceof Method)) {
-        add(child, methods(command), args);
+        addNamed(child, commandMethods(command), args);
       }
     }
   }
@@ -149,8 +152,9 @@ final class Cli {
     for (String arg : args) {
       if (names.contains(arg)) {
         named.add(arg);
+        // A name after an option may be the value of that option, so keep looking.
         if (!afterOption) {
-          break; // it is not the value of an option
+          break;
         }
       }
       afterOption = arg.startsWith("-");
@@ -158,7 +162,7 @@ final class Cli {
     return named.isEmpty() ? names : named;
   }
 
-  private static List<Object> methods(Object command) {
+  private static List<Object> commandMethods(Object command) {
     return new ArrayList<>(CommandLine.getCommandMethods(command.getClass(), null));
   }
 

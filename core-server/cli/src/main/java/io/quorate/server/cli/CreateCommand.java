@@ -75,10 +75,11 @@ final class CreateCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     boolean limited = ttl != null;
-    if ((ephemeral ? 1 : 0) + (container ? 1 : 0) + (limited ? 1 : 0) > 1
-        || (container && sequential)) {
-      throw new IllegalArgumentException(
-          "at most one of -e, --container and --ttl, and no -q with --container");
+    if ((ephemeral ? 1 : 0) + (container ? 1 : 0) + (limited ? 1 : 0) > 1) {
+      throw new IllegalArgumentException("use only one of -e, --container and --ttl");
+    }
+    if (container && sequential) {
+      throw new IllegalArgumentException("a container cannot be sequential; remove -q");
     }
     CreateMode mode = sequential ? CreateMode.PERSISTENT_SEQUENTIAL : CreateMode.PERSISTENT;
     if (ephemeral) {

@@ -31,7 +31,7 @@ final class LocalEnsemble implements AutoCloseable {
   void start(List<Path> directories) throws IOException {
     context.stop().arm();
     for (Path directory : directories) {
-      ChildServer child = ChildServer.start(directory, ChildServer.thisProgram());
+      ChildServer child = ChildServer.start(directory, ChildServer.serverLauncher());
       all.add(child);
       up.add(child);
       context.out().println(child.describe());

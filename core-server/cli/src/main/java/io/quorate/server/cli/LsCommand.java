@@ -35,8 +35,7 @@ final class LsCommand implements Callable<Integer> {
   @Option(
       names = "--limit",
       paramLabel = "N",
-      description =
-          "Maximum number of lines. A message on standard error tells whether there are" + " more.")
+      description = "Maximum number of lines. Standard error tells whether there are more.")
   private @Nullable Long limit;
 
   @Option(
@@ -83,7 +82,7 @@ final class LsCommand implements Callable<Integer> {
       last = page.last();
     } while (page.more() && left > 0 && !quorate.context().out().checkError());
     if (page.more() && left == 0) {
-      quorate.context().err().println("more; go on with --after " + last);
+      quorate.context().err().println("There are more children. Continue with --after " + last);
     }
   }
 
@@ -92,7 +91,7 @@ final class LsCommand implements Callable<Integer> {
     String path = walk.next();
     for (long left = max; path != null && !quorate.context().out().checkError(); left--) {
       if (left == 0) {
-        quorate.context().err().println("more");
+        quorate.context().err().println("There are more znodes. Raise --limit to see them.");
         return;
       }
       quorate.print(path);

@@ -10,7 +10,7 @@ import java.util.logging.Logger;
  * initialize classes that depend on each other.
  */
 final class Preload extends Thread {
-  /** None of them may log a warning or load a native library, because all commands run this. */
+  /** Every command loads these, so they must not log warnings or load native libraries. */
   private static final List<String> CLASSES =
       List.of(
           "io.netty.util.internal.PlatformDependent",
@@ -39,7 +39,8 @@ final class Preload extends Thread {
         throw new IllegalStateException(e);
       }
     }
-    // Protobuf needs java.util.logging, which searches all jars. That can overlap with connecting.
+    // Protobuf needs java.util.logging, whose initialization searches all jars. Another thread
+    // does that, so that the client can connect meanwhile.
     new Thread(Logger::getGlobal, "preload-logging").start();
   }
 }

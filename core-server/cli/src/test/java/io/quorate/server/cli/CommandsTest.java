@@ -100,7 +100,8 @@ class CommandsTest {
       run("create", path);
     }
     assertThat(run("ls", "--limit", "2", "/l").out()).isEqualTo("a\nb\n");
-    assertThat(run("ls", "--limit", "2", "/l").err()).isEqualTo("more; go on with --after b\n");
+    assertThat(run("ls", "--limit", "2", "/l").err())
+        .isEqualTo("There are more children. Continue with --after b\n");
     assertThat(run("ls", "--after", "b", "/l").out()).isEqualTo("c\n");
     assertThat(run("ls", "-R", "/l").out()).isEqualTo("/l\n/l/a\n/l/a/x\n/l/b\n/l/c\n");
     assertThat(run("ls", "-R", "--limit", "3", "/l").out()).isEqualTo("/l\n/l/a\n/l/a/x\n");
@@ -240,7 +241,7 @@ class CommandsTest {
               rm -r --version 1 /a            | 64 | --version does not go with -r
               ls --limit 0 /                  | 64 | --limit: expected 1 or more
               ls -R --after a /               | 64 | --after does not go with -R
-              create -e --container /x        | 64 | at most one of -e
+              create -e --container /x        | 64 | only one of -e
               create --ttl 1 /x               | 64 | a duration with its unit
               create --ttl 0s /x              | 64 | --ttl: expected 1ms or more
               create --acl world:anyone:z /x  | 64 | expected permissions out of cdrwa, found "z"

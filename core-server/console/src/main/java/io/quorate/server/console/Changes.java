@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 record Changes(ReadableTree tree, Journal journal) {
   private static final int PAGE_MAX = 100;
 
-  /** A page ends here even inside a transaction. */
+  /** A page skips the remaining changes of a longer transaction, and says so. */
   private static final int ROWS_MAX = 500;
 
   /**
@@ -92,7 +92,7 @@ record Changes(ReadableTree tree, Journal journal) {
     long lastZxid = 0;
     while (entries.hasNext()) {
       JournalEntry entry = entries.next();
-      // The next page begins before a zxid, so a page ends only between two transactions.
+      // The next page begins at an older zxid, so this one finishes its last transaction.
       if (rows.size() >= PAGE_MAX && entry.zxid() != lastZxid) {
         return new Rows(rows, true, 0);
       }
@@ -108,7 +108,10 @@ record Changes(ReadableTree tree, Journal journal) {
     return new Rows(rows, false, truncatedAt > fromMillis ? truncatedAt : 0);
   }
 
-  /** Returns the change of {@code path} at {@code zxid}, from before to after the transaction. */
+  /**
+   * Returns the change that transaction {@code zxid} made to {@code path}. If it wrote the znode
+   * several times, this compares the data before the first write with the data after the last.
+   */
   Detail at(Query query) {
     long zxid = query.number("zxid", 0);
     Iterator<JournalEntry> entries =
@@ -119,19 +122,19 @@ record Changes(ReadableTree tree, Journal journal) {
     if (!entries.hasNext()) {
       throw new Problem("The journal of this server does not have this change.");
     }
-    JournalEntry entry = entries.next();
-    JournalEntry first = entry;
+    JournalEntry newest = entries.next();
+    JournalEntry oldest = newest;
     while (entries.hasNext()) {
       JournalEntry earlier = entries.next();
       if (changesData(earlier)) {
-        first = earlier;
-        entry = changesData(entry) ? entry : earlier;
+        oldest = earlier;
+        newest = changesData(newest) ? newest : earlier;
       }
     }
-    byte[] before = Objects.requireNonNull(first.change()).before();
-    byte[] after = Objects.requireNonNull(entry.change()).after();
+    byte[] before = Objects.requireNonNull(oldest.change()).before();
+    byte[] after = Objects.requireNonNull(newest.change()).after();
     return new Detail(
-        row(entry), before == null || after == null ? null : Difference.of(before, after), before);
+        row(newest), before == null || after == null ? null : Difference.of(before, after), before);
   }
 
   private static boolean changesData(JournalEntry entry) {

@@ -18,8 +18,8 @@ final class LockQueue {
   /** After the loss of a holder, nobody gets the lock until this znode has expired. */
   static final String DELAY_MARKER = "held";
 
-  /** The usual beginnings of the names of requests. */
-  static final List<String> PREFIXES =
+  /** Common prefixes of the names of requests. */
+  static final List<String> REQUEST_PREFIXES =
       List.of("_c_", "lock-", "participant-", "permits-", "read-", "write-");
 
   private static final int REQUESTS_MAX = 100_000;

@@ -224,9 +224,11 @@ record Recipes(ReadableTree tree, Journal journal) {
     if (names.contains("ready") && names.contains("inflight")) {
       return Kind.QUEUE;
     }
-    Stream<String> amongOthers =
-        LockQueue.PREFIXES.stream().flatMap(prefix -> znode.children(prefix, 1).names().stream());
-    if (Stream.concat(names.stream(), amongOthers)
+    // Other children may come before the requests of a lock.
+    Stream<String> firstPerPrefix =
+        LockQueue.REQUEST_PREFIXES.stream()
+            .flatMap(prefix -> znode.children(prefix, 1).names().stream());
+    if (Stream.concat(names.stream(), firstPerPrefix)
         .anyMatch(name -> LockQueue.Request.parse(name) != null)) {
       return Kind.LOCK;
     }
@@ -334,7 +336,7 @@ record Recipes(ReadableTree tree, Journal journal) {
                 path,
                 znode.stat().ctimeMillis(),
                 item.attempts(),
-                item.because(item.reason()).reason(), // shortens it
+                Envelope.shortened(item.reason()),
                 Value.preview(item.payload())));
       }
     }
@@ -383,19 +385,21 @@ record Recipes(ReadableTree tree, Journal journal) {
           previous != null
               ? ReadableTree.dataOf(previous)
               : entry.getKey() == 0 ? new byte[0] : null;
-      // A write that bypasses the recipe enters the history late, together with the next version.
+      // A plain set creates no history znode. The recipe's next write saves that version, so both
+      // have the same mzxid. The plain set is the last write before that zxid.
       ZnodeStat stat = entry.getValue().stat();
       FoundZnode next = kept.get(entry.getKey() + 1);
-      boolean isLate = next != null && next.stat().mzxid() == stat.mzxid();
-      Long zxid = isLate ? writes.lowerKey(stat.mzxid()) : Long.valueOf(stat.mzxid());
-      Changes.Row write =
-          entry.getKey() == 0
-              ? writes.get(present.stat().czxid())
-              : zxid == null ? null : writes.get(zxid);
+      boolean bypassedRecipe = next != null && next.stat().mzxid() == stat.mzxid();
+      long zxid = entry.getKey() == 0 ? present.stat().czxid() : stat.mzxid();
+      if (bypassedRecipe) {
+        zxid = Objects.requireNonNullElse(writes.lowerKey(stat.mzxid()), 0L);
+      }
+      Changes.Row write = writes.get(zxid);
+      long storedMillis = bypassedRecipe ? 0 : stat.mtimeMillis();
       versions.add(
           new Version(
               entry.getKey(),
-              write != null ? write.timeMillis() : isLate ? 0 : stat.mtimeMillis(),
+              write == null ? storedMillis : write.timeMillis(),
               write,
               before == null ? null : Difference.of(before, data),
               data.length <= Value.SHOWN_BYTES_MAX ? data : null));

@@ -16,8 +16,9 @@ import java.util.regex.Pattern;
 /**
  * The person at a browser.
  *
- * @param identities the address of the browser, and what its certificate and its login prove. A
- *     loopback address is left out if the browser may be elsewhere
+ * @param identities the address of the browser, and what its certificate and its login prove. It
+ *     omits a loopback address if the request has a proxy header or a foreign host name, or if
+ *     client certificates are required
  */
 record User(List<Identity> identities, UserRole role, boolean mayView, boolean mayEdit) {
   /** Another site can point its own name to this server (DNS rebinding), but not these names. */
@@ -30,13 +31,13 @@ record User(List<Identity> identities, UserRole role, boolean mayView, boolean m
 
   static User of(WebConsole.Request request, ServerConfig config) {
     AuthConfig auth = config.auth();
-    boolean mayBeLocal =
+    boolean trustsLoopback =
         SAFE_HOST.matcher(request.headers().getOrDefault("host", "")).matches()
             && Collections.disjoint(request.headers().keySet(), PROXY_HEADERS)
             && config.tls().clientCertificates() != Need.REQUIRED;
     List<Identity> identities =
         request.identities().stream()
-            .filter(identity -> mayBeLocal || !AuthConfig.isLoopback(identity))
+            .filter(identity -> trustsLoopback || !AuthConfig.isLoopback(identity))
             .toList();
     UserRole role = auth.roleOf(identities);
     boolean mayView = role.includes(UserRole.VIEWER) && !auth.lacksIdentity(identities);
@@ -48,7 +49,7 @@ record User(List<Identity> identities, UserRole role, boolean mayView, boolean m
     return Identity.VERIFIED_SCHEMES.contains(identity.scheme());
   }
 
-  /** Returns the IP address; empty if it is unknown. */
+  /** Returns the IP address; empty if {@link #identities} omits it. */
   String address() {
     return identities.stream()
         .filter(each -> each.scheme().equals(Identity.IP))
