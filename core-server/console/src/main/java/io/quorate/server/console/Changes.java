@@ -57,7 +57,7 @@ record Changes(ReadableTree tree, Journal journal) {
   /**
    * Returns the newest changes. The filters are {@code path} (a subtree, or a part of a path),
    * {@code who}, {@code operation}, {@code minutes} and {@code before} (a zxid). With {@code
-   * traffic=hidden}, the requests of locks and the items of queues are left out.
+   * traffic=hidden}, the requests of locks, the items of queues and histories are left out.
    */
   Rows all(Query query) {
     String root = query.text("path").strip().replaceFirst("(?<=.)/$", "");

@@ -6,6 +6,7 @@ import io.quorate.server.status.NodeStatus;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -103,12 +104,10 @@ record Diagnosis(
   private @Nullable Warning trouble() {
     if (report == null) {
       if (link != null && link.linkUp()) {
-        boolean follows = link.ackAgeMillis() >= 0 && link.ackAgeMillis() < LAG_MILLIS;
-        return follows
-            ? null // an older release, which follows the leader but takes no questions
-            : warning(
-                "is connected, but does not answer. Its process is paused or overloaded",
-                "Check its machine for swapping, a CPU limit and long garbage collections.");
+        return warning(
+            "is connected, but does not answer. Its process is paused or overloaded",
+            "Check its machine for swapping, a CPU limit and long garbage collections. A server of"
+                + " a release without the console never answers.");
       }
       return warning(
           "has no connection to server " + reference.serverId(),
@@ -140,10 +139,16 @@ record Diagnosis(
   private static @Nullable Cause cause(Report own, boolean lags) {
     List<Vitals.Sample> all = own.samples();
     List<Vitals.Sample> recent = all.subList(Math.max(0, all.size() - RECENT_SAMPLES), all.size());
-    long pause = recent.stream().mapToLong(Vitals.Sample::pauseMillis).max().orElse(0);
-    if (pause >= LAG_MILLIS) {
+    LongSummaryStatistics pauses =
+        recent.stream()
+            .mapToLong(Vitals.Sample::pauseMillis)
+            .filter(millis -> millis >= LAG_MILLIS)
+            .summaryStatistics();
+    if (pauses.getCount() > 0) {
+      String often =
+          pauses.getCount() == 1 ? "" : ". It had " + pauses.getCount() + " such pauses recently";
       return new Cause(
-          "its process was paused for " + pause + " ms",
+          "its process was paused for " + pauses.getMax() + " ms" + often,
           "Check its machine for swapping, a CPU limit and long garbage collections.");
     }
     DoubleSummaryStatistics syncs =

@@ -211,10 +211,11 @@ record Recipes(ReadableTree tree, Journal journal) {
             });
   }
 
-  /** Whether a znode is a request for a lock, or a part of a queue. */
+  /** Whether a znode is a request for a lock, a part of a queue, or in a history. */
   static boolean isTraffic(ReadableTree tree, String path) {
     Matcher inQueue = QUEUE_FOLDER.matcher(path);
     return LockQueue.Request.parse(path.substring(path.lastIndexOf('/') + 1)) != null
+        || path.contains("/" + RecipePaths.HISTORY + "/")
         || (inQueue.find()
             && tree.state().tree().exists(path.substring(0, inQueue.start()) + "/inflight"));
   }

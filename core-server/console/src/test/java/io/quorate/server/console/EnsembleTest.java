@@ -7,6 +7,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.WatchScope;
 import io.quorate.data.CreateMode;
 import io.quorate.protocol.message.ServerMessage;
+import io.quorate.server.QuorateServer;
 import io.quorate.server.transport.Await;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -125,6 +126,18 @@ class EnsembleTest extends ConsoleFixture {
         .extracting(Diagnosis.Warning::text)
         .asString()
         .startsWith("Server 2 has lagged for 2 s and lacks 85 writes, because " + cause);
+  }
+
+  /** The link was measured before the question, so it can look fresh. */
+  @Test
+  void serverThatDoesNotAnswer_isNotHealthy() {
+    start(3);
+    QuorateServer leader = servers.get(get("overview").path("leader").asInt() - 1);
+    ServerMessage.Status own = leader.status().toMessage(0, leader.options().clock());
+
+    assertThat(own.peers())
+        .isNotEmpty()
+        .noneMatch(peer -> new Diagnosis(peer.serverId(), null, peer, own).isHealthy());
   }
 
   @Test

@@ -17,7 +17,7 @@ export function Changes({ parameters }) {
       ['who', 'Client, address or session'],
       ['operation', 'Operation', OPERATIONS],
       ['minutes', 'Time', PERIODS],
-      ['traffic', 'Locks and queues', { '': 'hidden', shown: 'shown' }],
+      ['traffic', 'Lock requests, queue items and histories', { '': 'hidden', shown: 'shown' }],
     ]} />
     <${Loaded} result=${result}>${({ rows, more, truncatedAtMillis }) => html`
       <section class="journal"><${Rows} rows=${rows} /></section>
@@ -47,7 +47,7 @@ function Rows({ rows }) {
   return html`<${Table} rows=${rows} empty="The journal has no such change." rowClass=${(row) => (row.path ? '' : row.operation)}
     id=${(row) => row.zxid + row.operation + row.path} columns=${[
       ['Time', (row) => html`<time title=${new Date(row.timeMillis).toString()}>${clock(row.timeMillis)}</time>`, 'data short'],
-      ['Client', ofZnode((row) => html`<${Client} row=${row} />`)],
+      ['Client', ofZnode((row) => html`<${Client} row=${row} />`), 'name'],
       ['Operation', (row) => (row.path ? html`<a href=${to('change', { zxid: row.zxid, path: row.path })}>${row.operation}</a>` : row.operation), 'short'],
       ['Znode', ofZnode((row) => html`<${PathLink} path=${row.path} />`)],
       ['Change', summaryOf, 'data'],

@@ -61,7 +61,7 @@ function Servers({ servers }) {
       ['Role', (server) => html`<${Badge} tone=${tone(server)}>${server.role}<//>`],
       ['Lag', lag],
       ['Disk free', reported((report) => (report.usableBytes < 0 ? 'unknown' : bytes(report.usableBytes))), 'number'],
-      ['Clients', reported(({ status }, id) => html`<a href=${to('sessions', { server: id })}>${count(status.connections, 'client')}</a>`), 'number'],
+      ['Connections', reported(({ status }, id) => html`<a href=${to('sessions', { server: id })}>${count(status.connections, 'connection')}</a>`), 'number'],
       ['Watches', reported(({ status }) => number(status.watches)), 'number'],
       ['Last election', reported((report) => html`epoch ${report.status.epoch}${report.electionMillis > 0 && html`, <${Ago} millis=${report.electionMillis} />`}`)],
       ['Up for', reported(({ status }) => duration(status.uptimeMillis))],
@@ -70,8 +70,8 @@ function Servers({ servers }) {
     ${election && html`<${Note}>The last election: ${election.election}.<//>`}`;
 }
 
-function lag({ behind, lagMillis }) {
-  if (behind < 0) return 'unknown';
+function lag({ behind, lagMillis, report }) {
+  if (behind < 0 || (!report && lagMillis < 1000)) return 'unknown';
   return lagMillis < 1000 ? 'none' : html`<${Badge} tone="bad">${count(behind, 'write')}, for ${duration(lagMillis)}<//>`;
 }
 
@@ -79,6 +79,7 @@ function lag({ behind, lagMillis }) {
 function Chart({ field, title, servers }) {
   const box = useRef();
   const plot = useRef();
+  const lastSamples = useRef({}); // by server, so that a silent server keeps its line
   const ids = servers.map((server) => server.id);
   const css = (name) => () => getComputedStyle(document.body).getPropertyValue(name);
   const format = (value) => (value == null ? '–' : value < 10 ? value.toFixed(1) : number(value));
@@ -110,7 +111,8 @@ function Chart({ field, title, servers }) {
       const sample = samples.find((each) => each.timeMillis >= time * 1000);
       return sample && sample.timeMillis - time * 1000 < SAMPLE_SECONDS * 1000 + sample.pauseMillis ? sample[field] : null;
     });
-    plot.current.setData([times, ...servers.map((server) => lineOf(server.report?.samples ?? []))]);
+    servers.filter(({ report }) => report).forEach(({ id, report }) => { lastSamples.current[id] = report.samples; });
+    plot.current.setData([times, ...ids.map((id) => lineOf(lastSamples.current[id] ?? []))]);
   }, [servers]);
 
   return html`<figure>

@@ -2,7 +2,7 @@
 import { useApi, useShared } from './api.js';
 import { Client } from './changes.js';
 import { Ago, Badge, Difference, EditButton, EditHint, Facts, Filters, Loaded, Note, PathLink, Section, SessionLink, Table, clock, count, html, nameOf, number, since, to } from './parts.js';
-import { Timeline } from './timeline.js';
+import { LongestHold, Timeline } from './timeline.js';
 
 const KINDS = { LOCK: 'Lock', READ_WRITE_LOCK: 'Read-write lock', SEMAPHORE: 'Semaphore', ELECTION: 'Election' };
 const WINDOWS = { '': '5 minutes', 1: '1 minute', 60: '1 hour', 360: '6 hours' };
@@ -89,7 +89,10 @@ export function RecipeAt({ path }) {
   const result = useApi('recipe', { path });
   return (result.data || result.problem) && html`<${Loaded} result=${result}>${(data) => html`
     ${data.locks.map((lock) => html`<${Lock} lock=${lock} />`)}
-    ${data.timeline.rows.length > 0 && html`<${Section} title="Who held it"><${Timeline} chart=${data.timeline} /><//>`}
+    ${data.timeline.rows.length > 0 && html`<${Section} title="Who held it">
+      <${LongestHold} spans=${data.timeline.rows[0].spans} />
+      <${Timeline} chart=${data.timeline} />
+    <//>`}
     ${data.services.map((service) => html`<${Service} service=${service} />`)}
     ${data.queues.map((queue) => html`<${Queue} queue=${queue} />`)}
     ${data.configs.map((config) => html`<${Config} config=${config} />`)}`}<//>`;

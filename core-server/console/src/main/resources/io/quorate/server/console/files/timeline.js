@@ -33,6 +33,18 @@ const lengthOf = ({ fromMillis, toMillis }) => {
   return !fromMillis ? 'unknown' : millis < 2000 ? `${millis} ms` : duration(millis);
 };
 
+/** Names the longest holder, who is often the reason for waiting even after a release. */
+export function LongestHold({ spans }) {
+  const millisOf = (span) => (span.toMillis || now()) - span.fromMillis;
+  const sorted = spans.filter((span) => span.fromMillis).sort((one, other) => millisOf(other) - millisOf(one));
+  if (sorted.length < 3) return null;
+  const { owner, fromMillis } = sorted[0];
+  return html`<p class="lead">
+    <${SessionLink} id=${owner.session} name=${owner.name} /> held it longest, for ${lengthOf(sorted[0])} from ${clock(fromMillis)}.${' '}
+    The median is ${lengthOf(sorted[sorted.length >> 1])}.
+  </p>`;
+}
+
 export function Timeline({ chart: { fromMillis, rows, elections } }) {
   if (rows.length === 0) return html`<${Note}>No client has held a lock or a leadership in this time.<//>`;
   const endMillis = now();
