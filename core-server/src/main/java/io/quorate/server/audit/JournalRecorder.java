@@ -171,6 +171,8 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
 
   private void recordWrite(Source source, List<WriteOp> ops, ApplyResult applied) {
     Iterator<OldZnode> oldZnodes = applied.oldZnodes().iterator();
+    // Nobody could read the data under an access control list from the middle of a transaction.
+    boolean setsAcl = ops.size() > 1 && ops.stream().anyMatch(WriteOp.SetAcl.class::isInstance);
     for (int i = 0; i < ops.size(); i++) {
       WriteOp op = ops.get(i);
       OpResult result =
@@ -187,8 +189,9 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
       if (!(result instanceof OpResult.Failure) && !reads(op)) {
         OldZnode old = oldZnodes.next();
         change =
-            new JournalEntry.Change(
-                old.acl(), old.data(), changesData(op) ? kept(op.data()) : null);
+            changesData(op) && !setsAcl
+                ? new JournalEntry.Change(old.acl(), old.data(), kept(op.data()))
+                : new JournalEntry.Change(old.acl(), null, null);
       }
       record(
           source,

@@ -232,11 +232,7 @@ final class ApplyContext {
   /** Returns the stat after the change. Fires no watch. */
   ZnodeStat setTerms(String path, ZnodeTerms terms) {
     FoundZnode found = existing(path);
-    List<Acl> acl = list(found);
-    oldZnodes.add(new OldZnode(acl, null));
-    if (!acl.equals(terms.acl())) {
-      oldBytesLeft = 0; // the new readers must not see data that this transaction replaces
-    }
+    oldZnodes.add(new OldZnode(list(found), null));
     leaveLifetimes(path, found);
     ZnodeStat stat = tree.setTerms(found, terms);
     enterLifetimes(path);

@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The state of a znode before an operation, for the journal. For a create, it has the new access
  * control list and empty data.
  *
- * @param data null if the operation leaves the data unchanged, if a limit below is exceeded, or if
- *     an earlier operation of the transaction changed an access control list
+ * @param data null if the operation leaves the data unchanged, or if a limit below is exceeded
  */
 public record OldZnode(List<Acl> acl, byte @Nullable [] data) {
   /** Longer data is not kept. */

@@ -8,6 +8,7 @@ import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
 import io.quorate.recipes.Json;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -103,25 +104,28 @@ final class InstancePayload {
     }
   }
 
-  /**
-   * Reads the remaining fields of an object. Scalars become strings, objects become maps, and
-   * arrays become empty lists. Null fields are omitted.
-   */
+  /** Reads the remaining fields of an object, except those that are null. */
   private static Map<String, Object> fields(JsonParser parser) throws IOException {
     Map<String, Object> fields = new TreeMap<>();
     while (parser.nextToken() == JsonToken.FIELD_NAME) {
       String name = parser.currentName();
-      switch (parser.nextToken()) {
-        case START_OBJECT -> fields.put(name, fields(parser));
-        case START_ARRAY -> {
-          parser.skipChildren();
-          fields.put(name, List.of());
-        }
-        case VALUE_NULL -> fields.remove(name);
-        default -> fields.put(name, parser.getText());
+      if (parser.nextToken() != JsonToken.VALUE_NULL) {
+        fields.put(name, value(parser));
       }
     }
     return fields;
+  }
+
+  /** Reads the current value as a map, a list or a string. */
+  private static Object value(JsonParser parser) throws IOException {
+    if (!parser.isExpectedStartArrayToken()) {
+      return parser.isExpectedStartObjectToken() ? fields(parser) : parser.getText();
+    }
+    List<Object> elements = new ArrayList<>();
+    while (parser.nextToken() != JsonToken.END_ARRAY) {
+      elements.add(value(parser));
+    }
+    return elements;
   }
 
   private static Instance instance(String id, Map<String, Object> fields) {

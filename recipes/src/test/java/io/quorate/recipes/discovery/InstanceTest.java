@@ -69,6 +69,13 @@ class InstanceTest {
   }
 
   @Test
+  void attributeThatIsAList_keepsItsElements() {
+    byte[] json = "{\"address\":\"h\",\"attributes\":{\"tags\":[\"a\",1]}}".getBytes(UTF_8);
+
+    assertThat(InstancePayload.decode("a", json).attributes()).containsEntry("tags", "[a, 1]");
+  }
+
+  @Test
   void bytesThatAreNoInstance_areACodecException() {
     for (String bad :
         List.of(

@@ -150,6 +150,9 @@ final class Cli {
     Set<String> named = new HashSet<>();
     boolean afterOption = false;
     for (String arg : args) {
+      if (arg.equals("-h") || arg.equals("--help")) {
+        return names;
+      }
       if (names.contains(arg)) {
         named.add(arg);
         // A name after an option may be the value of that option, so keep looking.

@@ -43,6 +43,11 @@ class CommandsTest {
   }
 
   @Test
+  void helpBeforeTheNameOfACommand_listsAllCommands() {
+    assertThat(run("config", "--help", "get").out()).isEqualTo(run("config", "--help").out());
+  }
+
+  @Test
   void znode_isCreatedReadChangedListedAndRemoved() {
     assertThat(run("create", "/c", "one").out()).isEqualTo("/c\n");
     assertThat(run("get", "/c").out()).isEqualTo("one\n");

@@ -55,7 +55,8 @@ final class Edits {
   /**
    * @param path of the znode, or of the dead letter
    * @param data for {@code CREATE} and {@code SET}
-   * @param mzxid from the preview
+   * @param mzxid from the preview; for {@code CREATE}, the version of the parent's access control
+   *     list
    */
   record Edit(
       @Nullable Action action,
@@ -102,12 +103,14 @@ final class Edits {
 
   Preview preview(Edit edit, ReadableTree tree) {
     if (edit.validAction() == Action.CREATE) {
+      FoundZnode parent = parentOf(edit, tree);
       String acl =
-          aclOfParent(edit, tree).stream()
+          parent.acl().stream()
               .map(entry -> AclText.of(new Acl(entry.permissions(), entry.identity().masked())))
               .collect(Collectors.joining(","));
       String title = "+znode " + edit.validPath() + " with the ACL of its parent, " + acl;
-      return new Preview(withTitle(title, Difference.of(new byte[0], edit.newData())), "");
+      return new Preview(
+          withTitle(title, Difference.of(new byte[0], edit.newData())), aclVersion(parent));
     }
     FoundZnode znode = tree.require(edit.validPath());
     byte[] data = ReadableTree.dataOf(znode);
@@ -125,9 +128,13 @@ final class Edits {
         mzxid);
   }
 
-  private static List<Acl> aclOfParent(Edit edit, ReadableTree tree) {
+  private static FoundZnode parentOf(Edit edit, ReadableTree tree) {
     String path = edit.validPath();
-    return tree.require(path.equals(ZnodePath.ROOT) ? path : ZnodePath.parent(path)).acl();
+    return tree.require(path.equals(ZnodePath.ROOT) ? path : ZnodePath.parent(path));
+  }
+
+  private static String aclVersion(FoundZnode znode) {
+    return Zxid.format(znode.stat().czxid()) + "/" + znode.stat().aversion();
   }
 
   private static List<String> withTitle(String title, List<String> difference) {
@@ -148,7 +155,11 @@ final class Edits {
                 .requestTimeout(TIMEOUT)
                 .build())) {
       if (edit.validAction() == Action.CREATE) {
-        CreateOptions options = CreateOptions.DEFAULT.withAcl(aclOfParent(edit, tree));
+        FoundZnode parent = parentOf(edit, tree);
+        if (!aclVersion(parent).equals(edit.mzxid())) {
+          throw changedMeanwhile("The access control list of the parent");
+        }
+        CreateOptions options = CreateOptions.DEFAULT.withAcl(parent.acl());
         quorate.client().create(edit.validPath(), edit.newData(), options);
       } else {
         change(edit, tree, quorate);

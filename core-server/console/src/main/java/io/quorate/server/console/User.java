@@ -27,7 +27,13 @@ record User(List<Identity> identities, UserRole role, boolean mayView, boolean m
 
   /** A proxy on this machine makes every browser look local. */
   private static final Set<String> PROXY_HEADERS =
-      Set.of("forwarded", "via", "x-forwarded-for", "x-real-ip");
+      Set.of(
+          "forwarded",
+          "via",
+          "x-forwarded-for",
+          "x-forwarded-host",
+          "x-forwarded-proto",
+          "x-real-ip");
 
   static User of(WebConsole.Request request, ServerConfig config) {
     AuthConfig auth = config.auth();

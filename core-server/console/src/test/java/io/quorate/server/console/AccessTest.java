@@ -200,6 +200,10 @@ class AccessTest extends ConsoleFixture {
     assertThat(request("edit", edit).problem()).contains("has changed since the preview");
 
     edit = previewed("DELETE", "/a", "");
+    Map<String, Object> creation = previewed("CREATE", "/a/b", "mine");
+    client.setAcl("/a", AclText.parse("world:anyone:cr"), -1);
+    assertThat(request("edit", creation).problem()).contains("has changed since the preview");
+
     skippedNanos.set(TimeUnit.MINUTES.toNanos(11));
     assertThat(request("edit", edit).problem()).contains("Editing is not enabled");
     assertThat(get("znode?path=/a").at("/value/text").asText()).isEqualTo("newer");

@@ -13,6 +13,7 @@ import io.quorate.recipes.Codec;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.internal.Envelope;
 import io.quorate.server.access.AclText;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -92,13 +93,16 @@ class HostileDataTest extends ConsoleFixture {
   }
 
   @Test
-  void transaction_doesNotPairOldDataWithNewReaders() throws InterruptedException {
+  void transaction_doesNotPairDataWithOtherReaders() throws InterruptedException {
     QuorateClient client = client();
     client.create("/recreated", bytes("hush"), protectedBy("digest:ann:x:r"));
     client.create("/opened", bytes("hush"), protectedBy("world:anyone:a"));
     client.multi(
         Op.delete("/recreated"), Op.create("/recreated", null), Op.set("/recreated", bytes("x")));
     client.multi(Op.setAcl("/opened", Acl.OPEN), Op.set("/opened", bytes("x")));
+    client.multi(
+        Op.create("/closed", bytes("hush")), Op.setAcl("/closed", AclText.parse("digest:ann:x:r")));
+    client.delete("/closed");
 
     assertThat(get("changes").toString()).contains("/opened", "/recreated").doesNotContain("hush");
   }
@@ -108,13 +112,13 @@ class HostileDataTest extends ConsoleFixture {
     QuorateClient client = client();
     client.create("/a", bytes("first"));
     List<Op> ops = new ArrayList<>(Collections.nCopies(100, Op.check("/a", 0)));
-    ops.add(Op.setAcl("/a", Acl.OPEN));
+    ops.add(Op.setExpiry("/a", Duration.ofHours(1)));
     ops.add(Op.set("/a", bytes("second")));
     ops.add(Op.set("/a", bytes("third")));
     String zxid = Zxid.format(client.multi(ops).zxid());
 
     assertThat(each(get("changes?path=/a").path("rows"), "/operation"))
-        .containsExactly("set", "set", "setAcl", "create");
+        .containsExactly("set", "set", "setExpiry", "create");
     assertThat(each(get("change?path=/a&zxid=" + zxid).path("difference"), ""))
         .contains("-first", "+third");
   }
