@@ -29,8 +29,8 @@ import picocli.CommandLine.ScopeType;
  * The command {@code quorate}. The inherited options can stand before or after the name of a
  * command.
  *
- * <p>Each annotated method is a command. Commands with more than three arguments have classes of
- * their own, because picocli's time for a method grows with the square of its parameters.
+ * <p>Each annotated method is a command. Larger and frequent commands have classes of their own,
+ * because picocli's time for a method grows with the square of its parameters.
  */
 @Command(
     name = "quorate",

@@ -33,7 +33,7 @@ const lengthOf = ({ fromMillis, toMillis }) => {
   return !fromMillis ? 'unknown' : millis < 2000 ? `${millis} ms` : duration(millis);
 };
 
-/** Names the longest holder, who is often the reason for waiting even after a release. */
+/** Names the client that held the lock longest. The present holder may not be the cause of long waits. */
 export function LongestHold({ spans }) {
   const millisOf = (span) => (span.toMillis || now()) - span.fromMillis;
   const sorted = spans.filter((span) => span.fromMillis).sort((one, other) => millisOf(other) - millisOf(one));
