@@ -171,7 +171,10 @@ public final class Node {
     if (message instanceof Message.Forward && server.holdsWrites()) {
       return; // kept by its sender, which proposes it again once writes go on
     }
-    driver.step(new Input.Receive(peer, message));
+    Input received = new Input.Receive(peer, message);
+    if (!(message instanceof Message.Forward && driver.firstEntry().holds(received))) {
+      driver.step(received);
+    }
   }
 
   /** Checks the commands that a follower forwards. Their sessions are alive. */
@@ -306,6 +309,7 @@ public final class Node {
       handleRequests();
       noteRoom();
       duties.touched(proposals.takeHeardSessions());
+      proposeFirstEntry();
       expire();
       propose();
       confirm();
@@ -401,7 +405,18 @@ public final class Node {
     driver.propose(expirations.stream().map(CommandCodec::encode).toList(), true);
   }
 
+  private void proposeFirstEntry() {
+    List<Command> commands = mayPropose() ? driver.firstEntry().decide(now()) : null;
+    if (commands != null) {
+      driver.propose(commands.stream().map(CommandCodec::encode).toList(), false);
+      driver.firstEntry().release().forEach(driver::step);
+    }
+  }
+
   private void propose() {
+    if (driver.firstEntry().isAwaited()) {
+      return;
+    }
     List<byte[]> payloads = proposals.take();
     // Otherwise the connections keep the commands, and propose them again when a leader serves.
     if (mayPropose()) {

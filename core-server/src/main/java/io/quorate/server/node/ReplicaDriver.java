@@ -44,6 +44,7 @@ final class ReplicaDriver {
   private final DiskGauge disk;
   private final SnapshotCoordinator snapshots;
   private final DigestExchange digests;
+  private final FirstEntry firstEntry;
   private final ApplyLoop applyLoop;
   private final PeerOutbox outbox;
   private final List<Effect.Storage> storageWork = new ArrayList<>();
@@ -79,6 +80,7 @@ final class ReplicaDriver {
     this.disk = disk;
     this.snapshots = snapshots;
     digests = new DigestExchange(nodeId, stateMachineVersionMax, new Digests());
+    firstEntry = new FirstEntry(server, digests);
     applyLoop =
         new ApplyLoop(
             config.watches(),
@@ -94,6 +96,10 @@ final class ReplicaDriver {
 
   DigestExchange digests() {
     return digests;
+  }
+
+  FirstEntry firstEntry() {
+    return firstEntry;
   }
 
   void start(Recovered recovered) {
@@ -252,6 +258,7 @@ final class ReplicaDriver {
     digests.roleChanged(changed, ports.clock().monotonicNanos());
     replaying = server.replays();
     duties.roleChanged(changed);
+    firstEntry.roleChanged(duties.isLeading(), ports.clock().monotonicNanos());
     requests.proposeAgain();
   }
 
@@ -347,6 +354,9 @@ final class ReplicaDriver {
 
     @Override
     public void raiseVersion(int version) {
+      if (firstEntry.isAwaited()) {
+        return;
+      }
       notice(
           "all servers know version " + version + " of the state machine: it is raised to that",
           false);

@@ -36,6 +36,7 @@ final class ApplyContext {
   private final SessionTable sessions;
   private final LifetimeIndex lifetimes;
   private final QuotaIndex quotas;
+  private final int version;
   private final long zxid;
   private final long timeMillis;
   private final Caller caller;
@@ -61,6 +62,7 @@ final class ApplyContext {
       SessionTable sessions,
       LifetimeIndex lifetimes,
       QuotaIndex quotas,
+      int version,
       long zxid,
       long timeMillis,
       Caller caller) {
@@ -68,6 +70,7 @@ final class ApplyContext {
     this.sessions = sessions;
     this.lifetimes = lifetimes;
     this.quotas = quotas;
+    this.version = version;
     this.zxid = zxid;
     this.timeMillis = timeMillis;
     this.caller = caller;
@@ -79,6 +82,11 @@ final class ApplyContext {
 
   Caller caller() {
     return caller;
+  }
+
+  /** The version of the state machine whose rules apply to the entry. */
+  int version() {
+    return version;
   }
 
   /** Log time of the entry. */
@@ -215,12 +223,12 @@ final class ApplyContext {
   }
 
   /** Returns the stat after the change. */
-  ZnodeStat setData(String path, byte @Nullable [] data, int version, FoundZnode found) {
+  ZnodeStat setData(String path, byte @Nullable [] data, int dataVersion, FoundZnode found) {
     List<Acl> acl = list(found);
     oldZnodes.add(new OldZnode(acl, oldData(found)));
     boolean hasLifetime = found.hasLifetime();
     leaveLifetimes(path, found);
-    ZnodeStat stat = tree.setData(found, data, version, zxid, timeMillis);
+    ZnodeStat stat = tree.setData(found, data, dataVersion, zxid, timeMillis);
     if (hasLifetime) {
       enterLifetimes(path);
     }

@@ -25,11 +25,14 @@ public final class StateMachine {
   /** The version in force before any entry raises it. */
   public static final int FIRST_VERSION = 1;
 
+  /** The version that separates tenants, see {@code docs/operations/upgrade.md}. */
+  public static final int SECOND_VERSION = 2;
+
   /**
    * The newest version that this code knows. Each change of a result needs a new version. The log
    * decides which version applies, see {@link #version()}.
    */
-  public static final int VERSION = 1;
+  public static final int VERSION = SECOND_VERSION;
 
   /** Maximum number of warnings that wait for {@link #takeQuotaWarnings}. */
   private static final int QUOTA_WARNINGS_MAX = 64;
@@ -42,6 +45,7 @@ public final class StateMachine {
   final SessionTable sessions;
   final LifetimeIndex lifetimes = new LifetimeIndex();
   final QuotaIndex quotas = new QuotaIndex();
+  private final long emptyTreeDigest = tree.digest();
   private final int supportedVersion;
   private int version = FIRST_VERSION;
   private final List<String> quotaWarnings = new ArrayList<>();
@@ -237,6 +241,11 @@ public final class StateMachine {
     return version;
   }
 
+  /** Whether the state is still that of a new ensemble: no session, no change of the tree. */
+  public boolean isNew() {
+    return version == FIRST_VERSION && sessions.count() == 0 && tree.digest() == emptyTreeDigest;
+  }
+
   /** The newest version that this server knows. */
   public int supportedVersion() {
     return supportedVersion;
@@ -423,7 +432,7 @@ public final class StateMachine {
   }
 
   private ApplyContext context(long zxid, long timeMillis, Caller caller) {
-    return new ApplyContext(tree, sessions, lifetimes, quotas, zxid, timeMillis, caller);
+    return new ApplyContext(tree, sessions, lifetimes, quotas, version, zxid, timeMillis, caller);
   }
 
   private static ApplyResult done(long zxid, List<ZnodeChange> changes) {

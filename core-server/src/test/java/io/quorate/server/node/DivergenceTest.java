@@ -9,6 +9,7 @@ import io.quorate.data.WriteOp;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.divergence.DigestExchange;
 import io.quorate.server.statemachine.Command;
+import io.quorate.server.statemachine.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -18,6 +19,8 @@ import org.junit.jupiter.api.Test;
 /** A replica whose state differs is found, stops, is rebuilt and rejoins; or nobody writes. */
 class DivergenceTest {
   private static final int SNAPSHOT_ENTRIES = 20;
+  private static final int NOW = StateMachine.VERSION;
+  private static final int NEXT = NOW + 1;
   private static final String POISON = "/poison";
 
   private final TestEnsemble ensemble =
@@ -345,7 +348,7 @@ class DivergenceTest {
 
   private void upgrade(int id) {
     ensemble.server(id).crash();
-    ensemble.server(id).stateMachineVersionMax = 2;
+    ensemble.server(id).stateMachineVersionMax = NEXT;
     ensemble.server(id).restart();
     ensemble.awaitServing();
     ensemble.run(2_000);
@@ -357,17 +360,17 @@ class DivergenceTest {
     write(client, 5);
     upgrade(1);
     upgrade(2);
-    assertThat(versions()).containsExactly(1, 1, 1);
+    assertThat(versions()).containsExactly(NOW, NOW, NOW);
 
     ensemble.server(3).crash();
     ensemble.run(2_000);
-    assertThat(ensemble.server(1).stateVersion()).as("one member is absent").isEqualTo(1);
+    assertThat(ensemble.server(1).stateVersion()).as("one member is absent").isEqualTo(NOW);
     ensemble.server(3).restart();
     ensemble.run(2_000);
-    assertThat(versions()).containsExactly(1, 1, 1);
+    assertThat(versions()).containsExactly(NOW, NOW, NOW);
 
     upgrade(3);
-    ensemble.await("the version is raised", () -> versions().equals(List.of(2, 2, 2)));
+    ensemble.await("the version is raised", () -> versions().equals(List.of(NEXT, NEXT, NEXT)));
     assertEqualStates();
     for (int id = 1; id <= 3; id++) {
       assertThat(ensemble.server(id).divergences).isEmpty();
@@ -376,22 +379,23 @@ class DivergenceTest {
 
     TestServer old = ensemble.follower();
     old.crash();
-    old.stateMachineVersionMax = 1;
+    old.stateMachineVersionMax = NOW;
     old.restart();
     ensemble.run(2_000);
     assertThat(old.isUp()).isFalse();
     assertThat(old.stops).hasSize(1);
     assertThat(old.stops.get(0))
-        .hasMessageContaining("version 2 of the state machine is in force at")
-        .hasMessageContaining("this server knows versions up to 1");
+        .hasMessageContaining("version " + NEXT + " of the state machine is in force at")
+        .hasMessageContaining("this server knows versions up to " + NOW);
   }
 
   @Test
   void version_survivesSnapshotAndRestart_andAnOlderServerStopsAtTheSnapshot() {
+    TestClient.open(ensemble, ensemble.leader());
     for (int id = 1; id <= 3; id++) {
       upgrade(id);
     }
-    ensemble.await("the version is raised", () -> versions().equals(List.of(2, 2, 2)));
+    ensemble.await("the version is raised", () -> versions().equals(List.of(NEXT, NEXT, NEXT)));
     TestClient client = TestClient.open(ensemble, ensemble.leader());
     write(client, 2 * SNAPSHOT_ENTRIES);
     ensemble.run(500);
@@ -400,11 +404,11 @@ class DivergenceTest {
     server.crash();
     server.restart();
     ensemble.awaitServing();
-    assertThat(versions()).containsExactly(2, 2, 2);
+    assertThat(versions()).containsExactly(NEXT, NEXT, NEXT);
     assertEqualStates();
 
     server.crash();
-    server.stateMachineVersionMax = 1;
+    server.stateMachineVersionMax = NOW;
     server.restart();
     ensemble.run(100);
     assertThat(server.stops.get(0)).hasMessageContaining("is in force at snapshot");

@@ -46,7 +46,7 @@ final class Ghost {
 
   private final List<Long> digests = new ArrayList<>();
   private final List<Long> committedAt = new ArrayList<>();
-  private final StateMachine shadow = StateMachine.supporting(Machine.VERSION_UPGRADED);
+  private final StateMachine shadow = new StateMachine();
   private final ReferenceModel model = new ReferenceModel();
   private final Operator operator;
 
@@ -360,10 +360,15 @@ final class Ghost {
     digests.add(shadow.digest());
   }
 
+  /** Whether the committed state has more than the four built-in znodes. */
+  boolean hasData() {
+    return shadow.znodeCount() > 4;
+  }
+
   private void apply(Machine leader, long zxid, long timeMillis, Command command) {
     commands.put(zxid, command);
     ReferenceModel.Answer expected = model.apply(zxid, timeMillis, command);
-    if (command.kind() == Command.Kind.RAISE_VERSION) {
+    if (command.kind() == Command.Kind.RAISE_VERSION && !shadow.isNew()) {
       world.marks().hit(Mark.VERSION_RAISED);
     }
     ApplyResult result = shadow.apply(zxid, timeMillis, command);

@@ -76,9 +76,6 @@ final class Machine {
   /** More than any run uses up. */
   private static final long EPOCHS_LEFT = 2_000;
 
-  /** What a server that was upgraded knows; the rules are the same, but for their number. */
-  static final int VERSION_UPGRADED = StateMachine.VERSION + 1;
-
   /** The process finds that its state is wrong. */
   private static final class SelfRebuild extends Error {
     private static final long serialVersionUID = 1L;
@@ -170,7 +167,7 @@ final class Machine {
   private Simulation.Isolation isolation = Simulation.Isolation.NONE;
 
   private long refusedWritesAtStart;
-  private int knownVersion = StateMachine.VERSION;
+  private boolean upgraded;
   private @Nullable Divergence toRebuild;
 
   /** Whether the state was altered, ever: then it may differ until that is found. */
@@ -265,12 +262,15 @@ final class Machine {
     return hardState != null && hardState.membership() != null;
   }
 
+  /** In a run with upgrades, a machine begins with the previous release. */
+  private int knownVersion() {
+    return StateMachine.VERSION - (config.faults().upgrade() && !upgraded ? 1 : 0);
+  }
+
   /** A new machine with an empty disk gets its id, and starts after a while. */
   void replaceByNewOne(long delayNanos) {
     spare = true;
-    if (config.faults().upgrade()) {
-      knownVersion = VERSION_UPGRADED; // the version in force may have been raised
-    }
+    upgraded |= simulation.ghost().hasData(); // the version in force may have been raised
     world.after(0, () -> wipe(0));
     world.after(
         delayNanos,
@@ -410,7 +410,8 @@ final class Machine {
     altered = false;
     differed = false;
     if (config.faults().upgrade() && random.chance(1, 2)) {
-      knownVersion = VERSION_UPGRADED;
+      // An unused ensemble does not wait for an absent member before it raises the version.
+      upgraded |= simulation.ghost().hasData();
     }
     node = null;
     replica = null;
@@ -495,7 +496,7 @@ final class Machine {
             "watch.history.bytes.max", 1 << 20,
             "watch.slice.work", config.sliceWork(),
             "watch.turn.slices", config.turnSlices());
-    Node fresh = new Node(nodeConfig, knownVersion, replica, ports);
+    Node fresh = new Node(nodeConfig, knownVersion(), replica, ports);
     node = fresh;
     fresh.start(found, rebuilt);
     turn();
@@ -1076,7 +1077,7 @@ final class Machine {
       beforeEffect(inLife);
       next(
           () -> {
-            StateMachine state = SnapshotThread.loadNow(storage, meta, knownVersion);
+            StateMachine state = SnapshotThread.loadNow(storage, meta, knownVersion());
             if (state == null) {
               return;
             }

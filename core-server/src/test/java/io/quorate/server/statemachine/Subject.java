@@ -26,17 +26,23 @@ final class Subject {
   ApplyResult last;
 
   Subject() {
-    this(new StateMachine());
+    this(newest(new StateMachine()));
   }
 
   Subject(SessionLimits limits) {
-    this(new StateMachine(limits));
+    this(newest(new StateMachine(limits)));
   }
 
   Subject(StateMachine machine) {
     this.machine = machine;
     session = open();
     attach = session;
+  }
+
+  /** Puts the newest rules in force for an empty state, without an entry. */
+  static StateMachine newest(StateMachine empty) {
+    empty.restore(StateMachine.VERSION, 0, 0);
+    return empty;
   }
 
   static long time(long zxid) {

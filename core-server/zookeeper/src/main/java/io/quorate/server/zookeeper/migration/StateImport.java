@@ -100,7 +100,7 @@ public final class StateImport {
       throw new ImportException("unsupported znodes: " + String.join("; ", problems));
     }
     tree.sessions().forEach(this::addSession);
-    StateMachine built = state.finish(StateMachine.FIRST_VERSION, zxid, nowMillis);
+    StateMachine built = state.finish(StateMachine.VERSION, zxid, nowMillis);
     return new Result(built, remarks(built));
   }
 
