@@ -29,7 +29,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.Timer;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -94,6 +97,7 @@ public abstract class ArchitectureContract {
   private static final String[] THREADS =
       concat(
           SOCKETS,
+          "io.quorate.server.threads",
           "io.quorate.server.node..",
           "io.quorate.server.backup",
           "io.quorate.server.audit",
@@ -323,6 +327,39 @@ public abstract class ArchitectureContract {
                     (JavaAccess<?> access) -> startsThread(access.getTarget())))
             .as("A8: threads are owned by node and the implementations only")
             .because("elsewhere an executor is handed in"));
+  }
+
+  @Test
+  public void a08ServersCreateThreadsAndTimersInOnePackage() {
+    check(
+        noClasses()
+            .that()
+            .resideInAPackage("io.quorate.server..")
+            .and()
+            .resideOutsideOfPackages(
+                "io.quorate.server.threads",
+                "io.quorate.server.embedded..",
+                "io.quorate.server.cli..")
+            .and()
+            .doNotHaveSimpleName("EventLoops") // Netty logs the failures of their tasks
+            .should()
+            .accessTargetWhere(
+                describe(
+                    "creates a thread, or hides the failure of a task in a future",
+                    (JavaAccess<?> access) ->
+                        startsThread(access.getTarget()) || runsUnwatched(access.getTarget())))
+            .as("A8: a server uses Worker and Threads for background work and timers")
+            .because("they log each failure, and a periodic task continues after one"));
+  }
+
+  private static boolean runsUnwatched(AccessTarget target) {
+    JavaClass owner = target.getOwner();
+    String name = target.getName();
+    if (owner.isAssignableTo(ExecutorService.class) || owner.isAssignableTo(Timer.class)) {
+      return name.equals("<init>") || name.startsWith("schedule");
+    }
+    return owner.isAssignableTo(CompletionStage.class)
+        && (name.endsWith("Async") || name.equals("delayedExecutor"));
   }
 
   private static boolean startsThread(AccessTarget target) {

@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.CodecException;
 import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
@@ -115,6 +116,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
                   .answer(
                       new WebConsole.Request(
                           method, uri.rawPath(), parameters, headers, body, identities))
+                  .exceptionally(failure -> failed(context, failure))
                   .thenAccept(page -> answer(context, page));
         };
     if (authorization == null) {
@@ -195,6 +197,12 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
   }
 
+  private static Page failed(ChannelHandlerContext context, Throwable cause) {
+    LOG.warn("The admin port cannot answer {}.", context.channel().remoteAddress(), cause);
+    return new Page(
+        500, AdminPages.TEXT, "This request has failed. The log of the server says why.\n");
+  }
+
   private static Page unauthorized(String reason) {
     return new Page(401, AdminPages.TEXT, reason + "\n");
   }
@@ -241,9 +249,11 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    if (!(cause instanceof IOException)) {
-      LOG.warn("admin port: cannot answer {}", context.channel().remoteAddress(), cause);
+    if (cause instanceof IOException || cause instanceof CodecException) {
+      LOG.debug("admin port: closed {}: {}", context.channel().remoteAddress(), cause.toString());
+      Unwatched.close(context.channel());
+    } else {
+      answer(context, failed(context, cause));
     }
-    Unwatched.close(context.channel());
   }
 }

@@ -13,6 +13,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.quorate.data.Identity;
+import io.quorate.server.threads.Threads;
 import io.quorate.server.transport.PendingConnections;
 import io.quorate.server.transport.Unwatched;
 import java.io.IOException;
@@ -58,10 +59,9 @@ final class BackupPage {
       return;
     }
     limited.remove(channel);
-    Thread thread =
-        new Thread(() -> transfer(channel, client), Thread.currentThread().getName() + "-backup");
-    thread.setDaemon(true);
-    thread.start();
+    var unused =
+        Threads.start(
+            Thread.currentThread().getName() + "-backup", () -> transfer(channel, client));
   }
 
   private void transfer(Channel channel, List<Identity> client) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.protocol.LogLimit;
 import io.quorate.server.config.AuditConfig;
+import io.quorate.server.threads.Worker;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -16,11 +17,10 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 final class AuditFile implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);
 
-  private static final long INTERVAL_MILLIS = 50;
+  private static final Duration INTERVAL = Duration.ofMillis(50);
   private static final int BATCH_CHARS = 64 << 10;
 
   /** The end of a file in which the last line is sought. */
@@ -43,7 +43,7 @@ final class AuditFile implements AutoCloseable {
 
   private final Path file;
   private final AuditConfig config;
-  private final ScheduledExecutorService thread;
+  private final Worker thread;
   private final AuditLine.Position last;
 
   private final Journal journal;
@@ -51,6 +51,10 @@ final class AuditFile implements AutoCloseable {
 
   // Confined to the thread.
   private long lost;
+
+  /** The entries of the journal that were written or counted as lost. */
+  private long settled;
+
   private AuditLine.Position newest;
   private final LogLimit logLimit = new LogLimit(1, TimeUnit.MINUTES.toNanos(1));
 
@@ -76,16 +80,8 @@ final class AuditFile implements AutoCloseable {
           new IOException("audit.file " + file + " cannot be written: " + e, e));
     }
     newest = last;
-    thread =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread writer = new Thread(task, threadName);
-              writer.setDaemon(true);
-              return writer;
-            });
-    var unused =
-        thread.scheduleWithFixedDelay(
-            this::writeWaiting, INTERVAL_MILLIS, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+    thread = new Worker(threadName);
+    thread.every(INTERVAL, this::writeWaiting);
   }
 
   /** Returns the position of the last line from before this start. */
@@ -111,6 +107,8 @@ final class AuditFile implements AutoCloseable {
   }
 
   private void writeWaiting() {
+    // A failed run may have taken entries without writing them.
+    lose(journal.takenCount() - settled);
     Journal.Unread unread;
     do {
       unread = journal.takeAudited();
@@ -121,6 +119,7 @@ final class AuditFile implements AutoCloseable {
 
   private void lose(long lines) {
     lost += lines;
+    settled += lines;
     lostInAll.addAndGet(lines);
   }
 
@@ -135,6 +134,7 @@ final class AuditFile implements AutoCloseable {
             || i == entries.size() - 1) {
           append(batch.toString());
           batch.setLength(0);
+          settled += i + 1 - written;
           written = i + 1;
         }
       }
@@ -153,7 +153,8 @@ final class AuditFile implements AutoCloseable {
 
   private void writeGap() throws IOException {
     if (lost > 0) {
-      String detail = lost + " lines were lost, because the disk was too slow or full";
+      String detail =
+          lost + " lines were lost, because the disk was too slow or full, or after an error";
       append(
           AuditLine.of(
               JournalEntry.ofEnsemble(
@@ -207,11 +208,8 @@ final class AuditFile implements AutoCloseable {
   @Override
   public void close() {
     thread.execute(this::writeWaiting);
-    thread.shutdown();
-    try {
-      thread.awaitTermination(2, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (!thread.finish(Duration.ofSeconds(2))) {
+      LOG.error("The audit log loses lines, because the server stops before {} is written.", file);
     }
   }
 }

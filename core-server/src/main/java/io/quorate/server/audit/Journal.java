@@ -107,6 +107,11 @@ public final class Journal {
     return records;
   }
 
+  /** Returns how many entries {@link #takeAudited} has taken, including the lost ones. */
+  synchronized long takenCount() {
+    return taken;
+  }
+
   /** Returns the next entries for the audit log. */
   Unread takeAudited() {
     long read;

@@ -30,7 +30,7 @@ public record JournalEntry(
     String result,
     String detail,
     @Nullable Change change) {
-  /** The operation of an entry that stands for missing entries. */
+  /** The operation of an entry that stands for missing entries. Its detail has the reason. */
   public static final String GAP = "gap";
 
   /** The operation of the first entry of a new leader. */

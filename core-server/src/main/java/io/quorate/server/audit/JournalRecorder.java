@@ -26,6 +26,7 @@ import io.quorate.server.statemachine.Command;
 import io.quorate.server.statemachine.OldZnode;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.status.NodeObserver;
+import io.quorate.server.threads.Guard;
 import io.quorate.server.tree.ZnodeChange;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -33,6 +34,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +63,11 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
   private volatile Position lastAudited;
 
   private volatile @Nullable JournalEntry lastElection;
+
+  private final AtomicLong missedEvents = new AtomicLong();
+
+  /** For the events that do not come through the node. */
+  private final Guard guard = new Guard("the audit log");
 
   // Confined to the node thread.
   private Position lastRecorded = Position.START;
@@ -101,7 +108,18 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
 
   /** Returns the number of lines that the audit log has lost since the start. Thread-safe. */
   public long lostLines() {
-    return file == null ? 0 : file.lostLines();
+    return file == null ? 0 : file.lostLines() + missedEvents.get();
+  }
+
+  /** Records a gap, because the event may have had lines. */
+  @Override
+  public void missedEvent() {
+    missedEvents.incrementAndGet();
+    Position at = file == null ? lastRecorded : lastAudited;
+    String detail = "an operation could not be recorded; the log of the server has the error";
+    journal.add(
+        JournalEntry.ofEnsemble(at.timeMillis(), at.zxid(), JournalEntry.GAP, detail),
+        file != null);
   }
 
   // ---- from the replicated log
@@ -302,17 +320,24 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
 
   /** A client has failed to prove these identities. Thread-safe. */
   public void loginFailed(List<Identity> claimed, String reason) {
-    recordLocal(new Caller(0, claimed), "login", "", name(ErrorCode.AUTH_FAILED), reason);
+    recordGuarded(claimed, "login", name(ErrorCode.AUTH_FAILED), reason);
   }
 
   /** The server begins to send a backup of this zxid. Thread-safe. */
   public void backupBegun(List<Identity> client, long zxid) {
-    recordLocal(new Caller(0, client), "backup", "", OK, "the state at " + Zxid.format(zxid));
+    recordGuarded(client, "backup", OK, "the state at " + Zxid.format(zxid));
   }
 
   /** A client without the role operator has asked for a backup. Thread-safe. */
   public void backupDenied(List<Identity> client) {
-    recordLocal(new Caller(0, client), "backup", "", name(ErrorCode.NO_AUTH), "");
+    recordGuarded(client, "backup", name(ErrorCode.NO_AUTH), "");
+  }
+
+  private void recordGuarded(
+      List<Identity> client, String operation, String result, String detail) {
+    if (!guard.run(() -> recordLocal(new Caller(0, client), operation, "", result, detail))) {
+      guard.run(this::missedEvent);
+    }
   }
 
   private void recordLocal(

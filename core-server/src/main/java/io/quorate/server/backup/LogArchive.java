@@ -8,10 +8,10 @@ import io.quorate.server.status.NodeObserver;
 import io.quorate.server.storage.StorageException;
 import io.quorate.server.storage.file.ArchiveWriter;
 import io.quorate.server.storage.file.StorageOptions;
+import io.quorate.server.threads.Worker;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,16 +24,16 @@ import org.slf4j.LoggerFactory;
 public final class LogArchive implements NodeObserver, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogArchive.class);
 
-  private static final long INTERVAL_MILLIS = 250;
+  private static final Duration INTERVAL = Duration.ofMillis(250);
 
   /** Each new attempt reads whole segments. */
   private static final long BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /** An archive on a file server can hang, which must not prevent a restart. */
-  private static final long CLOSE_MILLIS_MAX = 2_000;
+  private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
 
   private final ServerConfig config;
-  private final ScheduledExecutorService thread;
+  private final Worker thread;
   private final LogLimit failures = new LogLimit(1, TimeUnit.MINUTES.toNanos(1));
 
   /** The newest entry that the server has applied. */
@@ -48,17 +48,9 @@ public final class LogArchive implements NodeObserver, AutoCloseable {
 
   public LogArchive(ServerConfig config) {
     this.config = config;
-    String name = "quorate-" + config.serverId() + "-archive";
-    thread =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread daemon = new Thread(task, name);
-              daemon.setDaemon(true);
-              return daemon;
-            });
+    thread = new Worker("quorate-" + config.serverId() + "-archive");
     if (isOn()) {
-      var unused =
-          thread.scheduleWithFixedDelay(this::tick, 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+      thread.every(INTERVAL, this::tick);
     }
   }
 
@@ -138,16 +130,11 @@ public final class LogArchive implements NodeObserver, AutoCloseable {
       thread.execute(this::catchUp);
       thread.execute(this::closeWriter);
     }
-    thread.shutdown();
-    try {
-      if (!thread.awaitTermination(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
-        LOG.warn(
-            "The log archive falls behind: the server stops before the archive is complete;"
-                + " server={}",
-            config.serverId());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (!thread.finish(CLOSE_MAX)) {
+      LOG.warn(
+          "The log archive falls behind: the server stops before the archive is complete;"
+              + " server={}",
+          config.serverId());
     }
   }
 }

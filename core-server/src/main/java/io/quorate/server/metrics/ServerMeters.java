@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.search.Search;
+import io.quorate.server.threads.Guard;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -38,6 +39,25 @@ public final class ServerMeters {
 
   private final MeterRegistry registry;
   private final Tags server;
+  private final Guard guard = new Guard("a meter");
+
+  /** The transports count on the node thread, where an exception would stop the server. */
+  private record GuardedCounter(Counter counter, Guard guard) implements Counter {
+    @Override
+    public void increment(double amount) {
+      guard.run(() -> counter.increment(amount));
+    }
+
+    @Override
+    public double count() {
+      return counter.count();
+    }
+
+    @Override
+    public Id getId() {
+      return counter.getId();
+    }
+  }
 
   public ServerMeters(MeterRegistry registry, int serverId) {
     this.registry = registry;
@@ -61,16 +81,20 @@ public final class ServerMeters {
   }
 
   public Counter counter(String name, String description, String... tags) {
-    return Counter.builder(name).description(description).tags(server.and(tags)).register(registry);
+    return new GuardedCounter(
+        Counter.builder(name).description(description).tags(server.and(tags)).register(registry),
+        guard);
   }
 
   /** A counter of bytes. */
   public Counter bytes(String name, String description) {
-    return Counter.builder(name)
-        .description(description)
-        .baseUnit("bytes")
-        .tags(server)
-        .register(registry);
+    return new GuardedCounter(
+        Counter.builder(name)
+            .description(description)
+            .baseUnit("bytes")
+            .tags(server)
+            .register(registry),
+        guard);
   }
 
   DistributionSummary summary(String name, String description) {

@@ -3,6 +3,7 @@ package io.quorate.server.node;
 import io.quorate.server.base.FaultHandler;
 import io.quorate.server.replication.Effect;
 import io.quorate.server.replication.Input;
+import io.quorate.server.threads.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -45,7 +46,7 @@ public final class LogThread implements StoragePort, AutoCloseable {
   }
 
   public void start() {
-    running = CompletableFuture.runAsync(this::run, run -> new Thread(run, name).start());
+    running = Threads.start(name, this::run);
   }
 
   @Override

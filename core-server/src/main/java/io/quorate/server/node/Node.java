@@ -269,6 +269,11 @@ public final class Node {
     requests.sync(() -> !result.isDone(), () -> snapshots.backUp(result));
   }
 
+  /** Runs a reader of the state now, or as soon as no command is applied in part. */
+  public void betweenCommands(Runnable reader) {
+    server.betweenCommands(reader);
+  }
+
   /** Whether that session is open in the state of this node. */
   public boolean isSessionOpen(long sessionId) {
     return !server.isLoading() && server.state().session(sessionId) != null;

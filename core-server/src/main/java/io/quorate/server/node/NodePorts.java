@@ -4,8 +4,7 @@ import io.quorate.server.base.FaultHandler;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.base.RandomSource;
 import io.quorate.server.peer.PeerTransport;
-import io.quorate.server.status.NodeObserver;
-import java.util.List;
+import io.quorate.server.status.Observers;
 
 /**
  * Everything that a node uses outside of itself.
@@ -23,4 +22,4 @@ public record NodePorts(
     RandomSource secrets,
     RandomSource jitter,
     FaultHandler faults,
-    List<NodeObserver> observers) {}
+    Observers observers) {}

@@ -19,7 +19,9 @@ import io.quorate.server.request.ServerView;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.status.NodeStatus;
+import io.quorate.server.status.Observers;
 import io.quorate.server.storage.Storage;
+import io.quorate.server.threads.Threads;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -43,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * more.
  */
 public final class NodeRunner implements PeerInbox, ClientInbox, AutoCloseable {
-  private static final long TICK_MILLIS = 10;
+  private static final Duration TICK = Duration.ofMillis(10);
 
   private final ScheduledExecutorService loop;
   private final ServerConfig config;
@@ -54,7 +56,7 @@ public final class NodeRunner implements PeerInbox, ClientInbox, AutoCloseable {
   private final NodeClock clock;
   private final RandomSource random;
   private final FaultHandler faults;
-  private final List<NodeObserver> observers;
+  private final Observers observers;
 
   /** Null before {@link #start}. Volatile for {@link #status}. */
   private volatile @Nullable Node node;
@@ -102,11 +104,11 @@ public final class NodeRunner implements PeerInbox, ClientInbox, AutoCloseable {
     this.clock = clock;
     this.random = random;
     this.faults = faults;
-    this.observers = observers;
     int id = config.serverId();
+    this.observers = new GuardedObservers(id, observers);
     replica = new Replica(replicaConfig, random);
     // The disk does not follow a clock that a test moves.
-    worker = new StorageWorker(storage, new RealClock(), observers);
+    worker = new StorageWorker(storage, new RealClock(), this.observers);
     logThread =
         new LogThread(
             id, worker, done -> post(owned -> owned.storageDone(done)), this::storageFailed);
@@ -118,7 +120,7 @@ public final class NodeRunner implements PeerInbox, ClientInbox, AutoCloseable {
             this::post,
             clock,
             this::storageFailed,
-            observers);
+            this.observers);
   }
 
   /**
@@ -146,9 +148,7 @@ public final class NodeRunner implements PeerInbox, ClientInbox, AutoCloseable {
           call(owned -> owned.start(recovered, rebuilt));
           // Only now, so that the state is loaded first.
           snapshotThread.verifyFound();
-          ticks =
-              loop.scheduleWithFixedDelay(
-                  () -> call(Node::tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+          ticks = Threads.every(loop, TICK, () -> call(Node::tick));
         });
   }
 
@@ -233,7 +233,7 @@ public final class NodeRunner implements PeerInbox, ClientInbox, AutoCloseable {
   private void endTurnSoon() {
     if (endOfTurn == null) {
       // Unlike execute(), this lets the loop read its sockets first.
-      endOfTurn = loop.schedule(this::endTurn, 0, TimeUnit.NANOSECONDS);
+      endOfTurn = Threads.after(loop, Duration.ZERO, this::endTurn);
     }
   }
 

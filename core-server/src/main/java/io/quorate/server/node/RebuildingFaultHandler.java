@@ -2,6 +2,7 @@ package io.quorate.server.node;
 
 import io.quorate.server.base.FaultHandler;
 import io.quorate.server.divergence.Divergence;
+import io.quorate.server.threads.Threads;
 import java.util.function.Consumer;
 
 /**
@@ -25,7 +26,8 @@ public final class RebuildingFaultHandler implements FaultHandler {
   @Override
   public void fatal(String where, Throwable cause) {
     if (cause instanceof DivergedException diverged) {
-      new Thread(() -> run(diverged.divergence()), "quorate-" + nodeId + "-rebuild").start();
+      var unused =
+          Threads.start("quorate-" + nodeId + "-rebuild", () -> run(diverged.divergence()));
     } else {
       next.fatal(where, cause);
     }

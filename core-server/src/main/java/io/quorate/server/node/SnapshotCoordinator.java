@@ -8,8 +8,7 @@ import io.quorate.server.replication.Replica;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.statemachine.StateView;
-import io.quorate.server.status.NodeObserver;
-import java.util.List;
+import io.quorate.server.status.Observers;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +33,7 @@ final class SnapshotCoordinator {
   private final SnapshotPort port;
   private final RandomSource jitter;
   private final DiskGauge disk;
-  private final List<NodeObserver> observers;
+  private final Observers observers;
 
   private final BackupRequest backup = new BackupRequest();
 
@@ -58,7 +57,7 @@ final class SnapshotCoordinator {
       SnapshotPort port,
       RandomSource jitter,
       DiskGauge disk,
-      List<NodeObserver> observers) {
+      Observers observers) {
     this.disk = disk;
     this.observers = observers;
     this.config = config;

@@ -7,15 +7,12 @@ import io.quorate.server.codec.SnapshotLoader;
 import io.quorate.server.replication.SnapshotMeta;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.statemachine.StateView;
-import io.quorate.server.status.NodeObserver;
+import io.quorate.server.status.Observers;
 import io.quorate.server.storage.Storage;
 import io.quorate.server.storage.StorageException;
+import io.quorate.server.threads.Worker;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +23,9 @@ public final class SnapshotThread implements SnapshotPort, AutoCloseable {
   private final FaultHandler faults;
   private final SnapshotPacer pacer;
   private final NodeClock clock;
-  private final List<NodeObserver> observers;
+  private final Observers observers;
   private final String name;
-  private final ExecutorService executor;
+  private final Worker executor;
 
   /** Ends the work in hand early. */
   private volatile boolean closing;
@@ -45,7 +42,7 @@ public final class SnapshotThread implements SnapshotPort, AutoCloseable {
       Consumer<Consumer<Node>> node,
       NodeClock clock,
       FaultHandler faults,
-      List<NodeObserver> observers) {
+      Observers observers) {
     this.clock = clock;
     this.observers = observers;
     pacer = new SnapshotPacer(bytesPerSecondMax, clock);
@@ -53,7 +50,7 @@ public final class SnapshotThread implements SnapshotPort, AutoCloseable {
     this.node = node;
     this.faults = faults;
     name = "quorate-" + nodeId + "-snapshot";
-    executor = Executors.newSingleThreadExecutor(task -> new Thread(task, name));
+    executor = new Worker(name);
   }
 
   @Override
@@ -200,7 +197,7 @@ public final class SnapshotThread implements SnapshotPort, AutoCloseable {
   public void close() {
     closing = true;
     pacer.hurry();
-    CompletableFuture.runAsync(() -> {}, executor).join();
-    executor.shutdown();
+    executor.call(() -> true).join();
+    executor.close();
   }
 }

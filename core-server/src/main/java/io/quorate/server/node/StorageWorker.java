@@ -8,7 +8,7 @@ import io.quorate.server.replication.HardState;
 import io.quorate.server.replication.Input;
 import io.quorate.server.replication.LogEntry;
 import io.quorate.server.replication.Recovered;
-import io.quorate.server.status.NodeObserver;
+import io.quorate.server.status.Observers;
 import io.quorate.server.storage.Storage;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +27,7 @@ public final class StorageWorker {
 
   private final Storage storage;
   private final NodeClock clock;
-  private final List<NodeObserver> observers;
+  private final Observers observers;
 
   /** Completions of entries that are appended, but not synced. */
   private final List<Input> unsynced = new ArrayList<>();
@@ -42,7 +42,7 @@ public final class StorageWorker {
    * @param clock measures the operations
    * @param observers told of each operation, on the thread of this worker
    */
-  public StorageWorker(Storage storage, NodeClock clock, List<NodeObserver> observers) {
+  public StorageWorker(Storage storage, NodeClock clock, Observers observers) {
     this.storage = storage;
     this.clock = clock;
     this.observers = observers;

@@ -2,7 +2,7 @@ package io.quorate.server.request;
 
 import io.quorate.data.ErrorCode;
 import io.quorate.protocol.message.ServerMessage;
-import io.quorate.server.status.NodeObserver;
+import io.quorate.server.status.Observers;
 import io.quorate.server.watch.WatchRegistry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ final class Connections {
   private static final int FLUSHED_MAX = 128;
 
   private final WatchRegistry watches;
-  private final List<NodeObserver> observers;
+  private final Observers observers;
   private final TreeMap<Long, ClientState> byConnection = new TreeMap<>();
   private final Map<Long, ClientState> bySession = new HashMap<>();
 
@@ -43,7 +43,7 @@ final class Connections {
   /** A connection to close after its client was told why. */
   private record Leaving(ClientState connection, ErrorCode code, String reason) {}
 
-  Connections(WatchRegistry watches, List<NodeObserver> observers) {
+  Connections(WatchRegistry watches, Observers observers) {
     this.watches = watches;
     this.observers = observers;
   }

@@ -2,7 +2,7 @@ package io.quorate.server.request;
 
 import io.quorate.data.ErrorCode;
 import io.quorate.protocol.message.ServerMessage;
-import io.quorate.server.status.NodeObserver;
+import io.quorate.server.status.Observers;
 import io.quorate.server.tree.ZnodeChange;
 import io.quorate.server.watch.WatchRegistry;
 import java.util.List;
@@ -15,14 +15,14 @@ import java.util.List;
 final class FanOut {
   private final Connections connections;
   private final WatchRegistry watches;
-  private final List<NodeObserver> observers;
+  private final Observers observers;
 
   /** Of the entry whose events are sent. */
   private long zxid;
 
   private boolean open;
 
-  FanOut(Connections connections, WatchRegistry watches, List<NodeObserver> observers) {
+  FanOut(Connections connections, WatchRegistry watches, Observers observers) {
     this.connections = connections;
     this.watches = watches;
     this.observers = observers;

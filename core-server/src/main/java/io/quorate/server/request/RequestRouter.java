@@ -12,7 +12,7 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Caller;
 import io.quorate.server.statemachine.Command;
-import io.quorate.server.status.NodeObserver;
+import io.quorate.server.status.Observers;
 import io.quorate.server.status.ServerState;
 import io.quorate.server.status.Shortage;
 import io.quorate.server.watch.ChangeHistory;
@@ -44,7 +44,7 @@ public final class RequestRouter {
   private final Proposals proposals;
   private final NodeClock clock;
   private final ClientConfig limits;
-  private final List<NodeObserver> observers;
+  private final Observers observers;
   private final WatchRegistry watches;
   private final Connections connections;
   private final FanOut fanOut;
@@ -91,7 +91,7 @@ public final class RequestRouter {
       Proposals proposals,
       RandomSource secrets,
       NodeClock clock,
-      List<NodeObserver> observers) {
+      Observers observers) {
     this.config = config;
     this.server = server;
     this.proposals = proposals;

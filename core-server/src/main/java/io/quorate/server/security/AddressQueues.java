@@ -3,14 +3,12 @@ package io.quorate.server.security;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorate.server.threads.Worker;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Its threads start when they are needed and end when they are idle. Thread-safe.
  */
 final class AddressQueues {
-  private final ScheduledThreadPoolExecutor threads;
+  private final Worker threads;
 
   /** The waiting tasks of each address that is being served or pauses. Guarded by this. */
   private final Map<String, Set<Task>> queues = new HashMap<>();
@@ -45,10 +43,7 @@ final class AddressQueues {
   }
 
   AddressQueues(String threadName, int threadCount) {
-    threads =
-        new ScheduledThreadPoolExecutor(threadCount, new DefaultThreadFactory(threadName, true));
-    threads.setKeepAliveTime(5, TimeUnit.SECONDS);
-    threads.allowCoreThreadTimeOut(true);
+    threads = new Worker(threadName, threadCount);
   }
 
   /**
@@ -73,7 +68,7 @@ final class AddressQueues {
   }
 
   private void serveAfter(Duration pause, String address) {
-    var unused = threads.schedule(() -> serve(address), pause.toNanos(), TimeUnit.NANOSECONDS);
+    threads.after(pause, () -> serve(address));
   }
 
   private void serve(String address) {

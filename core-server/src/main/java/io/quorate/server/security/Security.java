@@ -1,10 +1,10 @@
 package io.quorate.server.security;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.data.Identity;
 import io.quorate.server.config.Need;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.TlsConfig;
+import io.quorate.server.threads.Worker;
 import io.quorate.tls.Certificates;
 import io.quorate.tls.Reloadable;
 import io.quorate.tls.TlsFiles;
@@ -14,9 +14,6 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,7 +38,7 @@ public final class Security implements AutoCloseable {
   /** Ports with the same files share their certificates. */
   private final Map<TlsFiles, Reloadable<Certificates>> certificates = new HashMap<>();
 
-  private final ScheduledExecutorService reloader;
+  private final Worker reloader;
 
   /** When each certificate caused its last warning. Confined to the reloader. */
   private final Map<X509Certificate, Instant> warned = new HashMap<>();
@@ -76,11 +73,9 @@ public final class Security implements AutoCloseable {
     peerTls =
         new TlsPort(
             tls.peerMode(), load(tls.peerFiles()), Need.REQUIRED, tls, thread + "-peer-tls");
-    reloader =
-        Executors.newSingleThreadScheduledExecutor(
-            new DefaultThreadFactory(thread + "-certificates", true));
+    reloader = new Worker(thread + "-certificates");
     if (!certificates.isEmpty()) {
-      var unused = reloader.scheduleWithFixedDelay(this::reload, 0, 1, TimeUnit.SECONDS);
+      reloader.every(Duration.ofSeconds(1), this::reload);
     }
   }
 
@@ -146,6 +141,6 @@ public final class Security implements AutoCloseable {
 
   @Override
   public void close() {
-    reloader.shutdown();
+    reloader.finish(Duration.ZERO);
   }
 }

@@ -122,4 +122,7 @@ public interface NodeObserver {
    * @param urgent whether an operator should act
    */
   default void notice(String text, boolean urgent) {}
+
+  /** A method of this observer has thrown an exception. Called on the same thread. */
+  default void missedEvent() {}
 }

@@ -9,6 +9,7 @@ import io.quorate.server.replication.Replica;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.replication.ReplicaStatus.Role;
 import io.quorate.server.statemachine.StateMachine;
+import java.util.ArrayDeque;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,10 @@ public final class ServerState {
   private long loadingZxid;
 
   private boolean applying;
+
+  /** Wait for the end of the command that is applied in part. */
+  private final ArrayDeque<Runnable> readers = new ArrayDeque<>();
+
   private long digest;
   private boolean trusted = true;
   private long alarmZxid = Zxid.NONE;
@@ -163,9 +168,22 @@ public final class ServerState {
     applying = inPart;
   }
 
+  /** Runs a reader of the state now, or as soon as no command is applied in part. */
+  public void betweenCommands(Runnable reader) {
+    readers.add(reader);
+    runReaders();
+  }
+
+  private void runReaders() {
+    while (!applying && !readers.isEmpty()) {
+      readers.remove().run();
+    }
+  }
+
   /** An entry was applied completely. */
   public void applied(long digestAfter) {
     digest = digestAfter;
+    runReaders();
   }
 
   /** The state is replaced by that of a snapshot; {@link #loaded} follows. */
@@ -173,6 +191,7 @@ public final class ServerState {
     state = null;
     applying = false;
     loadingZxid = snapshotZxid;
+    runReaders();
   }
 
   public void loaded(StateMachine loaded) {

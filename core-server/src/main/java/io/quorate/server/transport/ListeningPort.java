@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Opens ports.
@@ -39,11 +40,7 @@ public final class ListeningPort {
     ChannelFuture bound = bind(bootstrap, host, port);
     while (isInUse(bound)
         && System.nanoTime() - begin < TimeUnit.MILLISECONDS.toNanos(WAIT_MILLIS_MAX)) {
-      bootstrap
-          .config()
-          .group()
-          .schedule(() -> {}, PAUSE_MILLIS, TimeUnit.MILLISECONDS)
-          .awaitUninterruptibly(WAIT_MILLIS_MAX);
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
       bound = bind(bootstrap, host, port);
     }
     if (!bound.isSuccess()) {

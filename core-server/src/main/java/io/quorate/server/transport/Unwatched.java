@@ -5,9 +5,9 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.concurrent.ScheduledFuture;
+import io.quorate.server.threads.Threads;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ScheduledFuture;
 
 /** Calls on a channel whose future is not needed. The pipeline gets the exception of a failure. */
 public final class Unwatched {
@@ -29,8 +29,7 @@ public final class Unwatched {
 
   /** Runs a task on the channel's loop after a delay, unless the channel closes before. */
   public static void after(Channel channel, Duration delay, Runnable task) {
-    ScheduledFuture<?> timer =
-        channel.eventLoop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+    ScheduledFuture<?> timer = Threads.after(channel.eventLoop(), delay, task);
     channel.closeFuture().addListener(closed -> timer.cancel(false));
   }
 
@@ -39,13 +38,15 @@ public final class Unwatched {
    * exception goes to the pipeline.
    */
   public static void later(Channel channel, Runnable task) {
-    channel
-        .eventLoop()
-        .schedule(task, 0, TimeUnit.NANOSECONDS)
-        .addListener(
-            done -> {
-              if (!done.isSuccess()) {
-                channel.pipeline().fireExceptionCaught(done.cause());
+    var unused =
+        Threads.after(
+            channel.eventLoop(),
+            Duration.ZERO,
+            () -> {
+              try {
+                task.run();
+              } catch (Throwable e) { // thread top: the handler of the connection decides
+                channel.pipeline().fireExceptionCaught(e);
               }
             });
   }

@@ -113,6 +113,36 @@ class AdminServerTest {
   }
 
   @Test
+  void pageThatFails_isAnsweredWithAnError() throws IOException {
+    InetSocketAddress address =
+        start(
+            AdminServer.Options.of(LOOPBACK, 0),
+            () -> {
+              throw new IllegalStateException("broken meters");
+            });
+    servers
+        .get(0)
+        .serve(
+            new WebConsole() {
+              @Override
+              public CompletableFuture<Page> answer(Request request) {
+                return CompletableFuture.failedFuture(new IllegalStateException("broken console"));
+              }
+
+              @Override
+              public CompletableFuture<byte[]> answerPeer(byte[] question) {
+                return new CompletableFuture<>();
+              }
+
+              @Override
+              public void close() {}
+            });
+
+    assertThat(get(address, "/console/api/overview")).startsWith("HTTP/1.1 500 ");
+    assertThat(get(address, "/metrics")).startsWith("HTTP/1.1 500 ");
+  }
+
+  @Test
   void head_getsTheHeadersOnly() throws IOException {
     String answer = exchange(start(), "HEAD /live HTTP/1.1\r\nHost: x\r\n\r\n");
     assertThat(answer).startsWith("HTTP/1.1 200 ").contains("content-length: 5");

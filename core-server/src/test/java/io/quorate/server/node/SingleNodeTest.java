@@ -740,6 +740,30 @@ class SingleNodeTest {
     assertThat(server.status().watches()).isZero();
   }
 
+  @Test
+  void consoleThatAsksDuringALongCommand_readsTheStateAfterIt() {
+    startWith("watch.slice.work", 10, "watch.turn.slices", 1);
+    TestClient owner = open();
+    List<WriteOp> creates = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      creates.add(TestClient.createEphemeral("/e" + i));
+    }
+    long without = server.status().znodes();
+    owner.write(new WriteOp.Multi(creates));
+    ensemble.settle();
+
+    owner.post(new ClientMessage.CloseSession(owner.nextXid()));
+    Node node = server.node();
+    List<Long> seen = new ArrayList<>();
+    while (server.status().znodes() > without) {
+      server.turn();
+      node.betweenCommands(() -> seen.add(node.requests().view().state().znodeCount()));
+    }
+    ensemble.settle();
+
+    assertThat(seen).hasSizeGreaterThan(5).isSubsetOf(without + 100, without);
+  }
+
   /** More ephemerals than are deleted in one turn: nobody sees some of them gone. */
   @Test
   void sessionWithManyEphemerals_endsInManyTurns_andAtOneZxid() {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class StorageWorkerTest {
   private final MemoryStorage storage = new MemoryStorage(new MemoryStorage.Shelf());
-  private final StorageWorker worker = new StorageWorker(storage, new RealClock(), List.of());
+  private final StorageWorker worker = new StorageWorker(storage, new RealClock(), event -> {});
 
   private static List<LogEntry> entries(int count) {
     List<LogEntry> entries = new ArrayList<>();

@@ -67,7 +67,7 @@ final class TestServer {
     SplittableRandom seeded = new SplittableRandom(4711 + id);
     random = seeded::nextLong;
     storage = new MemoryStorage(ensemble.shelf);
-    worker = new StorageWorker(storage, ensemble.clock(), List.of());
+    worker = new StorageWorker(storage, ensemble.clock(), event -> {});
   }
 
   void start() {
@@ -84,7 +84,7 @@ final class TestServer {
             random,
             () -> 0, // a snapshot comes after exactly as many entries as configured
             this::onFault,
-            List.of(new Observer()));
+            List.of(new Observer())::forEach);
     Replica replica = new Replica(ReplicaConfig.defaults(id, ensemble.membership), random);
     node = new Node(ensemble.config.with("server.id", id), stateMachineVersionMax, replica, ports);
     Recovered recovered = worker.recover(rebuilt, random);
@@ -109,7 +109,7 @@ final class TestServer {
     storageWork.clear();
     snapshotWork.clear();
     storage.crash();
-    worker = new StorageWorker(storage, ensemble.clock(), List.of());
+    worker = new StorageWorker(storage, ensemble.clock(), event -> {});
     diskHeld = false;
     ensemble.disconnectAll(id);
   }

@@ -48,7 +48,7 @@ class ThreadHandOverTest {
       thread =
           new LogThread(
               1,
-              new StorageWorker(storage, new RealClock(), List.of()),
+              new StorageWorker(storage, new RealClock(), event -> {}),
               completed::addAll,
               (where, cause) -> faults.add(cause));
       thread.start();

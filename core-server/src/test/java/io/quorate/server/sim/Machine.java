@@ -435,7 +435,7 @@ final class Machine {
                 false),
             text -> world.note("n" + id + " storage: " + text));
     storage = new ObservedStorage(real, this);
-    worker = new StorageWorker(storage, clock, List.of());
+    worker = new StorageWorker(storage, clock, event -> {});
     if (deathsToCome > 0) {
       deathsToCome--;
       downTimeAfterDeath = random.between(1, 50) * MILLI;
@@ -478,7 +478,7 @@ final class Machine {
               }
               throw new SelfEnd(where + ": " + cause.getMessage());
             },
-            List.of(new Observer()));
+            List.of(new Observer())::forEach);
     ServerConfig nodeConfig =
         ServerConfig.of(
             "server.id", id,

@@ -126,7 +126,7 @@ final class TinyServer {
 
   private Storage open() {
     Storage storage = new FileStorage(disk, id, OPTIONS, text -> {});
-    worker = new StorageWorker(storage, new RealClock(), List.of());
+    worker = new StorageWorker(storage, new RealClock(), event -> {});
     return storage;
   }
 

@@ -3,17 +3,15 @@ package io.quorate.server.console;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.admin.Page;
 import io.quorate.server.admin.WebConsole;
+import io.quorate.server.threads.Worker;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,12 +26,12 @@ public final class Console implements WebConsole {
   private static final int PAUSE_FACTOR = 50;
 
   private final QuorateServer server;
-  private final ExecutorService browsers;
+  private final Worker browsers;
 
   /** A separate pool, or two consoles could each wait for the answer of the other. */
-  private final ExecutorService peers;
+  private final Worker peers;
 
-  private final ScheduledExecutorService sampler;
+  private final Worker sampler;
   private final Reports reports;
   private final Api api;
 
@@ -48,16 +46,15 @@ public final class Console implements WebConsole {
 
   private Console(QuorateServer server) {
     this.server = server;
-    browsers = pool(2);
-    peers = pool(1);
-    sampler = Executors.newSingleThreadScheduledExecutor(this::newThread);
+    String name = "quorate-" + server.id() + "-console";
+    browsers = new Worker(name, 2);
+    peers = new Worker(name);
+    sampler = new Worker(name);
     LocalNode node = new LocalNode(server);
     Vitals vitals = new Vitals(server.options().meters());
     reports = new Reports(server, node, vitals);
     api = new Api(server, node, reports);
-    var unused =
-        sampler.scheduleWithFixedDelay(
-            vitals::sample, 0, Vitals.INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+    sampler.every(Duration.ofMillis(Vitals.INTERVAL_MILLIS), vitals::sample);
   }
 
   /** Serves the console on the admin port of a server, until the server is closed. */
@@ -65,20 +62,11 @@ public final class Console implements WebConsole {
     server.serve(new Console(server));
   }
 
-  private ExecutorService pool(int threads) {
-    return new ThreadPoolExecutor(
-        threads,
-        threads,
-        0,
-        TimeUnit.SECONDS,
-        new ArrayBlockingQueue<>(WAITING_MAX),
-        this::newThread);
-  }
-
-  private Thread newThread(Runnable task) {
-    Thread thread = new Thread(task, "quorate-" + server.id() + "-console");
-    thread.setDaemon(true);
-    return thread;
+  private static <T> CompletableFuture<T> submit(Worker worker, Supplier<T> task) {
+    if (worker.waiting() >= WAITING_MAX) {
+      throw new RejectedExecutionException(WAITING_MAX + " requests wait for the console");
+    }
+    return worker.call(task);
   }
 
   @Override
@@ -88,7 +76,7 @@ public final class Console implements WebConsole {
         return CompletableFuture.completedFuture(ConsoleFiles.page(request.path()));
       }
       Budget budget = new Budget();
-      return CompletableFuture.supplyAsync(() -> call(request, budget), browsers);
+      return submit(browsers, () -> call(request, budget));
     } catch (RejectedExecutionException e) {
       return CompletableFuture.completedFuture(
           new Page(503, "text/plain", "The console of this server is busy. Try again."));
@@ -122,7 +110,7 @@ public final class Console implements WebConsole {
   @Override
   public CompletableFuture<byte[]> answerPeer(byte[] question) {
     try {
-      return CompletableFuture.supplyAsync(() -> reports.answer(question), peers);
+      return submit(peers, () -> reports.answer(question));
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -130,6 +118,6 @@ public final class Console implements WebConsole {
 
   @Override
   public void close() {
-    List.of(browsers, peers, sampler).forEach(ExecutorService::shutdownNow);
+    List.of(browsers, peers, sampler).forEach(Worker::close);
   }
 }

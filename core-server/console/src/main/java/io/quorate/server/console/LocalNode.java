@@ -32,20 +32,23 @@ final class LocalNode {
   private <T> T ask(Function<ServerView, T> question, Consumer<T> ifLate) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     server.post(
-        node -> {
-          ServerView view = node.requests().view();
-          try {
-            if (!view.hasState()) {
-              throw new Problem("This server is loading a snapshot. Wait, or use another server.");
-            }
-            T result = question.apply(view);
-            if (!answer.complete(result)) {
-              ifLate.accept(result);
-            }
-          } catch (RuntimeException e) { // must not stop the node
-            answer.completeExceptionally(e);
-          }
-        });
+        node ->
+            node.betweenCommands(
+                () -> {
+                  ServerView view = node.requests().view();
+                  try {
+                    if (!view.hasState()) {
+                      throw new Problem(
+                          "This server is loading a snapshot. Wait, or use another server.");
+                    }
+                    T result = question.apply(view);
+                    if (!answer.complete(result)) {
+                      ifLate.accept(result);
+                    }
+                  } catch (RuntimeException e) { // must not stop the node
+                    answer.completeExceptionally(e);
+                  }
+                }));
     try {
       return answer.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     } catch (CompletionException e) {

@@ -4,6 +4,8 @@ import io.quorate.server.base.FaultHandler;
 import io.quorate.server.config.ClientConfig;
 import io.quorate.server.request.ClientInbox;
 import io.quorate.server.security.Security;
+import io.quorate.server.threads.Worker;
+import java.util.concurrent.Executor;
 
 /** The objects that all connections of the client port share. */
 public final class ClientPort {
@@ -13,6 +15,7 @@ public final class ClientPort {
   private final PortMeters meters;
   private final FaultHandler faults;
   private final ClientMemory memory;
+  private final Worker fileReader;
   private long lastConnectionId;
 
   public ClientPort(ClientInbox inbox, Security security, PortMeters meters, FaultHandler faults) {
@@ -23,6 +26,7 @@ public final class ClientPort {
     this.faults = faults;
     memory = new ClientMemory(config);
     meters.watch(memory);
+    fileReader = new Worker("quorate-" + security.config().serverId() + "-files");
   }
 
   long nextConnectionId() {
@@ -43,6 +47,11 @@ public final class ClientPort {
 
   public PortMeters meters() {
     return meters;
+  }
+
+  /** Returns the executor for answers that must wait for a disk. Its thread ends when idle. */
+  public Executor fileReader() {
+    return fileReader;
   }
 
   FaultHandler faults() {

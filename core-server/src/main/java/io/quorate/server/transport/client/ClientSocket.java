@@ -5,7 +5,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DuplexChannel;
-import io.netty.util.concurrent.ScheduledFuture;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
 import io.quorate.protocol.SocketFailure;
@@ -17,12 +16,13 @@ import io.quorate.server.config.ClientConfig;
 import io.quorate.server.request.ClientConnection;
 import io.quorate.server.request.ClientInbox;
 import io.quorate.server.security.Remote;
+import io.quorate.server.threads.Threads;
 import io.quorate.server.transport.Unwatched;
 import io.quorate.server.transport.client.PortMeters.Cause;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ScheduledFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -381,12 +381,7 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
     }
     channel.config().setAutoRead(true);
     deadline =
-        channel
-            .eventLoop()
-            .schedule(
-                () -> Unwatched.close(channel),
-                config.lingerTimeout().toMillis(),
-                TimeUnit.MILLISECONDS);
+        Threads.after(channel.eventLoop(), config.lingerTimeout(), () -> Unwatched.close(channel));
     ByteBuf nothing = channel.alloc().buffer(0);
     channel
         .writeAndFlush(nothing)
@@ -410,11 +405,7 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
   @Override
   public final void handlerAdded(ChannelHandlerContext context) {
     memory.enter(this);
-    deadline =
-        context
-            .executor()
-            .schedule(
-                this::checkSilence, config.handshakeTimeout().toMillis(), TimeUnit.MILLISECONDS);
+    deadline = Threads.after(context.executor(), config.handshakeTimeout(), this::checkSilence);
     if (!hasMagic) {
       begin();
     }
@@ -445,10 +436,7 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
     }
     // A client that waits for an answer is not silent, and neither is one that just got it.
     messagesAtDeadline = unanswered > 0 ? NEVER_SILENT : messages;
-    deadline =
-        channel
-            .eventLoop()
-            .schedule(this::checkSilence, config.idleTimeout().toMillis(), TimeUnit.MILLISECONDS);
+    deadline = Threads.after(channel.eventLoop(), config.idleTimeout(), this::checkSilence);
   }
 
   @Override

@@ -5,16 +5,17 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.util.concurrent.ScheduledFuture;
 import io.quorate.protocol.Framing;
 import io.quorate.protocol.LogLimit;
 import io.quorate.server.config.Need;
+import io.quorate.server.threads.Threads;
 import io.quorate.server.transport.PendingConnections;
 import io.quorate.server.transport.Unwatched;
 import io.quorate.tls.TlsHandshake;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -140,8 +141,9 @@ final class ProtocolDetector {
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-      long millis = port.config().handshakeTimeout().toMillis();
-      deadline = context.executor().schedule(() -> silent(context), millis, TimeUnit.MILLISECONDS);
+      deadline =
+          Threads.after(
+              context.executor(), port.config().handshakeTimeout(), () -> silent(context));
       if (tls != Need.OFF) {
         handshakes.add(context.channel());
       }

@@ -8,12 +8,13 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.quorate.protocol.SocketFailure;
 import io.quorate.server.config.EnsembleConfig;
+import io.quorate.server.threads.Threads;
 import io.quorate.server.transport.Unwatched;
 import io.quorate.tls.TlsHandshake;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,7 +140,7 @@ final class PeerConnection extends ByteToMessageDecoder {
   }
 
   private void after(long millis, Runnable task) {
-    var unused = channel.eventLoop().schedule(task, millis, TimeUnit.MILLISECONDS);
+    var unused = Threads.after(channel.eventLoop(), Duration.ofMillis(millis), task);
   }
 
   private void nextBeat() {

@@ -9,11 +9,10 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
 import io.quorate.protocol.SocketFailure;
 import io.quorate.server.replication.Member;
+import io.quorate.server.threads.Worker;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 /**
@@ -25,20 +24,17 @@ import java.util.function.Consumer;
 final class PeerDialler implements AutoCloseable {
   private static final int CONNECT_MILLIS_MAX = 1_000;
 
+  /** Lookups that may hang before they delay the lookups of other peers. */
+  private static final int LOOKUPS_MAX = 16;
+
   private final EventLoop loop;
   private final Class<? extends SocketChannel> channelType;
-  private final ExecutorService lookups;
+  private final Worker lookups;
 
   PeerDialler(int self, EventLoop loop, Class<? extends SocketChannel> channelType) {
     this.loop = loop;
     this.channelType = channelType;
-    this.lookups =
-        Executors.newCachedThreadPool(
-            task -> {
-              Thread thread = new Thread(task, "quorate-" + self + "-peer-lookup");
-              thread.setDaemon(true);
-              return thread;
-            });
+    this.lookups = new Worker("quorate-" + self + "-peer-lookup", LOOKUPS_MAX);
   }
 
   /**
@@ -90,6 +86,6 @@ final class PeerDialler implements AutoCloseable {
 
   @Override
   public void close() {
-    lookups.shutdownNow();
+    lookups.close();
   }
 }

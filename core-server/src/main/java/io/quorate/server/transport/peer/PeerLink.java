@@ -2,6 +2,8 @@ package io.quorate.server.transport.peer;
 
 import io.quorate.server.config.Need;
 import io.quorate.server.replication.Member;
+import io.quorate.server.threads.Threads;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -103,7 +105,7 @@ final class PeerLink {
     long pauseMillis = Math.min(BACKOFF_MILLIS_MAX, BACKOFF_MILLIS_MIN << Math.min(failures, 20));
     long millis = pauseMillis - transport.random.nextBelow(pauseMillis / 2 + 1);
     failures++;
-    nextAttempt = transport.loop.schedule(this::dial, millis, TimeUnit.MILLISECONDS);
+    nextAttempt = Threads.after(transport.loop, Duration.ofMillis(millis), this::dial);
   }
 
   /** A new authenticated connection. It replaces an older one. */

@@ -2,7 +2,6 @@ package io.quorate.server.zookeeper;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.util.concurrent.ScheduledFuture;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
 import io.quorate.protocol.message.ClientMessage;
@@ -11,6 +10,7 @@ import io.quorate.server.base.Invariant;
 import io.quorate.server.config.AuthConfig;
 import io.quorate.server.security.LoginRefusedException;
 import io.quorate.server.security.Security;
+import io.quorate.server.threads.Threads;
 import io.quorate.server.transport.Unwatched;
 import io.quorate.server.transport.client.Admission;
 import io.quorate.server.transport.client.ClientPort;
@@ -18,7 +18,8 @@ import io.quorate.server.transport.client.ClientSocket;
 import io.quorate.server.zookeeper.ZooKeeperSession.SaslStep;
 import io.quorate.tls.Reloadable;
 import java.nio.ByteBuffer;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
+import java.util.concurrent.ScheduledFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -139,10 +140,7 @@ public final class ZooKeeperConnection extends ClientSocket {
     long timeoutMillis = session.timeoutMillis();
     if (keepAlive == null && timeoutMillis > 0) {
       long pause = Math.max(1, timeoutMillis / KEEP_ALIVES);
-      keepAlive =
-          channel
-              .eventLoop()
-              .scheduleWithFixedDelay(session::keepAlive, pause, pause, TimeUnit.MILLISECONDS);
+      keepAlive = Threads.every(channel.eventLoop(), Duration.ofMillis(pause), session::keepAlive);
     }
     if (session.wantsMore() != wanted) {
       updateReading();

@@ -8,17 +8,17 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.util.concurrent.ScheduledFuture;
 import io.quorate.server.config.FourLetterWord;
 import io.quorate.server.request.ServerView;
 import io.quorate.server.security.Remote;
+import io.quorate.server.threads.Threads;
 import io.quorate.server.transport.Unwatched;
 import io.quorate.server.transport.client.ClientPort;
 import io.quorate.server.transport.client.PortMeters;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ScheduledFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,7 +62,8 @@ public final class FourLetterConnection extends ByteToMessageDecoder {
       deadline.cancel(false);
     }
     deadline =
-        channel.eventLoop().schedule(() -> Unwatched.close(channel), millis, TimeUnit.MILLISECONDS);
+        Threads.after(
+            channel.eventLoop(), Duration.ofMillis(millis), () -> Unwatched.close(channel));
   }
 
   @Override
@@ -116,7 +117,7 @@ public final class FourLetterConnection extends ByteToMessageDecoder {
   }
 
   private void elsewhere(Channel channel, FourLetterWord word) {
-    ForkJoinPool.commonPool()
+    port.fileReader()
         .execute(
             () -> {
               try {
