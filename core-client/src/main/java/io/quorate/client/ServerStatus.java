@@ -6,7 +6,7 @@ import java.util.List;
  * The status of one server, as reported by this server itself.
  *
  * @param role leader, follower, observer, looking or unfounded
- * @param leaderId the id of the current leader; 0 if the server knows none
+ * @param leaderId the id of the current leader; -1 if the server knows none
  * @param serving whether the server accepts sessions
  * @param durableZxid the last entry on its disk
  * @param appliedZxid the last entry that it has applied

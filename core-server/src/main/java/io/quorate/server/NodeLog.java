@@ -4,6 +4,7 @@ import io.quorate.data.ErrorCode;
 import io.quorate.data.OpResult;
 import io.quorate.data.Zxid;
 import io.quorate.server.divergence.Divergence;
+import io.quorate.server.replication.Member;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.replication.SyncPlan;
 import io.quorate.server.statemachine.ApplyResult;
@@ -73,7 +74,7 @@ final class NodeLog implements NodeObserver {
         id,
         status.role().name().toLowerCase(Locale.ROOT),
         status.epoch(),
-        status.leaderId() == 0 ? "none" : status.leaderId(),
+        status.leaderId() == Member.NOBODY ? "none" : status.leaderId(),
         status.serving(),
         Zxid.format(status.durableZxid()),
         Zxid.format(status.committedZxid()));

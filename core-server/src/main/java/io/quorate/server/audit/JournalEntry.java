@@ -33,7 +33,7 @@ public record JournalEntry(
   /** The operation of an entry that stands for missing entries. Its detail has the reason. */
   public static final String GAP = "gap";
 
-  /** The operation of the first entry of a new leader. */
+  /** The operation that records the election of a new leader. */
   public static final String ELECTION = "election";
 
   // A request may have a megabyte of path or list, even if it fails.

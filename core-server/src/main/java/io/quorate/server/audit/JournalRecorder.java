@@ -18,6 +18,7 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.replication.EntryKind;
 import io.quorate.server.replication.EpochRecord;
 import io.quorate.server.replication.LogEntry;
+import io.quorate.server.replication.Member;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.ApplyResult;
@@ -244,10 +245,10 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
 
   @Override
   public void roleChanged(ReplicaStatus status, String cause) {
-    if (hadLeader && status.leaderId() == 0) {
+    if (hadLeader && status.leaderId() == Member.NOBODY) {
       electionCause = cause;
     }
-    hadLeader = status.leaderId() != 0;
+    hadLeader = status.leaderId() != Member.NOBODY;
   }
 
   @Override

@@ -8,20 +8,27 @@ import java.util.stream.Stream;
  * A server of the ensemble in a configuration: {@code id@host:port}, or {@code
  * id@host:port:observer}.
  *
- * @param id 1..255
+ * @param id not negative
  * @param address at which its peers reach it
  * @param observer serves clients, but does not vote
  */
 public record PeerAddress(int id, HostPort address, boolean observer) {
   private static final String OBSERVER = ":observer";
 
-  public static final int ID_MIN = 1;
-  public static final int ID_MAX = 255;
+  public static final String EXPECTED_ID = "a server id from 0 to " + Integer.MAX_VALUE;
 
   public PeerAddress {
-    if (id < ID_MIN || id > ID_MAX) {
-      throw new IllegalArgumentException("expected a server id in [1, 255], found " + id);
+    if (id < 0) {
+      throw new IllegalArgumentException("expected " + EXPECTED_ID + ", found " + id);
     }
+  }
+
+  /** Parses an id, which may have leading zeros; {@link IllegalArgumentException} otherwise. */
+  public static int parseId(String text) {
+    if (!text.matches("[0-9]{1,18}") || Long.parseLong(text) > Integer.MAX_VALUE) {
+      throw new IllegalArgumentException("expected " + EXPECTED_ID + ", found \"" + text + "\"");
+    }
+    return Integer.parseInt(text);
   }
 
   /** A server that votes. */
@@ -38,16 +45,12 @@ public record PeerAddress(int id, HostPort address, boolean observer) {
     if (at < 0) {
       throw new IllegalArgumentException("expected id@host:port, found \"" + text + "\"");
     }
-    String id = text.substring(0, at).strip();
-    if (!id.matches("[0-9]{1,3}")) {
-      throw new IllegalArgumentException(
-          "expected a server id in [1, 255] before the @, found \"" + text + "\"");
-    }
+    int id = parseId(text.substring(0, at).strip());
     String place = text.substring(at + 1).strip();
     boolean observer = place.endsWith(OBSERVER);
     String address =
         observer ? place.substring(0, place.length() - OBSERVER.length()).strip() : place;
-    return new PeerAddress(Integer.parseInt(id), HostPort.parse(address), observer);
+    return new PeerAddress(id, HostPort.parse(address), observer);
   }
 
   /** Parses several that commas separate; {@link IllegalArgumentException} if one is not legal. */

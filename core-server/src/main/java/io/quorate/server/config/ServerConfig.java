@@ -16,8 +16,8 @@ public record ServerConfig(
     @Setting(
             name = "server.id",
             example = "1",
-            min = "1",
-            max = "255",
+            min = "0",
+            max = "2147483647",
             doc =
                 "Id of this server in ensemble.servers. Reuse an id only after you have erased the"
                     + " data directory of its old server.")

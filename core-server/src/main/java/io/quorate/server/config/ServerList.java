@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public record ServerList(List<ServerLine> servers, long version) {
   public static final String PATH = "/zookeeper/config";
 
-  private static final Pattern SERVER = Pattern.compile("server\\.([0-9]{1,3})\\s*=(.*)");
+  private static final Pattern SERVER = Pattern.compile("server\\.([0-9]{1,18})\\s*=(.*)");
   private static final Pattern VERSION = Pattern.compile("version=([0-9a-f]{1,16})");
 
   public ServerList {
@@ -54,7 +54,7 @@ public record ServerList(List<ServerLine> servers, long version) {
     if (!server.matches()) {
       throw new IllegalArgumentException("expected server.ID=..., found \"" + line + "\"");
     }
-    return ServerLine.parse(Integer.parseInt(server.group(1)), server.group(2));
+    return ServerLine.parse(PeerAddress.parseId(server.group(1)), server.group(2));
   }
 
   /** Returns the server with an id; null if there is none. */

@@ -9,6 +9,7 @@ import io.quorate.data.OpResult;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.divergence.Divergence;
+import io.quorate.server.replication.Member;
 import io.quorate.server.replication.PeerStatus;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.replication.SyncPlan;
@@ -66,7 +67,7 @@ public final class NodeMeters implements NodeObserver {
   /** Whether this server is a candidate in an election that has no result yet. */
   private boolean candidate;
 
-  private int lastLeader;
+  private int lastLeader = Member.NOBODY;
   private ReplicaStatus.Role lastRole = ReplicaStatus.Role.UNFOUNDED;
 
   /** The servers that have meters of their own. */
@@ -187,7 +188,7 @@ public final class NodeMeters implements NodeObserver {
         of(s -> s.serving() ? 1 : 0));
     meters.gauge(
         "quorate.server.leader",
-        "Id of the leader; 0 without a leader.",
+        "Id of the leader; -1 without a leader.",
         of(s -> s.replica().leaderId()));
     meters.gauge(
         "quorate.server.epoch",
@@ -320,14 +321,14 @@ public final class NodeMeters implements NodeObserver {
   @Override
   public void roleChanged(ReplicaStatus now, String cause) {
     roleChanges.increment();
-    if (now.leaderId() != 0 && now.leaderId() != lastLeader) {
+    if (now.leaderId() != Member.NOBODY && now.leaderId() != lastLeader) {
       lastLeader = now.leaderId();
       leaderChanges.increment();
     }
     if (now.role() == ReplicaStatus.Role.LEADER && lastRole != ReplicaStatus.Role.LEADER) {
       electionsWon.increment();
       candidate = false;
-    } else if (candidate && now.leaderId() != 0) {
+    } else if (candidate && now.leaderId() != Member.NOBODY) {
       electionsLost.increment();
       candidate = false;
     }

@@ -4,6 +4,7 @@ import io.quorate.server.base.Invariant;
 import io.quorate.server.base.RandomSource;
 import io.quorate.server.config.StorageConfig;
 import io.quorate.server.replication.DiskSpace;
+import io.quorate.server.replication.Member;
 import io.quorate.server.replication.Replica;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.statemachine.StateMachine;
@@ -153,7 +154,7 @@ final class SnapshotCoordinator {
 
   private static boolean othersKeepWriting(Replica replica) {
     ReplicaStatus status = replica.status();
-    return status.leaderId() != 0
+    return status.leaderId() != Member.NOBODY
         && status.leaderId() != status.nodeId()
         && replica.room().level() != DiskSpace.Level.SCARCE;
   }

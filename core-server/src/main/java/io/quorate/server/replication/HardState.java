@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param earlier lives that this one continues, oldest first. The list begins with the life that
  *     {@code membership} names; a server whose life is not named there continues nothing
  * @param epoch the greatest epoch it has promised to (accepted epoch); never decreases
- * @param votedFor the candidate or leader that got the promise; 0 if it only heard of the epoch
+ * @param votedFor the candidate or leader that got the promise; meaningless before the first vote
  * @param membership the newest membership known to be committed; null before founding completed
  */
 public record HardState(

@@ -340,7 +340,7 @@ final class Leader implements Role {
 
   @Override
   public void onConfirm(long token, List<Long> sessionIds) {
-    confirm(0, token, sessionIds);
+    confirm(node.id(), token, sessionIds);
   }
 
   private void confirm(int peer, long token, List<Long> sessionIds) {
@@ -364,7 +364,7 @@ final class Leader implements Role {
 
   private void confirmRounds() {
     for (Rounds.Waiting confirmed : rounds.confirm(quorum.round(rounds))) {
-      if (confirmed.peer() == 0) {
+      if (confirmed.peer() == node.id()) {
         node.emit(new Effect.Confirmed(confirmed.token(), confirmed.zxid()));
       } else {
         node.send(

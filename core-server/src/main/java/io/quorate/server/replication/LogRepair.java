@@ -1,5 +1,7 @@
 package io.quorate.server.replication;
 
+import static io.quorate.server.replication.Member.NOBODY;
+
 import io.quorate.data.Zxid;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +18,6 @@ import java.util.SortedMap;
  * not stand for election, because a leader must be able to send every entry.
  */
 final class LogRepair {
-  private static final int NOBODY = 0;
 
   private final NodeState node;
 

@@ -1,5 +1,7 @@
 package io.quorate.server.replication;
 
+import static io.quorate.server.replication.Member.NOBODY;
+
 import io.quorate.server.base.Invariant;
 import io.quorate.server.replication.quorum.VoteTally;
 import java.util.List;
@@ -19,8 +21,6 @@ final class Looking implements Role {
     /** Has voted for another server, or may not stand. */
     WAIT
   }
-
-  private static final int NOBODY = 0;
 
   /** How long a server that is low on disk space lets others stand first. */
   private static final int TIMEOUTS_OF_YIELDING = 2;

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record Membership(
     long zxid, List<Member> members, boolean reconfigured, List<Member> removed) {
+  /** The most members and removed servers together. */
+  public static final int SERVERS_MAX = 255;
+
   private static final int HOST_BYTES_MAX = 255;
 
   public Membership {
@@ -129,8 +132,8 @@ public record Membership(
 
   /**
    * Fixed layout: zxid 8, reconfigured 1, the members and, if reconfigured, the removed servers. A
-   * list is its count 1, then per server id 1, voter 1, incarnation 8, port 2, host length 1, host
-   * (UTF-8).
+   * list is its count 1, then per server its {@linkplain Member#encodeId id}, voter 1, incarnation
+   * 8, port 2, host length 1, host (UTF-8).
    */
   public byte[] encode() {
     ByteWriter out = new ByteWriter(64).putLong(zxid).putBoolean(reconfigured);
@@ -142,6 +145,7 @@ public record Membership(
   }
 
   private static void encode(List<Member> members, ByteWriter out) {
+    Invariant.check(members.size() <= SERVERS_MAX, "a list of %d servers", members.size());
     out.putByte(members.size());
     for (Member member : members) {
       byte[] host = member.host().getBytes(StandardCharsets.UTF_8);
@@ -149,7 +153,9 @@ public record Membership(
         throw new IllegalArgumentException(
             "host name over " + HOST_BYTES_MAX + " bytes: " + member.host());
       }
-      out.putByte(member.id()).putBoolean(member.voter()).putLong(member.incarnation());
+      out.putRaw(Member.encodeId(member.id()))
+          .putBoolean(member.voter())
+          .putLong(member.incarnation());
       out.putByte(member.peerPort() >>> 8).putByte(member.peerPort());
       out.putByte(host.length).putRaw(host);
     }
@@ -175,8 +181,8 @@ public record Membership(
   private static List<Member> decodeMembers(ByteBuffer in) {
     int count = in.get() & 0xFF;
     List<Member> members = new ArrayList<>();
-    for (int i = 0, previous = 0; i < count; i++) {
-      int id = in.get() & 0xFF;
+    for (int i = 0, previous = Member.NOBODY; i < count; i++) {
+      int id = Member.decodeId(in);
       if (id <= previous) {
         throw new IllegalArgumentException("id above " + previous + " expected, found " + id);
       }

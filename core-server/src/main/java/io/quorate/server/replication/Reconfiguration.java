@@ -79,7 +79,12 @@ final class Reconfiguration {
         (member.voter() ? members : removed).add(member);
       }
     }
-    return new Membership(current.zxid(), members, true, removed);
+    int room = Membership.SERVERS_MAX - members.size();
+    if (room < 0) {
+      return current;
+    }
+    List<Member> kept = removed.subList(Math.max(0, removed.size() - room), removed.size());
+    return new Membership(current.zxid(), members, true, kept);
   }
 
   private Stream<Membership> promotions(Membership current, Membership wanted) {

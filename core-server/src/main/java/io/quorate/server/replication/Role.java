@@ -14,9 +14,9 @@ sealed interface Role permits Unfounded, Looking, Follower, Leader {
 
   ReplicaStatus.Role name();
 
-  /** The leader, or 0. */
+  /** The leader, or {@link Member#NOBODY}. */
   default int leaderId() {
-    return 0;
+    return Member.NOBODY;
   }
 
   /** The epoch led or followed; without a leader the promised one. */

@@ -15,7 +15,7 @@ final class Rounds {
   private static final int WAITING_MAX = 100_000;
 
   /**
-   * @param peer that asked; 0 = this node itself
+   * @param peer that asked, which may be this node
    * @param token the asker's
    * @param zxid that the asker has to apply before it relies on the confirmation
    */

@@ -32,6 +32,8 @@ class PeerMessageCodecTest {
             7L << 32,
             List.of(
                 new Member(1, true, 0x1234_5678_9ABC_DEF0L, "alpha.example", 2888),
+                new Member(0, false, 0, "zero", 1),
+                new Member(Integer.MAX_VALUE, false, 0, "largest", 1),
                 new Member(255, false, -1, "", 65535)));
     LogEntry first = LogEntry.following(5, 1L << 32, 99, EntryKind.EPOCH, new byte[] {1, 2, 3});
     LogEntry second =

@@ -53,7 +53,7 @@ class ConfigParserTest {
             problems(
                 """
                 # everything wrong
-                server.id = 300
+                server.id = -3
                 client.prot = 2181
                 client.port = many
                 client.port = 2181
@@ -66,8 +66,8 @@ class ConfigParserTest {
                 session.timeout.max = 5s
                 """))
         .containsExactly(
-            "/etc/quorate/q.conf:2: server.id: expected a whole number from 1 to 255, found"
-                + " \"300\"",
+            "/etc/quorate/q.conf:2: server.id: expected a whole number from 0 to 2147483647, found"
+                + " \"-3\"",
             "/etc/quorate/q.conf:3: client.prot: expected a known setting, such as client.port,"
                 + " found an unknown one",
             "/etc/quorate/q.conf:4: client.port: expected a whole number from 0 to 65535, found"
@@ -110,7 +110,7 @@ class ConfigParserTest {
           2@127.0.0.1:2888                     | this one missing | an id that ensemble.servers lists
           1@127.0.0.1:2999                     | another port     | the port that ensemble.servers gives
           1@127.0.0.1:2888,                    | a comma too many | servers as id@host:port
-          0@127.0.0.1:2888                     | an id too low    | servers as id@host:port
+          -1@127.0.0.1:2888                    | an id too low    | servers as id@host:port
           1@::1:2888                           | no brackets      | servers as id@host:port
           1@127.0.0.1:2888:observer            | nobody votes     | at least one server that votes
           1@127.0.0.1:2888:Observer            | another word     | servers as id@host:port

@@ -27,7 +27,7 @@ class ServerListTest {
     "server.1=a:1, version=HEX",
     "version=0, at least one voter",
     "server.1=a:1:2:observer version=0, at least one voter",
-    "server.0=a:1 version=0, a server id",
+    "server.2147483648=a:1 version=0, a server id",
     "server.1=a:1:2:witness version=0, host:2888:3888",
     "server.1=a:1 server.1=b:1 version=0, every id once",
     "server.1=a:1 server.2=a:1 version=0, every address once",

@@ -29,14 +29,14 @@ class NodeMetersTest {
   @Test
   void elections_areWonOrLostOnceEach() {
     meters.electionBegan(1);
-    meters.roleChanged(status(Role.LOOKING, 0), "");
+    meters.roleChanged(status(Role.LOOKING, -1), "");
     assertThat(count("lost")).as("not decided yet").isZero();
     meters.electionBegan(2);
     assertThat(count("lost")).as("it stands anew").isEqualTo(1);
     meters.roleChanged(status(Role.LEADER, 1), "");
     assertThat(count("won")).isEqualTo(1);
 
-    meters.roleChanged(status(Role.LOOKING, 0), "");
+    meters.roleChanged(status(Role.LOOKING, -1), "");
     meters.electionBegan(3);
     meters.roleChanged(status(Role.FOLLOWER, 2), "");
     meters.roleChanged(status(Role.FOLLOWER, 3), "");

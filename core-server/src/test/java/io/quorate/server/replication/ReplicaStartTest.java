@@ -45,7 +45,8 @@ class ReplicaStartTest {
         .containsExactly(
             new Effect.Connect(THREE.members().subList(1, 3)),
             new Effect.RoleChanged(
-                new ReplicaStatus(1, ReplicaStatus.Role.UNFOUNDED, 0, 0, false, 0, 0, 0),
+                new ReplicaStatus(
+                    1, ReplicaStatus.Role.UNFOUNDED, Member.NOBODY, 0, false, 0, 0, 0),
                 "started"));
     assertThat(replica.whyNotServing()).isEqualTo("waits for voters [2, 3] to found the ensemble");
   }

@@ -214,7 +214,7 @@ final class Script {
               + status.role()
               + " epoch "
               + status.epoch()
-              + (status.leaderId() == 0 ? "" : " of " + status.leaderId())
+              + (status.leaderId() == Member.NOBODY ? "" : " of " + status.leaderId())
               + (status.serving() ? " serves" : "")
               + " durable "
               + TestEnsemble.describe(status.durableZxid())

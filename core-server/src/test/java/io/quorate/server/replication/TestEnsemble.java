@@ -470,7 +470,7 @@ final class TestEnsemble {
               + status.role()
               + " epoch "
               + status.epoch()
-              + (status.leaderId() == 0 ? "" : " of " + status.leaderId())
+              + (status.leaderId() == Member.NOBODY ? "" : " of " + status.leaderId())
               + (status.serving() ? ", serves" : ""));
     } else if (effect instanceof Effect.Synced synced) {
       plans.merge(synced.plan().kind(), 1, Integer::sum);

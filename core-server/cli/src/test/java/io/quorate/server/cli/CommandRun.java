@@ -15,7 +15,7 @@ final class CommandRun {
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
   private final StopSignal stop = new StopSignal();
   private final String connect;
-  private int exitCode = -1;
+  private volatile int exitCode = -1;
 
   private CommandRun(String connect) {
     this.connect = connect;

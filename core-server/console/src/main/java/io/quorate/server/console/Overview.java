@@ -1,6 +1,7 @@
 package io.quorate.server.console;
 
 import io.quorate.protocol.message.ServerMessage;
+import io.quorate.server.replication.Member;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The state of the ensemble.
  *
  * @param summary one or two sentences
- * @param leader 0 if there is none
+ * @param leader -1 if there is none
  * @param electionMillis since when it leads; 0 if no server knows
  */
 record Overview(
@@ -68,7 +69,7 @@ record Overview(
       warnings.addAll(diagnosis.warnings());
       healthy += diagnosis.isHealthy() ? 1 : 0;
     }
-    int leader = best.serving() ? best.leaderId() : 0;
+    int leader = best.serving() ? best.leaderId() : Member.NOBODY;
     long electionMillis =
         reports.values().stream()
             .filter(report -> report.status().epoch() == best.epoch())
@@ -95,7 +96,7 @@ record Overview(
 
   /** The servers compare their digests themselves, and a difference shows as an alarm. */
   private static String summary(int leader, int healthy, int all) {
-    if (leader == 0) {
+    if (leader == Member.NOBODY) {
       return "This server knows no leader, so it cannot write.";
     }
     if (healthy < all) {

@@ -70,7 +70,7 @@ public final class StoreChecker {
     return new CheckReport(
         new CheckReport.Summary(
             hardState != null ? hardState.clusterId() : owner != null ? owner.clusterId() : 0,
-            current != null ? current.nodeId() : owner != null ? owner.nodeId() : 0,
+            current != null ? current.nodeId() : owner != null ? owner.nodeId() : Superblock.NOBODY,
             current == null ? 0 : current.historyId(),
             hardState,
             log,

@@ -2,6 +2,7 @@ package io.quorate.server.storage.file;
 
 import io.quorate.server.base.ByteReader;
 import io.quorate.server.replication.HardState;
+import io.quorate.server.replication.Member;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.storage.StorageException;
 import java.nio.ByteBuffer;
@@ -33,7 +34,7 @@ record Superblock(
   static final int SLOT_BYTES = 128 << 10;
   static final int SLOTS = 2;
   static final int FORMAT_VERSION = 1;
-  static final int NOBODY = 0;
+  static final int NOBODY = Member.NOBODY;
   private static final long MAGIC = 0x5152_5355_5045_5242L; // "QRSUPERB"
   private static final int HEADER_BYTES = 48;
   private static final int VERSION_OFFSET = 8;
@@ -55,10 +56,18 @@ record Superblock(
     return new Superblock(sequence + 1, historyId, newestSegment, owner, hardState);
   }
 
+  /** Converts an owner to or from the disk, where 0 means nobody and -1 means server 0. */
+  static int swapZero(int owner) {
+    return owner == 0 ? NOBODY : owner == NOBODY ? 0 : owner;
+  }
+
   ByteBuffer encode() {
     ByteBuffer out = ByteBuffer.allocate(SLOT_BYTES);
     out.putLong(MAGIC).putInt(FORMAT_VERSION).putInt(0).putLong(sequence);
-    out.putLong(historyId).putLong(newestSegment).putInt(nodeId).putInt(hardState == null ? 0 : 1);
+    out.putLong(historyId)
+        .putLong(newestSegment)
+        .putInt(swapZero(nodeId))
+        .putInt(hardState == null ? 0 : 1);
     if (hardState != null) {
       out.putLong(hardState.clusterId()).putLong(hardState.incarnation());
       out.putLong(hardState.epoch()).putInt(hardState.votedFor());
@@ -111,7 +120,7 @@ record Superblock(
     long historyId = in.readLong();
     Expect.that(historyId > 0, "positive history id expected, found %d", historyId);
     long newestSegment = in.readLong();
-    int nodeId = in.readInt();
+    int nodeId = swapZero(in.readInt());
     HardState hardState = in.readInt() == 0 ? null : decodeHardState(in);
     in.expectEnd();
     return new Superblock(sequence, historyId, newestSegment, nodeId, hardState);

@@ -78,7 +78,7 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
           channel ->
               refused(
                   LinkRefusal.CROWDED,
-                  0,
+                  Member.NOBODY,
                   channel,
                   "more than " + UNAUTHENTICATED_MAX + " handshakes are in progress"));
 
@@ -250,9 +250,11 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
       return;
     }
     Runnable beginTls =
-        () -> tls.accept(channel, begin, reason -> refused(LinkRefusal.TLS, 0, channel, reason));
+        () ->
+            tls.accept(
+                channel, begin, reason -> refused(LinkRefusal.TLS, Member.NOBODY, channel, reason));
     channel.pipeline().addLast(new TlsDetector(beginTls, begin));
-    limitTls(channel, 0);
+    limitTls(channel, Member.NOBODY);
   }
 
   /** Begins one attempt. The link is told how it ends. */

@@ -1,5 +1,6 @@
 package io.quorate.server.transport.peer;
 
+import io.quorate.server.replication.Member;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -88,10 +89,13 @@ final class PeerHandshake {
    * @param isPeer whether a server with that id is known
    */
   static PeerHandshake acceptor(int self, byte[] secret, byte[] nonce, IntPredicate isPeer) {
-    return new PeerHandshake(self, 0, secret, nonce, isPeer, Kind.HELLO);
+    return new PeerHandshake(self, Member.NOBODY, secret, nonce, isPeer, Kind.HELLO);
   }
 
-  /** The id of the other server, which is only claimed until it is authenticated; 0 if unknown. */
+  /**
+   * The id of the other server, which is only claimed until it is authenticated; or {@link
+   * Member#NOBODY}.
+   */
   int peer() {
     return peer;
   }
@@ -103,7 +107,7 @@ final class PeerHandshake {
   /** The first message of the dialler; null at the acceptor. */
   byte @Nullable [] opening() {
     return expected == Kind.CHALLENGE
-        ? message(Kind.HELLO.number, new byte[] {(byte) self, (byte) peer}, ownNonce)
+        ? message(Kind.HELLO.number, Member.encodeId(self), Member.encodeId(peer), ownNonce)
         : null;
   }
 
@@ -121,7 +125,9 @@ final class PeerHandshake {
     if (number == REFUSED && kind != Kind.HELLO) {
       throw new LinkRefusedException(LinkRefusal.BY_PEER, reasonOf(in));
     }
-    if (kind == null || number != kind.number || in.remaining() != kind.contentBytes) {
+    int contentBytes =
+        in.remaining() - (kind == Kind.HELLO && number == kind.number ? bytesOfLongIds(in) : 0);
+    if (kind == null || number != kind.number || contentBytes != kind.contentBytes) {
       throw new LinkRefusedException(
           LinkRefusal.MALFORMED,
           "%s expected, found message %d with %d bytes"
@@ -144,9 +150,21 @@ final class PeerHandshake {
     };
   }
 
+  /** Returns how many bytes the two ids of a HELLO have beyond one each. */
+  private static int bytesOfLongIds(ByteBuffer in) {
+    ByteBuffer ids = in.slice();
+    try {
+      Member.decodeId(ids);
+      Member.decodeId(ids);
+      return ids.position() - 2;
+    } catch (IllegalArgumentException e) {
+      throw new LinkRefusedException(LinkRefusal.MALFORMED, "HELLO: " + e.getMessage());
+    }
+  }
+
   private byte[] hello(ByteBuffer in) {
-    int from = in.get() & 0xFF;
-    int wanted = in.get() & 0xFF;
+    int from = Member.decodeId(in);
+    int wanted = Member.decodeId(in);
     if (from == self) {
       throw new LinkRefusedException(
           LinkRefusal.SELF,
@@ -201,8 +219,8 @@ final class PeerHandshake {
       mac.init(new SecretKeySpec(secret.length == 0 ? new byte[1] : secret, MAC_ALGORITHM));
       mac.update(label.getBytes(StandardCharsets.US_ASCII));
       mac.update(new byte[] {0, PeerFrames.VERSION});
-      mac.update((byte) (dials ? self : peer));
-      mac.update((byte) (dials ? peer : self));
+      mac.update(Member.encodeId(dials ? self : peer));
+      mac.update(Member.encodeId(dials ? peer : self));
       mac.update(dials ? ownNonce : peerNonce);
       mac.update(dials ? peerNonce : ownNonce);
       return mac.doFinal();

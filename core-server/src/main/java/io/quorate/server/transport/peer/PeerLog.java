@@ -1,6 +1,7 @@
 package io.quorate.server.transport.peer;
 
 import io.quorate.server.base.NodeClock;
+import io.quorate.server.replication.Member;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -38,13 +39,13 @@ final class PeerLog {
   /**
    * A connection was refused, by this server or by the other one.
    *
-   * @param peer the claimed id; 0 if unknown
+   * @param peer the claimed id; {@link Member#NOBODY} if unknown
    */
   void refused(LinkRefusal why, int peer, String address, String reason) {
     if (isDue(why + " " + peer)) {
       LOG.warn(
           "no link with {}: {}; server={} peer={} address={} refusal={}",
-          peer == 0 ? "a stranger" : "server " + peer,
+          peer == Member.NOBODY ? "a stranger" : "server " + peer,
           reason,
           self,
           peer,

@@ -45,7 +45,7 @@ function sentence({ summary, leader, electionMillis }, locks) {
   const leads = electionMillis ? `has led for ${since(electionMillis)}` : 'leads';
   return [
     summary,
-    leader > 0 && `Server ${leader} ${leads}.`,
+    leader >= 0 && `Server ${leader} ${leads}.`,
     locks.length > 0 && `${count(locks.length, 'lock')} ${locks.length === 1 ? 'has' : 'have'} waiters.`,
   ].filter(Boolean).join(' ');
 }

@@ -12,6 +12,7 @@ import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.ServerLine;
 import io.quorate.server.config.Settings;
+import io.quorate.server.storage.file.DirectoryOwner;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -21,7 +22,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +32,6 @@ import java.util.TreeSet;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -79,9 +78,6 @@ public final class ZooCfg {
   private static final String LOOPBACK = "127.0.0.1";
   private static final String NO_SECRET = "this ensemble has no secret";
 
-  /** A server id. Like in ZooKeeper, it can have leading zeros. */
-  private static final Pattern ID = Pattern.compile("[0-9]{1,18}");
-
   private final ZooCfgFile cfg;
   private final Supplier<String> hostName;
   private final TreeMap<String, String> properties = new TreeMap<>();
@@ -94,11 +90,8 @@ public final class ZooCfg {
   private final List<String> notes = new ArrayList<>();
   private List<ServerLine> servers = List.of();
 
-  /** The keys of the servers in the file, such as {@code server.1}, by their ids in Quorate. */
+  /** The keys of the servers in the file, such as {@code server.1}, by their ids. */
   private final Map<Integer, String> serverKeys = new TreeMap<>();
-
-  /** The ids of the servers in Quorate, by their ids in the file. */
-  private final Map<Long, Integer> ids = new HashMap<>();
 
   private ZooCfg(ZooCfgFile cfg, Map<String, String> properties, Supplier<String> hostName) {
     this.cfg = cfg;
@@ -186,8 +179,11 @@ public final class ZooCfg {
     Path dataLogDir = cfg.get("dataLogDir") == null ? null : directory("dataLogDir");
     used.remove("dataLogDir");
     give("data.dir", dataDir.resolve("quorate").toString(), "dataDir");
-    servers = readServers();
-    readId(dataDir);
+    FormerIds former = new FormerIds(DirectoryOwner.of(dataDir.resolve("quorate")), readServers());
+    servers = former.servers();
+    former.numbers().forEach((id, number) -> serverKeys.put(number, serverKeys.remove(id)));
+    notes.addAll(former.notes());
+    readId(dataDir, former);
     readPlaces();
     readTimes();
     readTheRest();
@@ -306,55 +302,41 @@ public final class ZooCfg {
         wrong("dynamicConfigFile", "a file with the servers", e.toString());
       }
     }
-    TreeMap<Long, String> keys = new TreeMap<>();
-    for (String key : lines.keySet()) {
-      if (key.startsWith(SERVER)) {
-        used.add(key);
-        String id = key.substring(SERVER.length());
-        if (ID.matcher(id).matches()) {
-          keys.put(Long.parseLong(id), key);
-        } else {
-          wrong(key, "a server id, which is a whole number", id);
-        }
-      }
-    }
-    numberServers(keys);
     List<ServerLine> found = new ArrayList<>();
-    keys.forEach(
-        (id, key) -> {
-          String line = Invariant.present(lines.get(key), "every key has a value");
-          int number = Invariant.present(ids.get(id), "every id has a number");
-          try {
-            found.add(ServerLine.parse(number, line));
-            serverKeys.put(number, key);
-          } catch (IllegalArgumentException e) {
-            wrong(key, ServerLine.EXPECTED, "\"" + line + "\"");
+    lines.forEach(
+        (key, line) -> {
+          if (key.startsWith(SERVER)) {
+            used.add(key);
+            readServer(key, line, found);
           }
         });
-    found.sort(Comparator.comparingInt(server -> server.peer().id()));
     return found;
   }
 
-  /**
-   * Gives each server a number from 1 to 255. An id out of this range becomes the highest free one,
-   * which is the same on every server, because all files name the same servers.
-   */
-  private void numberServers(TreeMap<Long, String> keys) {
-    int free = PeerAddress.ID_MAX;
-    for (long id : keys.descendingKeySet()) {
-      int ours = (int) id;
-      if (id < PeerAddress.ID_MIN || id > PeerAddress.ID_MAX) {
-        while (keys.containsKey((long) free)) {
-          free--;
-        }
-        ours = free--;
-        notes.add(keys.get(id) + " is server " + ours + " here, because ids are from 1 to 255");
-      }
-      ids.put(id, ours);
+  private void readServer(String key, String line, List<ServerLine> found) {
+    int id = idIn(key.substring(SERVER.length()));
+    if (id < 0) {
+      wrong(key, PeerAddress.EXPECTED_ID, key.substring(SERVER.length()));
+      return;
+    }
+    try {
+      found.add(ServerLine.parse(id, line));
+      serverKeys.put(id, key);
+    } catch (IllegalArgumentException e) {
+      wrong(key, ServerLine.EXPECTED, "\"" + line + "\"");
     }
   }
 
-  private void readId(Path dataDir) {
+  /** Returns the id in a text; -1 if it is invalid. */
+  private static int idIn(String text) {
+    try {
+      return PeerAddress.parseId(text);
+    } catch (IllegalArgumentException e) {
+      return -1;
+    }
+  }
+
+  private void readId(Path dataDir, FormerIds former) {
     Path file = dataDir.resolve("myid");
     String id = "";
     try {
@@ -363,10 +345,10 @@ public final class ZooCfg {
     } catch (IOException e) {
       wrong("myid", "a readable file " + file, e.toString());
     }
-    Integer ours = ID.matcher(id).matches() ? ids.get(Long.parseLong(id)) : null;
+    int ours = former.ownNumber(idIn(id));
     if (servers.size() <= 1) {
       ours = servers.isEmpty() ? 1 : servers.get(0).peer().id();
-    } else if (ours == null) {
+    } else if (!serverKeys.containsKey(ours)) {
       String all = String.join(", ", serverKeys.values());
       wrong("myid", "the number of this server in " + file + ", one of " + all, "\"" + id + "\"");
       ours = servers.get(0).peer().id();

@@ -289,7 +289,7 @@ class ZooCfgTest {
             "zoo.cfg:2: clientPort: expected a whole number from 0 to 65535, found \"x\"")
         .hasMessageContaining("zoo.cfg:3: tickTime: expected a whole number, found \"two\"")
         .hasMessageContaining(
-            "zoo.cfg:4: server.one: expected a server id, which is a whole number, found one")
+            "zoo.cfg:4: server.one: expected a server id from 0 to 2147483647, found one")
         .hasMessageContaining("zoo.cfg:5: server.1: expected host:2888:3888")
         .hasMessageContaining(
             "zoo.cfg:7: server.3: expected a name or an address at which this server reaches")
@@ -380,13 +380,12 @@ class ZooCfgTest {
     assertThat(alone.bind()).isEqualTo("127.0.0.1");
   }
 
-  /** ZooKeeper's ids are any whole numbers; ours are the same on each server. */
   @ParameterizedTest
   @CsvSource({
-    "0,      0,     1,   2, 255, 1, 2",
-    "002,    0,     1,   2, 255, 1, 2",
-    "1001,   1000,  1001, 1002, 253, 254, 255",
-    "1000,   0,     255, 1000, 253, 255, 254",
+    "0,      0,     1,   2, 0, 1, 2",
+    "002,    0,     1,   2, 0, 1, 2",
+    "1001,   1000,  1001, 1002, 1000, 1001, 1002",
+    "1000,   0,     255, 1000, 0, 255, 1000",
     "1,      01,    2,   003, 1, 2, 3",
   })
   void everyId_isTaken(
