@@ -13,8 +13,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -23,11 +25,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The contents of {@link TlsFiles}, ready for handshakes. Immutable. */
 public final class Certificates {
+  private final @Nullable OwnCertificate own;
   private final List<X509Certificate> chain;
   private final TrustedAuthorities authorities;
   private final SSLContext context;
 
   private Certificates(@Nullable OwnCertificate own, TrustedAuthorities authorities) {
+    this.own = own;
     this.chain = own == null ? List.of() : own.chain();
     this.authorities = authorities;
     try {
@@ -45,13 +49,59 @@ public final class Certificates {
    * @throws IllegalArgumentException if one is unreadable or invalid; the message names it
    */
   public static Certificates read(TlsFiles files) {
+    List<String> problems = new ArrayList<>();
+    OwnCertificate own = attempt(() -> own(files), problems);
+    TrustedAuthorities authorities = attempt(() -> authorities(files), problems);
+    if (authorities == null || !problems.isEmpty()) {
+      throw new IllegalArgumentException(String.join("; ", problems));
+    }
+    return new Certificates(own, authorities);
+  }
+
+  /**
+   * Returns the successor of these certificates for files of which some are invalid. An invalid
+   * certificate or key leaves the previous pair in use. Of an invalid trust file, only the readable
+   * certificates count. The authority of this side's own certificate also stays trusted, so that
+   * the servers still reach each other.
+   */
+  Certificates salvage(TlsFiles files) {
+    List<String> reported = new ArrayList<>();
+    OwnCertificate changed = attempt(() -> own(files), reported);
+    OwnCertificate next = changed == null ? own : changed;
+    TrustedAuthorities trusted = attempt(() -> authorities(files), reported);
+    if (trusted != null) {
+      return new Certificates(next, trusted);
+    }
+    Path file = Objects.requireNonNull(files.trust());
+    List<X509Certificate> readable =
+        attempt(() -> Pem.intactCertificates(Reloadable.read(file)), reported);
+    List<X509Certificate> kept = new ArrayList<>(readable == null ? List.of() : readable);
+    List<X509Certificate> ownChain = next == null ? List.of() : next.chain();
+    Stream.of(authorities.getAcceptedIssuers())
+        .filter(authority -> ownChain.stream().anyMatch(each -> vouchesFor(authority, each)))
+        .forEach(kept::add);
+    return new Certificates(next, new TrustedAuthorities(kept));
+  }
+
+  private static <T> @Nullable T attempt(Supplier<@Nullable T> reader, List<String> problems) {
+    try {
+      return reader.get();
+    } catch (IllegalArgumentException e) {
+      problems.add(String.valueOf(e.getMessage()));
+      return null;
+    }
+  }
+
+  private static @Nullable OwnCertificate own(TlsFiles files) {
     Path certificate = files.certificate();
+    return certificate == null
+        ? null
+        : ownKey(certificate, files.key(), files.password().toCharArray());
+  }
+
+  private static TrustedAuthorities authorities(TlsFiles files) {
     Path trust = files.trust();
-    return new Certificates(
-        certificate == null
-            ? null
-            : ownKey(certificate, files.key(), files.password().toCharArray()),
-        new TrustedAuthorities(trust == null ? null : trusted(trust, files.trustPassword())));
+    return new TrustedAuthorities(trust == null ? null : trusted(trust, files.trustPassword()));
   }
 
   private static OwnCertificate ownKey(Path certificate, @Nullable Path key, char[] password) {
@@ -177,5 +227,35 @@ public final class Certificates {
     authorities.checkClientTrusted(
         clientChain.toArray(X509Certificate[]::new),
         clientChain.get(0).getPublicKey().getAlgorithm());
+  }
+
+  /** Checks that a server's certificate is trusted and valid now, but not its host name. */
+  public void checkServer(List<X509Certificate> serverChain) throws CertificateException {
+    // The JDK uses this type of key exchange for TLS 1.3.
+    authorities.checkServerTrusted(serverChain.toArray(X509Certificate[]::new), "UNKNOWN");
+  }
+
+  /** Returns an authority of {@code other} whose certificates this side accepts as well. */
+  public Optional<X509Certificate> acceptedAuthorityOf(Certificates other) {
+    List<X509Certificate> trusted = List.of(authorities.getAcceptedIssuers());
+    return Stream.of(other.authorities.getAcceptedIssuers())
+        .filter(theirs -> trusted.stream().anyMatch(ours -> vouchesFor(ours, theirs)))
+        .findFirst();
+  }
+
+  /** Returns whether an authority has the key of a certificate, or has signed it. */
+  private static boolean vouchesFor(X509Certificate authority, X509Certificate certificate) {
+    if (authority.getPublicKey().equals(certificate.getPublicKey())) {
+      return true;
+    }
+    if (!authority.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
+      return false;
+    }
+    try {
+      certificate.verify(authority.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException e) {
+      return false;
+    }
   }
 }

@@ -66,6 +66,19 @@ final class Pem {
     return certificates;
   }
 
+  /** Returns the certificates of a damaged file that can still be read. */
+  static List<X509Certificate> intactCertificates(byte[] file) {
+    List<X509Certificate> intact = new ArrayList<>();
+    for (String block : new String(file, ISO_8859_1).split("(?=" + BEGIN + ")", -1)) {
+      try {
+        intact.addAll(new Pem(block.getBytes(ISO_8859_1)).certificates());
+      } catch (GeneralSecurityException | IllegalArgumentException e) {
+        // The caller knows that the file is damaged.
+      }
+    }
+    return intact;
+  }
+
   /** Returns the first private key, which must be of the same type as {@code publicKey}. */
   PrivateKey key(PublicKey publicKey, char[] password)
       throws GeneralSecurityException, IOException {

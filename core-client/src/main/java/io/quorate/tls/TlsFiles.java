@@ -2,6 +2,7 @@ package io.quorate.tls;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,11 +46,19 @@ public record TlsFiles(
     return Files.exists(file) ? file : null;
   }
 
-  /** Reads the files, as described at {@link Reloadable#Reloadable}. */
+  /** Reads the files of a client. If they become invalid, the last valid ones stay in use. */
   public Reloadable<Certificates> load() {
+    return new Reloadable<>(paths(), () -> Certificates.read(this));
+  }
+
+  /** Reads the files of a server. If they become invalid, {@link Certificates#salvage} applies. */
+  public Reloadable<Certificates> loadForServer() {
     return new Reloadable<>(
-        Stream.of(certificate, key, trust).filter(Objects::nonNull).toList(),
-        () -> Certificates.read(this));
+        paths(), () -> Certificates.read(this), previous -> previous.salvage(this));
+  }
+
+  private List<Path> paths() {
+    return Stream.of(certificate, key, trust).filter(Objects::nonNull).toList();
   }
 
   /** Does not show the passwords. */

@@ -47,10 +47,13 @@ final class TrustedAuthorities extends X509ExtendedTrustManager {
     void run() throws CertificateException;
   }
 
-  private static void check(X509Certificate[] chain, Check check) throws CertificateException {
+  private void check(X509Certificate[] chain, Check check) throws CertificateException {
     X509Certificate leaf = chain[0];
     try {
       leaf.checkValidity(); // the JDK skips this for a certificate that is itself trusted
+      if (jdk.getAcceptedIssuers().length == 0) { // the JDK would throw an unchecked exception
+        throw new CertificateException("the trust file has no valid certificate");
+      }
       check.run();
     } catch (CertificateException e) {
       throw new CertificateException(

@@ -130,6 +130,7 @@ public final class QuorateServer implements AutoCloseable {
         closeReversed(lasting);
       }
     }
+    security.reportProblemsTo(problems -> post(node -> node.setFileProblems(problems)));
     if (admin != null) {
       admin.start(pages(), new LiveBackups(() -> running.node(), recorder));
     }

@@ -24,13 +24,15 @@ public record AuthConfig(
             name = "auth.users.file",
             doc =
                 "Users with the hashes of their passwords and tokens, as quorate user"
-                    + " prints them. Changes take effect at the next login.")
+                    + " prints them. Changes take effect within seconds, also on open"
+                    + " connections.")
         @Nullable Path usersFile,
     @Setting(
             name = "auth.jwt.keys",
             doc =
                 "Public keys (JWKS) of signed tokens, such as those of Kubernetes service"
-                    + " accounts. Changes take effect at the next login.")
+                    + " accounts. Changes take effect within seconds, also on open"
+                    + " connections.")
         @Nullable Path jwtKeys,
     @Setting(name = "auth.jwt.issuer", doc = "Issuer that a signed token must name.")
         @Nullable String jwtIssuer,

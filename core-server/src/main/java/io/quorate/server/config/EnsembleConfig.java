@@ -40,7 +40,8 @@ public record EnsembleConfig(
             min = "16",
             doc =
                 "Shared secret with which the servers authenticate each other. Required"
-                    + " unless peer.tls is required or all addresses are loopback.")
+                    + " with TLS unless the servers have their own authority, and without TLS"
+                    + " unless all addresses are loopback.")
         @Nullable Secret secret,
     @Setting(
             name = "election.timeout",
@@ -63,8 +64,16 @@ public record EnsembleConfig(
     @Setting(name = "peer.handshake.timeout", value = "2s") Duration handshakeTimeout,
     @Setting(name = "peer.silence.timeout", value = "5s") Duration silenceTimeout) {
 
+  /** The publicly known secret of servers whose {@code zoo.cfg} has none. */
+  public static final String NO_SECRET = "this ensemble has no secret";
+
   /** Sorts the servers by id. */
   public EnsembleConfig {
     servers = servers.stream().sorted(Comparator.comparingInt(PeerAddress::id)).toList();
+  }
+
+  /** Returns whether the servers share a secret that strangers do not know. */
+  public boolean hasSecret() {
+    return secret != null && !secret.equals(Secret.of(NO_SECRET));
   }
 }

@@ -235,7 +235,7 @@ public final class NodeMeters implements NodeObserver {
     meters.gauge(
         "quorate.server.alarm",
         "1 while an operator must act. The status contains the reason.",
-        of(s -> s.more().alarm().isEmpty() && s.more().shortage().isEmpty() ? 0 : 1));
+        of(s -> s.more().findings().isEmpty() ? 0 : 1));
     meters.size(
         "quorate.server.tail.cache",
         "Newest log entries in memory, for followers that are slightly behind.",

@@ -284,6 +284,13 @@ public final class Node {
     return server.status();
   }
 
+  /**
+   * Shows in the status what is wrong with the files of users and certificates; empty if nothing.
+   */
+  public void setFileProblems(String problems) {
+    server.setFileProblems(problems);
+  }
+
   /** Begins a planned stop: hands over leadership, then moves the clients to other servers. */
   public void depart() {
     departure.begin();

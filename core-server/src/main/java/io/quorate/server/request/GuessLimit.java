@@ -1,6 +1,7 @@
 package io.quorate.server.request;
 
-import java.util.Arrays;
+import io.quorate.server.base.RandomSource;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -28,10 +29,26 @@ final class GuessLimit {
   private static final int REMEMBERED_MAX = 1 << 16;
 
   /** Hashes of the credentials that each address has shown since {@link #startNanos}. */
-  private final Map<String, Set<Integer>> shown = new HashMap<>();
+  private final Map<String, Set<Long>> shown = new HashMap<>();
 
+  private final SecretHash sha256 = new SecretHash();
+  private final byte[] key;
   private int remembered;
   private long startNanos;
+
+  /**
+   * @param random secure; gives the key of the hash, so that a client cannot choose guesses that
+   *     count as one
+   */
+  GuessLimit(RandomSource random) {
+    key = SecretHash.newSecret(random);
+  }
+
+  private long hash(byte[] credential) {
+    byte[] keyed =
+        ByteBuffer.allocate(key.length + credential.length).put(key).put(credential).array();
+    return ByteBuffer.wrap(sha256.of(keyed)).getLong();
+  }
 
   /** Whether the address may show this credential now. */
   boolean allows(String address, byte[] credential, long nowNanos) {
@@ -40,8 +57,8 @@ final class GuessLimit {
       remembered = 0;
       startNanos = nowNanos;
     }
-    Set<Integer> known = shown.computeIfAbsent(address, any -> new HashSet<>());
-    int hash = Arrays.hashCode(credential);
+    Set<Long> known = shown.computeIfAbsent(address, any -> new HashSet<>());
+    long hash = hash(credential);
     if (known.contains(hash)) {
       return true;
     }

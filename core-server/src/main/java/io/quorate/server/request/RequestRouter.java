@@ -58,7 +58,7 @@ public final class RequestRouter {
   private final Resumptions resumptions;
   private final Authenticator authenticator;
   private final IdentityLimits identityLimits;
-  private final GuessLimit guesses = new GuessLimit();
+  private final GuessLimit guesses;
 
   private final int sliceWork;
 
@@ -121,6 +121,7 @@ public final class RequestRouter {
     configZnode = new ConfigZnode(config, server);
     writes = new WritePath(config, server, resources, proposals, connections, configZnode);
     authenticator = new Authenticator(config.auth());
+    guesses = new GuessLimit(secrets);
     identityLimits = new IdentityLimits(config.auth(), server, clock);
     queue = new RequestQueue(identityLimits::holdsBack);
     resumptions = new Resumptions(server, connections, watches, history, this::mayRead);

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,8 +43,11 @@ public final class Logins {
 
   private record Failures(int count, long lastNanos) {}
 
-  private final @Nullable Reloadable<Users> users;
-  private final @Nullable Reloadable<SignedTokens> signedTokens;
+  private record Refusal(String reason, Duration pause) {}
+
+  private final @Nullable Users users;
+  private final @Nullable SignedTokens signedTokens;
+  private final Revocations revocations;
   private final BiConsumer<List<Identity>, String> audit;
   private final AddressQueues queues;
 
@@ -56,23 +59,30 @@ public final class Logins {
   /** Failures by address, least recently failed first. Guarded by this. */
   private final Map<String, Failures> failures = new LinkedHashMap<>();
 
-  Logins(AuthConfig config, String threadName, BiConsumer<List<Identity>, String> audit) {
+  Logins(
+      AuthConfig config,
+      String threadName,
+      Revocations revocations,
+      BiConsumer<List<Identity>, String> audit) {
     Path file = config.usersFile();
     Path keys = config.jwtKeys();
-    users = file == null ? null : new Reloadable<>(List.of(file), () -> new Users(file));
-    signedTokens =
-        keys == null
-            ? null
-            : new Reloadable<>(
-                List.of(keys),
-                () -> new SignedTokens(keys, config.jwtIssuer(), config.jwtAudience()));
+    users = file == null ? null : new Users(file);
+    signedTokens = keys == null ? null : new SignedTokens(keys, config);
+    this.revocations = revocations;
     this.audit = audit;
     queues = new AddressQueues(threadName, 2);
     slowedQueues = new AddressQueues(threadName + "-slowed", 1);
   }
 
+  Stream<Reloadable<?>> files() {
+    return Stream.concat(
+        Stream.ofNullable(users).map(Users::file),
+        Stream.ofNullable(signedTokens).map(SignedTokens::file));
+  }
+
   /**
-   * Checks a password or a token, like {@link #check(Channel, Check, Consumer, Consumer)}.
+   * Checks a password or a token, like {@link #check(Channel, Check, Consumer, Consumer)}. The
+   * connection is closed when the accepted credential expires or is revoked.
    *
    * @param scheme {@link Credential#PASSWORD} or {@link Credential#TOKEN}
    */
@@ -82,10 +92,30 @@ public final class Logins {
       byte[] credential,
       Consumer<Identity> accepted,
       Consumer<String> refused) {
-    Check<Identity> check = () -> identify(scheme, new String(credential, UTF_8));
+    Check<Proof> check = () -> identify(scheme, new String(credential, UTF_8));
+    Consumer<Proof> watched =
+        proof -> {
+          revocations.watch(channel, proof);
+          accepted.accept(proof.identity());
+        };
+    if (!scheme.equals(Credential.TOKEN)) {
+      check(channel, check, watched, refused);
+      return;
+    }
     // Nobody can guess a token, so a valid one need not wait for the failures of its neighbours.
-    BooleanSupplier exempt = () -> scheme.equals(Credential.TOKEN) && passes(check);
-    enqueue(channel, exempt, () -> attempt(channel, check, accepted, refused));
+    // A wrong one is audited at once, because its client may leave before the delayed answer.
+    queues.add(
+        channel,
+        () -> {
+          boolean slowed = hasFailedRecently(Remote.address(channel));
+          Refusal refusal = attempt(channel, check, watched);
+          if (refusal != null && slowed) {
+            slowedQueues.add(channel, () -> answer(channel, refusal, refused));
+          } else {
+            var unused = answer(channel, refusal, refused);
+          }
+          return Duration.ZERO;
+        });
   }
 
   /**
@@ -96,46 +126,42 @@ public final class Logins {
    */
   public <T> void check(
       Channel channel, Check<T> check, Consumer<T> accepted, Consumer<String> refused) {
-    enqueue(channel, () -> false, () -> attempt(channel, check, accepted, refused));
-  }
-
-  private void enqueue(Channel channel, BooleanSupplier exempt, Supplier<Duration> attempt) {
+    Supplier<Duration> step = () -> answer(channel, attempt(channel, check, accepted), refused);
     queues.add(
         channel,
         () -> {
-          if (hasFailedRecently(Remote.address(channel)) && !exempt.getAsBoolean()) {
-            slowedQueues.add(channel, attempt);
+          if (hasFailedRecently(Remote.address(channel))) {
+            slowedQueues.add(channel, step);
           } else {
-            var unused = attempt.get(); // a first failure causes no pause
+            var unused = step.get(); // a first failure causes no pause
           }
           return Duration.ZERO;
         });
   }
 
-  /** Returns the pause before the next attempt from the same address. */
-  private <T> Duration attempt(
-      Channel channel, Check<T> check, Consumer<T> accepted, Consumer<String> refused) {
+  /** Runs a check. Returns null if it passes; otherwise records and reports the failure. */
+  private <T> @Nullable Refusal attempt(Channel channel, Check<T> check, Consumer<T> accepted) {
     try {
       T result = run(check);
       reply(channel, () -> accepted.accept(result));
-      return Duration.ZERO;
+      return null;
     } catch (LoginRefusedException e) {
       String address = Remote.address(channel);
       String reason = String.valueOf(e.getMessage()).replaceAll("\\p{Cc}", "?");
       Duration pause = recordFailure(address);
       report(address, e.claimed(), reason);
-      reply(channel, () -> refused.accept(reason));
-      return pause;
+      return new Refusal(reason, pause);
     }
   }
 
-  private static boolean passes(Check<?> check) {
-    try {
-      run(check);
-      return true;
-    } catch (LoginRefusedException e) {
-      return false;
+  /** Tells the client about a refusal, and returns the pause before the address's next attempt. */
+  private static Duration answer(
+      Channel channel, @Nullable Refusal refusal, Consumer<String> refused) {
+    if (refusal == null) {
+      return Duration.ZERO;
     }
+    reply(channel, () -> refused.accept(refusal.reason()));
+    return refusal.pause();
   }
 
   private static <T> T run(Check<T> check) throws LoginRefusedException {
@@ -161,25 +187,25 @@ public final class Logins {
     }
   }
 
-  private Identity identify(String scheme, String credential) throws LoginRefusedException {
+  private Proof identify(String scheme, String credential) throws LoginRefusedException {
     if (scheme.equals(Credential.PASSWORD)) {
       if (users == null) {
         throw new LoginRefusedException("this server knows no passwords; set auth.users.file");
       }
       String[] parts = credential.split(":", 2);
-      return users.refresh().byPassword(parts[0], parts.length < 2 ? "" : parts[1]);
+      return users.byPassword(parts[0], parts.length < 2 ? "" : parts[1]);
     }
     if (!scheme.equals(Credential.TOKEN)) {
       throw new LoginRefusedException("expected a password or a token, found another scheme");
     }
-    Identity known = users == null ? null : users.refresh().byToken(credential);
+    Proof known = users == null ? null : users.byToken(credential);
     if (known != null) {
       return known;
     }
     if (signedTokens == null) {
       throw new LoginRefusedException("the token is not in auth.users.file");
     }
-    return signedTokens.refresh().verify(credential);
+    return signedTokens.verify(credential);
   }
 
   private void report(String address, @Nullable Identity claimed, String reason) {

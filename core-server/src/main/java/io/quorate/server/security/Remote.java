@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.quorate.data.Identity;
 import io.quorate.tls.TlsHandshake;
 import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -21,14 +22,20 @@ public final class Remote {
     return zone < 0 ? text : text.substring(0, zone);
   }
 
-  /** Returns the identity of its certificate, or none. */
+  /**
+   * Returns the identity of its certificate, or none. A certificate without a subject gives none,
+   * because all such certificates would share it.
+   */
   public static List<Identity> certified(Channel channel) {
     return TlsHandshake.remoteChain(channel).stream()
         .limit(1)
-        .map(
-            certificate ->
-                new Identity(Identity.X509, certificate.getSubjectX500Principal().getName()))
+        .map(Remote::identity)
+        .filter(identity -> !identity.id().isEmpty())
         .toList();
+  }
+
+  static Identity identity(X509Certificate certificate) {
+    return new Identity(Identity.X509, certificate.getSubjectX500Principal().getName());
   }
 
   /** Returns the identities of its address and its certificate. */

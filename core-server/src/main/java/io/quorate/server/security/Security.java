@@ -1,6 +1,7 @@
 package io.quorate.server.security;
 
 import io.quorate.data.Identity;
+import io.quorate.server.config.HostPort;
 import io.quorate.server.config.Need;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.TlsConfig;
@@ -12,14 +13,21 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The certificates and logins of a server. It looks for changed certificates every second. */
+/**
+ * The certificates and logins of a server. Every second it reads their files again, and closes the
+ * connections whose proof of identity is no longer valid.
+ */
 public final class Security implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Security.class);
 
@@ -29,16 +37,29 @@ public final class Security implements AutoCloseable {
   private static final int SOON_PART = 5;
   private static final Duration WARNING_INTERVAL = Duration.ofDays(1);
 
+  private static final String PEER_HAZARD =
+      "the peer port trusts %s, the authority of the clients, so a client could join the ensemble"
+          + " and no new link is accepted. Set the same peer.secret.file on each server, or give"
+          + " the servers their own authority in peer.tls.trust (in a zoo.cfg:"
+          + " quorate.peer.secret.file or ssl.quorum.trustStore.location)";
+
   private final ServerConfig config;
+  private final Revocations revocations;
   private final Logins logins;
   private final TlsPort clientTls;
   private final TlsPort adminTls;
   private final TlsPort peerTls;
 
   /** Ports with the same files share their certificates. */
-  private final Map<TlsFiles, Reloadable<Certificates>> certificates = new HashMap<>();
+  private final Map<TlsFiles, Reloadable<Certificates>> certificates = new LinkedHashMap<>();
+
+  /** True only for a single server, which needs no links and therefore no alarm. */
+  private final boolean startedWithHazard;
 
   private final Worker reloader;
+
+  private volatile List<Reloadable<?>> protocolFiles = List.of();
+  private volatile Consumer<String> problemListener = problems -> {};
 
   /** When each certificate caused its last warning. Confined to the reloader. */
   private final Map<X509Certificate, Instant> warned = new HashMap<>();
@@ -47,13 +68,15 @@ public final class Security implements AutoCloseable {
    * Reads the files that the configuration names.
    *
    * @param failedLogins gets the claimed identities and the reason, on any thread
-   * @throws IllegalArgumentException if a file is unreadable or invalid; the message names it
+   * @throws IllegalArgumentException if a file is unreadable or invalid, or if the peer port would
+   *     admit the certificate of a client; the message names the file or the settings
    */
   public Security(ServerConfig config, BiConsumer<List<Identity>, String> failedLogins) {
     this.config = config;
     String thread = "quorate-" + config.serverId();
     TlsConfig tls = config.tls();
-    logins = new Logins(config.auth(), thread + "-login", failedLogins);
+    revocations = new Revocations(failedLogins);
+    logins = new Logins(config.auth(), thread + "-login", revocations, failedLogins);
     // Without tls.trust, every public authority could give identities to clients.
     boolean trusts = tls.trust() != null;
     clientTls =
@@ -62,6 +85,8 @@ public final class Security implements AutoCloseable {
             load(tls.files()),
             trusts ? tls.clientCertificates() : Need.OFF,
             tls,
+            revocations,
+            () -> "",
             thread + "-client-tls");
     adminTls =
         new TlsPort(
@@ -69,12 +94,27 @@ public final class Security implements AutoCloseable {
             load(tls.files()),
             trusts ? Need.OPTIONAL : Need.OFF,
             tls,
+            revocations,
+            () -> "",
             thread + "-admin-tls");
     peerTls =
         new TlsPort(
-            tls.peerMode(), load(tls.peerFiles()), Need.REQUIRED, tls, thread + "-peer-tls");
+            tls.peerMode(),
+            load(tls.peerFiles()),
+            Need.REQUIRED,
+            tls,
+            revocations,
+            this::peerHazard,
+            thread + "-peer-tls");
+    // The peer port of a single server admits nobody until a member is added.
+    boolean isAlone =
+        config.ensemble().servers().size() == 1 && HostPort.isLoopback(config.ensemble().bind());
+    if (!isAlone && !peerHazard().isEmpty()) {
+      throw new IllegalArgumentException(peerHazard());
+    }
+    startedWithHazard = !peerHazard().isEmpty();
     reloader = new Worker(thread + "-certificates");
-    if (!certificates.isEmpty()) {
+    if (files().findAny().isPresent() || config.zooKeeper().jaas() != null) {
       reloader.every(Duration.ofSeconds(1), this::reload);
     }
   }
@@ -85,14 +125,65 @@ public final class Security implements AutoCloseable {
   }
 
   private @Nullable Reloadable<Certificates> load(TlsFiles files) {
-    return files.certificate() == null ? null : certificates.computeIfAbsent(files, TlsFiles::load);
+    return files.certificate() == null
+        ? null
+        : certificates.computeIfAbsent(files, TlsFiles::loadForServer);
+  }
+
+  /** Returns why the certificate of a client would pass for that of a server; empty if not. */
+  private String peerHazard() {
+    TlsConfig tls = config.tls();
+    Reloadable<Certificates> clients = certificates.get(tls.files());
+    Reloadable<Certificates> peers = certificates.get(tls.peerFiles());
+    if (config.ensemble().hasSecret()
+        || tls.peerMode() == Need.OFF
+        || tls.trust() == null
+        || clients == null
+        || peers == null) {
+      return "";
+    }
+    return peers
+        .get()
+        .acceptedAuthorityOf(clients.get())
+        .map(authority -> PEER_HAZARD.formatted(authority.getSubjectX500Principal().getName()))
+        .orElse("");
+  }
+
+  private Stream<Reloadable<?>> files() {
+    return Stream.concat(
+        logins.files(), Stream.concat(certificates.values().stream(), protocolFiles.stream()));
+  }
+
+  /** Also reloads and reports these files of a client protocol, in place of its earlier ones. */
+  public void follow(List<Reloadable<?>> files) {
+    protocolFiles = List.copyOf(files);
+  }
+
+  /**
+   * Reports every second what is wrong with the files, as one line that is empty if they are in
+   * order. The listener runs on a background thread and must not block.
+   */
+  public void reportProblemsTo(Consumer<String> listener) {
+    problemListener = listener;
   }
 
   private void reload() {
+    files().forEach(Reloadable::refresh);
+    revocations.sweep();
+    problemListener.accept(
+        Stream.concat(
+                files().map(Reloadable::problem), Stream.of(startedWithHazard ? "" : peerHazard()))
+            .filter(problem -> !problem.isEmpty())
+            .distinct()
+            .collect(Collectors.joining("; ")));
+    warnAboutExpiry();
+  }
+
+  private void warnAboutExpiry() {
     Instant now = Instant.now();
     warned.values().removeIf(at -> at.plus(WARNING_INTERVAL).isBefore(now));
     for (Reloadable<Certificates> each : certificates.values()) {
-      X509Certificate first = each.refresh().firstToExpire();
+      X509Certificate first = each.get().firstToExpire();
       if (expiresSoon(first, now) && warned.putIfAbsent(first, now) == null) {
         LOG.warn(
             "The certificate {} is valid only until {}. Replace its file; the server needs no"
@@ -121,6 +212,10 @@ public final class Security implements AutoCloseable {
 
   public ServerConfig config() {
     return config;
+  }
+
+  public Revocations revocations() {
+    return revocations;
   }
 
   public Logins logins() {

@@ -10,20 +10,28 @@ import io.quorate.tls.TlsHandshake;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
-/** Starts TLS on the connections of one port, with the newest certificates. Thread-safe. */
+/**
+ * Starts TLS on the connections of one port, with the newest certificates. A connection is closed
+ * when the certificate of the other side expires or loses its authority. Thread-safe.
+ */
 public final class TlsPort {
   private final Need mode;
   private final @Nullable Reloadable<Certificates> certificates;
   private final Need remoteCertificate;
   private final TlsConfig config;
+  private final Revocations revocations;
+  private final Supplier<String> hazard;
 
   /** A handshake takes milliseconds, which the event loop of the node does not have. */
   private final AddressQueues cryptography;
@@ -31,6 +39,7 @@ public final class TlsPort {
   /**
    * @param certificates null if the server has none
    * @param remoteCertificate whether the side that connects must present a certificate
+   * @param hazard returns why no handshake may succeed at present; empty if they may
    * @throws IllegalArgumentException if the JVM supports none of the configured cipher suites
    */
   TlsPort(
@@ -38,7 +47,11 @@ public final class TlsPort {
       @Nullable Reloadable<Certificates> certificates,
       Need remoteCertificate,
       TlsConfig config,
+      Revocations revocations,
+      Supplier<String> hazard,
       String threadName) {
+    this.revocations = revocations;
+    this.hazard = hazard;
     this.mode = mode;
     this.certificates = certificates;
     this.remoteCertificate = remoteCertificate;
@@ -72,8 +85,9 @@ public final class TlsPort {
 
   private void begin(
       Channel channel, boolean clientMode, Runnable succeeded, Consumer<String> failed) {
-    Certificates current =
-        Invariant.present(certificates, "a port with TLS has a certificate").get();
+    Reloadable<Certificates> files =
+        Invariant.present(certificates, "a port with TLS has a certificate");
+    Certificates current = files.get();
     SSLEngine engine = engine(current);
     engine.setUseClientMode(clientMode);
     if (remoteCertificate == Need.REQUIRED) {
@@ -96,8 +110,14 @@ public final class TlsPort {
           @Override
           public void succeeded() throws CertificateException {
             List<X509Certificate> chain = TlsHandshake.remoteChain(channel);
-            if (!clientMode && !chain.isEmpty()) {
-              current.checkClient(chain);
+            String refusal = hazard.get();
+            if (!refusal.isEmpty()) {
+              throw new CertificateException(refusal);
+            }
+            if (!chain.isEmpty()) {
+              RemoteChain remote = new RemoteChain(files, chain, clientMode);
+              remote.check();
+              revocations.watch(channel, new Proof(Remote.identity(chain.get(0)), remote::lapse));
             }
             finished.set(true);
             succeeded.run();
@@ -109,6 +129,52 @@ public final class TlsPort {
           }
         };
     channel.pipeline().addLast(TlsHandshake.handlers(engine, steps, outcome));
+  }
+
+  /** The certificates of the other side of a connection. One thread at a time may use it. */
+  private static final class RemoteChain {
+    private final Reloadable<Certificates> files;
+    private final List<X509Certificate> chain;
+    private final boolean ofServer;
+
+    // The last successful check stays true until the files change or a certificate expires.
+    private @Nullable Certificates checkedWith;
+    private Instant checkedUntil = Instant.MIN;
+
+    RemoteChain(Reloadable<Certificates> files, List<X509Certificate> chain, boolean ofServer) {
+      this.files = files;
+      this.chain = chain;
+      this.ofServer = ofServer;
+    }
+
+    void check() throws CertificateException {
+      Certificates current = files.get();
+      Instant now = Instant.now();
+      if (current.equals(checkedWith) && now.isBefore(checkedUntil)) {
+        return;
+      }
+      if (ofServer) {
+        current.checkServer(chain);
+      } else {
+        current.checkClient(chain);
+      }
+      checkedWith = current;
+      checkedUntil =
+          chain.stream()
+              .map(certificate -> certificate.getNotAfter().toInstant())
+              .filter(end -> !end.isBefore(now))
+              .min(Comparator.naturalOrder())
+              .orElse(now);
+    }
+
+    @Nullable String lapse() {
+      try {
+        check();
+        return null;
+      } catch (CertificateException e) {
+        return String.valueOf(e.getMessage());
+      }
+    }
   }
 
   private void runLater(Channel channel, Runnable step) {

@@ -9,10 +9,13 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.crypto.SecretKeyFactory;
@@ -37,15 +40,60 @@ public final class Users {
   private static final int SALT_BYTES = 16;
   private static final int HASH_BYTES = 32;
 
+  /** Has no colon, which keeps the subjects of {@link SignedTokens} apart from these names. */
   private static final String NAME = "[\\w.@/-]{1,128}";
+
   private static final String HASH = "([0-9a-f]{64})";
   private static final Pattern PASSWORD_LINE =
       Pattern.compile("(" + NAME + ")\\s+pbkdf2-sha512:([1-9][0-9]{0,6}):([0-9a-f]{32}):" + HASH);
   private static final Pattern TOKEN_LINE =
       Pattern.compile("(" + NAME + ")\\s+token-sha256:" + HASH);
 
-  private final Map<String, List<Password>> passwords = new HashMap<>();
-  private final Map<String, String> namesByTokenHash = new HashMap<>();
+  private final Reloadable<Lines> file;
+
+  /** The valid lines of the file. */
+  private static final class Lines {
+    private final Map<String, List<Password>> passwords = new HashMap<>();
+    private final Map<String, String> namesByTokenHash = new HashMap<>();
+
+    /** The numbers of the other lines, from 1. */
+    private final List<Integer> invalid = new ArrayList<>();
+
+    Lines(byte[] file) {
+      List<String> lines = new String(file, UTF_8).lines().map(String::strip).toList();
+      for (int i = 0; i < lines.size(); i++) {
+        if (!add(lines.get(i))) {
+          invalid.add(i + 1);
+        }
+      }
+    }
+
+    private boolean add(String line) {
+      Matcher password = PASSWORD_LINE.matcher(line);
+      Matcher token = TOKEN_LINE.matcher(line);
+      if (password.matches()) {
+        passwords
+            .computeIfAbsent(password.group(1), any -> new ArrayList<>())
+            .add(
+                new Password(
+                    Integer.parseInt(password.group(2)),
+                    HexFormat.of().parseHex(password.group(3)),
+                    HexFormat.of().parseHex(password.group(4))));
+        return true;
+      }
+      if (token.matches()) {
+        // A token must not stand for two users.
+        return namesByTokenHash
+            .computeIfAbsent(token.group(2), any -> token.group(1))
+            .equals(token.group(1));
+      }
+      return line.isEmpty() || line.startsWith("#");
+    }
+
+    List<Password> passwordsOf(String name) {
+      return passwords.getOrDefault(name, List.of());
+    }
+  }
 
   /** The hash of a password. */
   private static final class Password {
@@ -80,61 +128,70 @@ public final class Users {
   }
 
   /**
-   * Reads a file.
+   * Reads a file. If it becomes invalid later, only its valid lines count.
    *
    * @throws IllegalArgumentException if it is invalid; the message has the line but not its text
    */
-  Users(Path file) {
-    List<String> lines =
-        new String(Reloadable.read(file), UTF_8).lines().map(String::strip).toList();
-    for (int i = 0; i < lines.size(); i++) {
-      if (!add(lines.get(i))) {
-        throw new IllegalArgumentException(
-            "%s:%d: expected a name and a hash as quorate user prints them, found something else"
-                .formatted(file, i + 1));
-      }
+  Users(Path path) {
+    file = new Reloadable<>(List.of(path), () -> allLines(path), previous -> validLines(path));
+  }
+
+  Reloadable<?> file() {
+    return file;
+  }
+
+  private static Lines allLines(Path path) {
+    Lines lines = new Lines(Reloadable.read(path));
+    if (!lines.invalid.isEmpty()) {
+      throw new IllegalArgumentException(
+          "%s:%d: expected a name and a hash as quorate user prints them, found something else or the token of another user"
+              .formatted(path, lines.invalid.get(0)));
+    }
+    return lines;
+  }
+
+  private static Lines validLines(Path path) {
+    try {
+      return new Lines(Reloadable.read(path));
+    } catch (IllegalArgumentException unreadable) {
+      return new Lines(new byte[0]);
     }
   }
 
-  private boolean add(String line) {
-    Matcher password = PASSWORD_LINE.matcher(line);
-    Matcher token = TOKEN_LINE.matcher(line);
-    if (password.matches()) {
-      passwords
-          .computeIfAbsent(password.group(1), any -> new ArrayList<>())
-          .add(
-              new Password(
-                  Integer.parseInt(password.group(2)),
-                  HexFormat.of().parseHex(password.group(3)),
-                  HexFormat.of().parseHex(password.group(4))));
-    } else if (token.matches()) {
-      namesByTokenHash.put(token.group(2), token.group(1));
-    } else {
-      return line.isEmpty() || line.startsWith("#");
-    }
-    return true;
-  }
-
-  /** Verifies a password and returns the identity of its user. Blocks while it computes PBKDF2. */
-  Identity byPassword(String name, String password) throws LoginRefusedException {
-    Identity user = new Identity(Identity.USER, name);
-    List<Password> known = passwords.getOrDefault(name, List.of());
-    if (known.stream().anyMatch(each -> each.isRemembered(password))
-        || known.stream().anyMatch(each -> each.matches(password))) {
-      return user;
+  /** Verifies a password with the present contents of the file. Blocks while it computes PBKDF2. */
+  Proof byPassword(String name, String password) throws LoginRefusedException {
+    Lines lines = file.refresh();
+    List<Password> known = lines.passwordsOf(name);
+    Optional<Password> match =
+        known.stream()
+            .filter(each -> each.isRemembered(password))
+            .findFirst()
+            .or(() -> known.stream().filter(each -> each.matches(password)).findFirst());
+    if (match.isPresent()) {
+      byte[] hash = match.get().hash;
+      return proof(
+          name, now -> now.passwordsOf(name).stream().anyMatch(it -> Arrays.equals(it.hash, hash)));
     }
     if (known.isEmpty()) {
       // The time must not show which users exist, so this checks another user's hash.
-      passwords.values().stream().findAny().ifPresent(other -> other.get(0).hash(password));
+      lines.passwords.values().stream().findAny().ifPresent(other -> other.get(0).hash(password));
     }
     throw new LoginRefusedException(
-        "the user name or the password is wrong", known.isEmpty() ? null : user);
+        "the user name or the password is wrong",
+        known.isEmpty() ? null : new Identity(Identity.USER, name));
   }
 
-  /** Returns the identity of a token; null if it is unknown. */
-  @Nullable Identity byToken(String token) {
-    String name = namesByTokenHash.get(tokenHash(token));
-    return name == null ? null : new Identity(Identity.USER, name);
+  /** Looks for a token in the present contents of the file; null if it is unknown. */
+  @Nullable Proof byToken(String token) {
+    String hash = tokenHash(token);
+    String name = file.refresh().namesByTokenHash.get(hash);
+    return name == null ? null : proof(name, now -> name.equals(now.namesByTokenHash.get(hash)));
+  }
+
+  private Proof proof(String name, Predicate<Lines> isListed) {
+    return new Proof(
+        new Identity(Identity.USER, name),
+        () -> isListed.test(file.get()) ? null : "its line is no longer in auth.users.file");
   }
 
   /**

@@ -9,6 +9,8 @@ import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.statemachine.StateMachine;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The immutable status of a node after one of its turns, for other threads. Nanoseconds are of the
@@ -48,6 +50,8 @@ public record NodeStatus(
    * @param alarm what an operator must act upon; empty if nothing
    * @param shortage why this server refuses writes that grow the state, or that its disk is low;
    *     empty if neither
+   * @param fileProblems what is wrong with the files of users, keys and certificates; empty if
+   *     nothing
    * @param stateBytes estimate of what the state takes in memory; 0 while loading
    * @param usableBytes free on the disk when it was measured last; -1 if it was not
    */
@@ -64,10 +68,19 @@ public record NodeStatus(
       long alarmZxid,
       String alarm,
       String shortage,
+      String fileProblems,
       long stateBytes,
       long usableBytes,
       List<PeerStatus> peers,
-      List<Member> members) {}
+      List<Member> members) {
+
+    /** Returns all that an operator must act upon, in one line; empty if nothing. */
+    public String findings() {
+      return Stream.of(alarm, shortage, fileProblems)
+          .filter(finding -> !finding.isEmpty())
+          .collect(Collectors.joining("; "));
+    }
+  }
 
   /** Whether this node is the established leader. */
   public boolean leads() {
@@ -108,7 +121,6 @@ public record NodeStatus(
   public ServerMessage.Status toMessage(long xid, NodeClock clock) {
     long nowNanos = clock.monotonicNanos();
     long snapshotTime = more.snapshotTimeMillis();
-    String between = more.alarm().isEmpty() || more.shortage().isEmpty() ? "" : "; ";
     return new ServerMessage.Status(
         xid,
         replica.nodeId(),
@@ -134,7 +146,7 @@ public record NodeStatus(
         more.stateVersion(),
         StateMachine.VERSION,
         more.reason(),
-        more.alarm() + between + more.shortage(),
+        more.findings(),
         more.peers().stream().map(NodeStatus::toMessage).toList(),
         more.members().stream().map(NodeStatus::addressOf).toList());
   }

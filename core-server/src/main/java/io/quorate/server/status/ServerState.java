@@ -51,6 +51,7 @@ public final class ServerState {
   private boolean trusted = true;
   private long alarmZxid = Zxid.NONE;
   private String alarm = "";
+  private String fileProblems = "";
   private boolean leaving;
   private boolean stopped;
   private volatile @Nullable NodeStatus status;
@@ -233,6 +234,11 @@ public final class ServerState {
 
   // --- for operators -----------------------------------------------------------------------------
 
+  /** See {@link NodeStatus.Detail#fileProblems}. */
+  public void setFileProblems(String problems) {
+    fileProblems = problems;
+  }
+
   /** Why clients are not served, in one line; empty if they are. */
   public String whyNotServing() {
     if (stopped) {
@@ -313,6 +319,7 @@ public final class ServerState {
                 alarmZxid,
                 alarm,
                 shortage(refusal, disk),
+                fileProblems,
                 shown == null ? 0 : shown.stateBytes(),
                 disk.equals(DiskSpace.UNKNOWN) ? -1 : disk.usableBytes(),
                 replica.peers(),

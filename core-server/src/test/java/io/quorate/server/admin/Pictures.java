@@ -74,6 +74,7 @@ final class Pictures {
             0,
             alarm,
             shortage,
+            "",
             0,
             -1,
             List.of(new PeerStatus(3, true, true, PeerStatus.Sync.NONE, true, 0, -1)),

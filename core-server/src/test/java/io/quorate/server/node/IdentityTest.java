@@ -160,4 +160,24 @@ class IdentityTest {
     assertThat(ensemble.leader().status().connections()).isZero();
     assertThat(ensemble.leader().status().znodes()).isLessThan(znodes + 2);
   }
+
+  /** "Aa" and "BB" have the same hash code, and so have all texts that consist of nine of them. */
+  @Test
+  void guessesWithEqualHashCodes_countSeparately_andRepeatedOnesDoNot() {
+    start();
+    TestClient repeating = open("");
+    TestClient guessing = open("");
+    ensemble.settle();
+    for (int i = 0; i < 300; i++) {
+      repeating.send(new ClientMessage.Auth(repeating.nextXid(), "digest", TestClient.bytes("a")));
+    }
+    assertThat(repeating.isClosed()).isFalse();
+
+    for (int i = 512; i < 1024 && !guessing.isClosed(); i++) {
+      String password = Integer.toBinaryString(i).replace("0", "Aa").replace("1", "BB");
+      guessing.send(
+          new ClientMessage.Auth(guessing.nextXid(), "digest", TestClient.bytes("a:" + password)));
+    }
+    guessing.assertRefused(ErrorCode.OVERLOADED);
+  }
 }

@@ -15,7 +15,10 @@ class LoginsTest {
   private final BlockingQueue<String> failed = new LinkedBlockingQueue<>();
   private final Logins logins =
       new Logins(
-          ServerConfig.defaults().auth(), "test", (identities, reason) -> failed.add(reason));
+          ServerConfig.defaults().auth(),
+          "test",
+          new Revocations((identities, reason) -> {}),
+          (identities, reason) -> failed.add(reason));
 
   private void check(String address, Logins.Check<?> check) {
     logins.check(AddressQueuesTest.from(address), check, result -> {}, reason -> {});
@@ -51,5 +54,19 @@ class LoginsTest {
 
     assertThat(logins.recordFailure("10.0.0.1")).isEqualTo(Duration.ofSeconds(1));
     assertThat(logins.recordFailure("10.0.0.2")).isEqualTo(Duration.ofMillis(50));
+  }
+
+  @Test
+  void wrongToken_isAudited_evenIfItsClientDoesNotWaitForTheAnswer() throws Exception {
+    CompletableFuture<Boolean> blocking = new CompletableFuture<>();
+    CompletableFuture<Boolean> released = new CompletableFuture<>();
+    logins.recordFailure("10.0.0.1");
+    check("10.0.0.1", () -> blocking.complete(true) && released.join());
+    blocking.get(20, TimeUnit.SECONDS);
+
+    logins.check(AddressQueuesTest.from("10.0.0.1"), "token", new byte[1], user -> {}, why -> {});
+
+    assertThat(failed.poll(20, TimeUnit.SECONDS)).contains("the token is not in");
+    released.complete(true);
   }
 }

@@ -172,6 +172,7 @@ final class Ensemble implements AutoCloseable {
         config,
         """
         client.tls = optional
+        peer.secret = known to the servers only
         tls.certificate = %1$s/tls-combined.pem
         tls.trust = %1$s/ca.crt
         """);

@@ -2,7 +2,9 @@ package io.quorate.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.server.embedded.CertificateAuthority;
 import io.quorate.server.embedded.EmbeddedEnsemble;
+import io.quorate.server.transport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,6 +51,12 @@ class SecurityCommandsTest {
           .contains("user:robot");
       assertThat(CommandRun.of(servers, "status", "--tls", tls).exitCode()).isZero();
       assertThat(CommandRun.of(servers, "status").out()).contains("this port requires TLS");
+
+      Files.writeString(users, "ann\n");
+      Await.until(
+          "a failing status",
+          () -> CommandRun.of(servers, "status", "--tls", tls).exitCode() == ExitCodes.FAILED);
+      assertThat(CommandRun.of(servers, "status", "--tls", tls).out()).contains(users + ":1:");
     }
   }
 
@@ -71,5 +79,33 @@ class SecurityCommandsTest {
     CommandRun run = CommandRun.of("", "server", "--config", config.toString(), "--check-config");
     assertThat(run.exitCode()).isEqualTo(ExitCodes.CONFIG);
     assertThat(run.err()).contains("gone.pem: expected a file, found none");
+  }
+
+  @Test
+  void zooCfgWhoseServersTrustTheAuthorityOfTheClients_needsASecret() throws IOException {
+    Path tls = new CertificateAuthority("CN=Shop CA").issue(directory, "CN=server", "127.0.0.1");
+    Files.writeString(directory.resolve("myid"), "1");
+    String text =
+        """
+        dataDir=%1$s
+        secureClientPort=2281
+        server.1=127.0.0.1:2888:3888
+        server.2=127.0.0.1:2889:3889
+        sslQuorum=true
+        ssl.keyStore.location=%1$s/tls-combined.pem
+        ssl.trustStore.location=%1$s/ca.crt
+        ssl.quorum.keyStore.location=%1$s/tls-combined.pem
+        ssl.quorum.trustStore.location=%1$s/ca.crt
+        """
+            .formatted(tls);
+    Path file = Files.writeString(directory.resolve("zoo.cfg"), text);
+    String[] check = {"server", "--zoo-cfg", file.toString(), "--check-config"};
+
+    CommandRun refused = CommandRun.of("", check);
+    assertThat(refused.exitCode()).isEqualTo(ExitCodes.CONFIG);
+    assertThat(refused.err()).contains("a client could join", "quorate.peer.secret.file");
+
+    Files.writeString(file, text + "quorate.peer.secret=known to the servers only\n");
+    assertThat(CommandRun.of("", check).exitCode()).isZero();
   }
 }

@@ -115,6 +115,7 @@ public final class ClientListener implements AutoCloseable {
    */
   public void start(ClientInbox inbox, ClientProtocol other, FaultHandler faults) {
     Invariant.check(!listeners.isEmpty(), "bind() comes before start()");
+    security.follow(other.files());
     detector = new ProtocolDetector(new ClientPort(inbox, security, meters, faults), other);
     listeners.forEach(listener -> listener.config().setAutoRead(true));
   }

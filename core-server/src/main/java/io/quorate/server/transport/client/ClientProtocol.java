@@ -2,6 +2,8 @@ package io.quorate.server.transport.client;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import io.quorate.tls.Reloadable;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the clients of another system on the client port. */
@@ -13,4 +15,9 @@ public interface ClientProtocol {
    */
   @Nullable ChannelHandler connection(
       int firstByte, ClientPort port, Channel channel, Admission admission);
+
+  /** Returns the files with which this protocol verifies logins, for the server to reload. */
+  default List<Reloadable<?>> files() {
+    return List.of();
+  }
 }

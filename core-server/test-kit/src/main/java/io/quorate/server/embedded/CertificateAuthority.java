@@ -103,7 +103,8 @@ public final class CertificateAuthority {
                             IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName,
                             host))
                 .toArray(GeneralName[]::new);
-        builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
+        boolean critical = subject.getName().isEmpty(); // RFC 5280, 4.2.1.6
+        builder.addExtension(Extension.subjectAlternativeName, critical, new GeneralNames(names));
       }
       return pem(
           "CERTIFICATE",

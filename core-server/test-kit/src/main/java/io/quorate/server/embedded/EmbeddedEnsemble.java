@@ -10,6 +10,7 @@ import io.quorate.server.ServerOptions;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.PeerAddress;
+import io.quorate.server.config.Secret;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.status.NodeStatus;
 import java.nio.file.Path;
@@ -19,9 +20,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -593,6 +596,9 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     private ServerConfig withCertificate(CertificateAuthority authority, Path files) {
       authority.issue(files, "CN=server", LOOPBACK, "localhost");
       return config.with(
+          "peer.secret",
+          Objects.requireNonNullElse(
+              config.ensemble().secret(), Secret.of(UUID.randomUUID().toString())),
           "tls.certificate",
           files.resolve("tls-combined.pem"),
           "tls.trust",

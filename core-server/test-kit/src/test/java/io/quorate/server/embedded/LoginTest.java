@@ -31,8 +31,10 @@ import io.quorate.server.transport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Date;
 import java.util.EnumSet;
 import java.util.HexFormat;
@@ -123,6 +125,49 @@ class LoginTest extends SecurityFixture {
   }
 
   @Test
+  void sourcesOfIdentities_neverProveTheSameIdentity() throws Exception {
+    ECKey key = new ECKeyGenerator(Curve.P_256).generate();
+    Path keys = Files.writeString(directory.resolve("jwks"), new JWKSet(key).toString());
+    startWithTls(
+        "auth.jwt.keys",
+        keys,
+        "auth.jwt.issuer",
+        ISSUER,
+        "auth.users.file",
+        users(password("ann", "secret")),
+        "auth.admins",
+        "user:ann");
+    List<String> proven = new ArrayList<>();
+    for (String name : List.of("ann", "jwt:ann", "user:ann", "127.0.0.1", "CN=ann")) {
+      proven.addAll(identities(signed(key, claims().subject(name)).tls(trustOnly())));
+    }
+    proven.addAll(identities(builder().tls(certificate("ann"))));
+    for (String scheme : List.of("digest", "user", "x509", "sasl", "ip", "super", "role")) {
+      proven.addAll(identities(builder().tls(trustOnly()).credential(scheme, "ann:secret")));
+    }
+    proven.removeIf("ip:127.0.0.1"::equals);
+
+    assertThat(proven)
+        .containsExactly(
+            "user:jwt:ann",
+            "user:jwt:jwt:ann",
+            "user:jwt:user:ann",
+            "user:jwt:127.0.0.1",
+            "user:jwt:CN=ann",
+            "x509:CN=ann",
+            "digest:ann:x");
+    assertThatThrownBy(() -> password("jwt:ann", "secret")).hasMessageContaining("expected a name");
+  }
+
+  /** All certificates that name their owner only in an extension would share one identity. */
+  @Test
+  void certificateWithoutASubject_givesNoIdentity() throws Exception {
+    startWithTls();
+    Path nameless = authority.issue(directory.resolve("nameless"), "", "billing.shop");
+    assertThat(identities(builder().tls(nameless))).containsExactly("ip:127.0.0.1");
+  }
+
+  @Test
   void clientWithoutIdentity_getsNoSessionIfOneIsRequired() throws Exception {
     startWithTls("auth.required", "on");
     QuorateClientBuilder invented =
@@ -207,7 +252,7 @@ class LoginTest extends SecurityFixture {
             builder().password("ann", secret + "-in-plain-text"))) {
       seen.append(catchThrowable(() -> wrong.statusAsync(address()).get()));
     }
-    Files.writeString(users, "ann " + secret + "-without-a-hash");
+    Files.writeString(users, "ann " + secret + "-without-a-hash", StandardOpenOption.APPEND);
     ensemble.client(builder().tls(trustOnly()).password("ann", secret + "-password")).sync();
     for (FourLetterWord word : EnumSet.complementOf(EnumSet.of(FourLetterWord.STMK))) {
       seen.append(exchange(trustOnly(), address(), word.text()));
@@ -227,7 +272,7 @@ class LoginTest extends SecurityFixture {
         .contains(
             "user:ann",
             "the user name or the password is wrong",
-            "users:1: expected a name",
+            "users:3: expected a name",
             "quorate_server_")
         .doesNotContain(secret, HexFormat.of().formatHex(secret.getBytes(UTF_8)))
         .doesNotContain(Identity.digest("root", secret + "-super").id())

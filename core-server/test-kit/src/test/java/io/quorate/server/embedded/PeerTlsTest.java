@@ -1,10 +1,14 @@
 package io.quorate.server.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.quorate.client.CreateOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
+import io.quorate.server.config.ServerConfig;
+import io.quorate.server.replication.PeerStatus;
+import io.quorate.server.security.Security;
 import io.quorate.server.transport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Mutual TLS between the servers, and the steps of {@code docs/operations/tls.md}. */
 class PeerTlsTest extends SecurityFixture {
+  private static final String SECRET = "known to the servers only";
+
   private Path files(int id) {
     return directory.resolve("server-" + id);
   }
@@ -28,7 +34,7 @@ class PeerTlsTest extends SecurityFixture {
     for (int id = 1; id <= 3; id++) {
       settings.put(id, tls(authority.issue(files(id), "CN=server " + id, HOST)));
     }
-    start(3);
+    start(3, "peer.secret", SECRET);
   }
 
   /** Restarts a server, and checks that the other two serve without it. */
@@ -70,9 +76,94 @@ class PeerTlsTest extends SecurityFixture {
     assertStaysOut(id, reason);
   }
 
+  /** Server 3 dials and server 1 accepts. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void removedAuthority_endsTheOpenLinksOfItsServers(int id) throws Exception {
+    CertificateAuthority old = new CertificateAuthority("CN=Old CA");
+    for (int each = 1; each <= 3; each++) {
+      settings.put(each, tls((each == id ? old : authority).issue(files(each), "CN=server", HOST)));
+      replace(files(each), "ca.crt", authority.certificate() + old.certificate());
+    }
+    start(3, "peer.secret", SECRET);
+
+    replace(files(2), "ca.crt", authority.certificate());
+    replace(files(4 - id), "ca.crt", authority.certificate());
+
+    Await.until(
+        "the end of both links",
+        () -> ensemble.server(id).status().more().peers().stream().noneMatch(PeerStatus::linkUp));
+    ensemble.client(builder().tls(trustOnly())).create("/a", null);
+  }
+
+  @Test
+  void peerPortThatWouldAdmitAClient_preventsTheStart() throws Exception {
+    Path own = authority.issue(files(1), "CN=server", HOST);
+    Path separate = new CertificateAuthority("CN=Servers").issue(files(2), "CN=server", HOST);
+    Path both =
+        Files.writeString(
+            directory.resolve("both.crt"),
+            Files.readString(separate.resolve("ca.crt")) + authority.certificate());
+    ServerConfig alone = ServerConfig.of(tls(own));
+    ServerConfig member = alone.with("ensemble.servers", "1@127.0.0.1:2888, 2@127.0.0.1:2889");
+
+    for (ServerConfig unsafe :
+        List.of(
+            member,
+            alone.with("peer.bind", "0.0.0.0"),
+            member.with("insecure", "yes"),
+            member.with("client.tls.auth", "off"),
+            member.with("peer.tls", "optional"),
+            member.with("peer.secret", "this ensemble has no secret"),
+            member.with("peer.tls.certificate", separate.resolve("tls-combined.pem")),
+            member.with("peer.tls.trust", both))) {
+      assertThatIllegalArgumentException()
+          .as(unsafe.toText())
+          .isThrownBy(() -> new Security(unsafe).close())
+          .withMessageContainingAll("CN=Shop CA", "peer.secret.file", "peer.tls.trust");
+    }
+    for (ServerConfig safe :
+        List.of(
+            alone,
+            member.with("peer.secret", SECRET),
+            member.with("peer.tls.trust", separate.resolve("ca.crt")))) {
+      new Security(safe).close();
+    }
+  }
+
+  @Test
+  void clientsAuthorityThatIsAddedToThePeersLater_admitsNobody() throws Exception {
+    CertificateAuthority servers = new CertificateAuthority("CN=Servers");
+    Path clients = authority.issue(directory.resolve("client-port"), "CN=server", HOST);
+    for (int id = 1; id <= 3; id++) {
+      servers.issue(files(id), "CN=server", HOST);
+      Object[] peerFiles = {
+        "peer.tls.certificate", files(id).resolve("tls-combined.pem"),
+        "peer.tls.trust", files(id).resolve("ca.crt")
+      };
+      settings.put(id, tls(clients, peerFiles));
+    }
+    start(3);
+    for (int id = 1; id <= 2; id++) {
+      replace(files(id), "ca.crt", servers.certificate() + authority.certificate());
+    }
+    Await.until("the alarm", () -> gauge("quorate.server.alarm") == 1);
+
+    authority.issue(files(3), "CN=intruder", HOST);
+    settings.put(
+        3,
+        new Object[] {
+          "peer.tls.certificate", files(3).resolve("tls-combined.pem"),
+          "peer.tls.trust",
+              Files.writeString(directory.resolve("servers.crt"), servers.certificate())
+        });
+
+    assertStaysOut(3, "no new link is accepted");
+  }
+
   @Test
   void runningEnsemble_switchesToTls_andToANewAuthority() throws Exception {
-    start(3);
+    start(3, "peer.secret", SECRET);
     for (int id : ensemble.ids()) {
       authority.issue(files(id), "CN=server " + id, HOST);
     }

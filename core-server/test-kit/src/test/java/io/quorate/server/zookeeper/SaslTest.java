@@ -56,10 +56,13 @@ class SaslTest {
     }
   }
 
-  private WireClient connect() {
+  private InetSocketAddress address() {
     HostPort server = HostPort.parse(ensemble.connectString());
-    return new WireClient(
-        new InetSocketAddress(server.host(), server.port()), WireClient.newSession(30_000));
+    return new InetSocketAddress(server.host(), server.port());
+  }
+
+  private WireClient connect() {
+    return new WireClient(address(), WireClient.newSession(30_000));
   }
 
   /** Returns the second request of a login. */
@@ -147,13 +150,39 @@ class SaslTest {
     log.await("has no section Other");
   }
 
-  @Test
-  void brokenFile_isReportedWithoutItsText_andTheOldOneStays() throws IOException {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "Server { Any required user_ann=\"pl4nted-a\" user_bob=\"changed\"; };   | false",
+        "Server { Any user_ann=\"pl4nted-a\" /* user_bob=\"pl4nted-b\" */ };     | true"
+      })
+  void revokedUser_losesItsConnection_alsoIfTheFileIsBroken(String text, boolean broken)
+      throws Exception {
     start();
-    Files.writeString(directory.resolve("jaas"), "Server {\n Any pl4nted-a };");
-    try (WireClient client = connect()) {
-      assertThat(logIn(client, "ann", "pl4nted-a")).isZero();
+    try (WireClient ann = connect();
+        WireClient bob = connect();
+        WireClient again = connect()) {
+      logIn(ann, "ann", "pl4nted-a");
+      logIn(bob, "bob", "pl4nted-b");
+
+      Files.writeString(directory.resolve("jaas"), text);
+
+      log.await("Closed the connection of sasl:bob");
+      assertThat(bob.isClosedByServer()).isTrue();
+      assertThat(whoAmI(ann)).contains("sasl:ann");
+      assertThat(logIn(again, "bob", "pl4nted-b")).isEqualTo(ErrorCode.AUTH_FAILED.wireNumber());
     }
-    log.await("expected a JAAS configuration, found a syntax error");
+    assertThat(ensemble.clientBuilder("ops").statusAsync(address()).get().alarm())
+        .matches(broken ? ".*jaas.*expected a JAAS configuration, found a syntax error.*" : "");
+  }
+
+  @Test
+  void deletedFile_refusesEveryUser() throws IOException {
+    start();
+    Files.delete(directory.resolve("jaas"));
+    try (WireClient client = connect()) {
+      assertThat(logIn(client, "ann", "pl4nted-a")).isEqualTo(ErrorCode.AUTH_FAILED.wireNumber());
+    }
   }
 }

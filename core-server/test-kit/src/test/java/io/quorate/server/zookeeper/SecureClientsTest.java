@@ -156,7 +156,7 @@ class SecureClientsTest {
     try {
       Path keytab = directory.resolve("keytab");
       kdc.createAndExportPrincipals(
-          keytab.toFile(), "zookeeper/localhost@SHOP", "kafka/broker1@SHOP");
+          keytab.toFile(), "zookeeper/localhost@SHOP", "kafka/broker1@SHOP", "super/host@SHOP");
       String section =
           """
           %s { com.sun.security.auth.module.Krb5LoginModule required
@@ -166,11 +166,16 @@ class SecureClientsTest {
           .hasMessageContaining("with keys of zookeeper/other@SHOP, found no keys");
       start(
           section.formatted("Server", keytab, "zookeeper/localhost@SHOP")
-              + section.formatted("Kafka", keytab, "kafka/broker1@SHOP"),
+              + section.formatted("Kafka", keytab, "kafka/broker1@SHOP")
+              + section.formatted("Super", keytab, "super/host@SHOP"),
           "zookeeper.kerberos.remove.host",
           "on");
       try (ZooKeeper client = connect("Kafka")) {
         assertKeepsItsZnode(client, "ip:127.0.0.1", "x509:CN=app", "sasl:kafka@SHOP");
+      }
+      try (ZooKeeper client = connect("Super")) {
+        retry(() -> client.exists("/", false));
+        assertThat(client.whoAmI()).extracting(each -> each.getUser()).contains("super/host@SHOP");
       }
     } finally {
       kdc.stop();

@@ -8,13 +8,19 @@ import io.quorate.server.config.Secret;
 import io.quorate.server.config.ZooKeeperConfig;
 import io.quorate.server.security.LoginRefusedException;
 import io.quorate.tls.Reloadable;
+import java.io.IOException;
+import java.io.StreamTokenizer;
+import java.io.StringReader;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.Principal;
 import java.security.PrivilegedActionException;
 import java.security.PrivilegedExceptionAction;
 import java.security.URIParameter;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -49,6 +55,11 @@ final class Jaas {
   private static final Logger LOG = LoggerFactory.getLogger(Jaas.class);
 
   private static final String USER = "user_";
+  private static final String KERBEROS = "Krb5LoginModule";
+
+  /** This user matches every entry of the scheme {@code sasl}. */
+  private static final String SUPER = "super";
+
   private static final Pattern PRINCIPAL = Pattern.compile("([^/@]+)(?:/([^/@]+))?@([^/@]+)");
 
   private final ZooKeeperConfig config;
@@ -72,7 +83,7 @@ final class Jaas {
     AppConfigurationEntry[] entries = section(file, config.jaasSection());
     isOn = entries.length > 0;
     for (AppConfigurationEntry entry : entries) {
-      if (entry.getLoginModuleName().endsWith("Krb5LoginModule")) {
+      if (entry.getLoginModuleName().endsWith(KERBEROS)) {
         service = logIn(file, entry);
       }
       entry.getOptions().forEach(this::addUser);
@@ -80,7 +91,53 @@ final class Jaas {
     kerberos = service;
     Secret superPassword = config.saslSuperPassword();
     if (superPassword != null) {
-      passwords.put("super", new String(superPassword.bytes(), UTF_8));
+      passwords.put(SUPER, new String(superPassword.bytes(), UTF_8));
+    }
+  }
+
+  /** Keeps those entries of the previous file that are among the words of the present one. */
+  private Jaas(Jaas previous, List<String> words) {
+    config = previous.config;
+    isOn = previous.isOn;
+    kerberos = words.stream().anyMatch(word -> word.endsWith(KERBEROS)) ? previous.kerberos : null;
+    previous.passwords.forEach(
+        (name, password) -> {
+          boolean isConfigured = name.equals(SUPER) && config.saslSuperPassword() != null;
+          if (isConfigured
+              || Collections.indexOfSubList(words, List.of(USER + name, password)) >= 0) {
+            passwords.put(name, password);
+          }
+        });
+  }
+
+  /**
+   * Reads a file and follows its changes. If it becomes invalid, a user stays valid only while the
+   * file still shows the same name and password.
+   *
+   * @throws IllegalArgumentException if it is invalid now
+   */
+  static Reloadable<Jaas> follow(Path file, ZooKeeperConfig config) {
+    return new Reloadable<>(
+        List.of(file), () -> new Jaas(file, config), previous -> new Jaas(previous, words(file)));
+  }
+
+  /** Returns the words and quoted texts outside of comments; none if the file is unreadable. */
+  private static List<String> words(Path file) {
+    List<String> words = new ArrayList<>();
+    try {
+      StreamTokenizer tokens =
+          new StreamTokenizer(new StringReader(new String(Reloadable.read(file), UTF_8)));
+      "$_-*".chars().forEach(character -> tokens.wordChars(character, character));
+      tokens.slashSlashComments(true);
+      tokens.slashStarComments(true);
+      while (tokens.nextToken() != StreamTokenizer.TT_EOF) {
+        if (tokens.sval != null) {
+          words.add(tokens.sval);
+        }
+      }
+      return words;
+    } catch (IOException | IllegalArgumentException e) {
+      return List.of();
     }
   }
 
@@ -197,6 +254,18 @@ final class Jaas {
       return server != null && server.isComplete() ? authenticated : null;
     }
 
+    /** Returns why a newer version of the file ends this complete login; null if it does not. */
+    @Nullable String lapse(Jaas newer) {
+      if (kerberos != null) {
+        boolean sameRealm =
+            newer.kerberos != null && newer.kerberos.realm().equals(kerberos.realm());
+        return sameRealm ? null : "the JAAS file no longer names its Kerberos realm";
+      }
+      String name = Objects.requireNonNull(claimed).id();
+      boolean listed = newer.isOn && Objects.equals(passwords.get(name), newer.passwords.get(name));
+      return listed ? null : "its password is no longer in the JAAS file";
+    }
+
     private SaslServer createServer() throws SaslException, PrivilegedActionException {
       Service service = kerberos;
       if (service == null) {
@@ -225,10 +294,16 @@ final class Jaas {
     }
   }
 
-  /** A principal of another realm keeps its whole name, so that it cannot pass for a local one. */
+  /**
+   * A principal keeps its whole name if it is of another realm or named like the super user, so
+   * that it cannot pass for somebody else.
+   */
   private String shortened(String principal) {
     Matcher parts = PRINCIPAL.matcher(principal);
-    if (kerberos == null || !parts.matches() || !parts.group(3).equals(kerberos.realm())) {
+    if (kerberos == null
+        || !parts.matches()
+        || parts.group(1).equals(SUPER)
+        || !parts.group(3).equals(kerberos.realm())) {
       return principal;
     }
     return parts.group(1)

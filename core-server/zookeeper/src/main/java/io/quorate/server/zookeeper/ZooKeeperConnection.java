@@ -9,6 +9,7 @@ import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.config.AuthConfig;
 import io.quorate.server.security.LoginRefusedException;
+import io.quorate.server.security.Proof;
 import io.quorate.server.security.Security;
 import io.quorate.server.threads.Threads;
 import io.quorate.server.transport.Unwatched;
@@ -101,7 +102,11 @@ public final class ZooKeeperConnection extends ClientSocket {
     Jaas.Login present = login == null ? file.refresh().new Login() : login;
     login = present;
     byte[] answer = present.evaluate(token);
-    return new SaslStep(answer, present.identity(), 0);
+    Identity identity = present.identity();
+    if (identity != null) {
+      security.revocations().watch(channel, new Proof(identity, () -> present.lapse(file.get())));
+    }
+    return new SaslStep(answer, identity, 0);
   }
 
   private SaslStep failedSasl() {

@@ -27,8 +27,13 @@ public final class ZooKeeperProtocol implements ClientProtocol {
   public ZooKeeperProtocol(ServerInfo info) {
     ZooKeeperConfig config = info.config().zooKeeper();
     Path file = config.jaas();
-    jaas = file == null ? null : new Reloadable<>(List.of(file), () -> new Jaas(file, config));
+    jaas = file == null ? null : Jaas.follow(file, config);
     answers = new Answers(info);
+  }
+
+  @Override
+  public List<Reloadable<?>> files() {
+    return jaas == null ? List.of() : List.of(jaas);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ConfigKey;
 import io.quorate.server.config.ConfigParser;
 import io.quorate.server.config.ConfigProblem;
+import io.quorate.server.config.EnsembleConfig;
 import io.quorate.server.config.FourLetterWord;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.Need;
@@ -76,7 +77,6 @@ public final class ZooCfg {
 
   private static final String SERVER = "server.";
   private static final String LOOPBACK = "127.0.0.1";
-  private static final String NO_SECRET = "this ensemble has no secret";
 
   private final ZooCfgFile cfg;
   private final Supplier<String> hostName;
@@ -547,7 +547,7 @@ public final class ZooCfg {
     if (isGiven || isAlone) {
       return;
     }
-    give("peer.secret", NO_SECRET, "server.*");
+    give("peer.secret", EnsembleConfig.NO_SECRET, "server.*");
     boolean usesTls = Need.REQUIRED.toString().equals(given("peer.tls"));
     if (!usesTls && servers.stream().anyMatch(server -> !server.peer().address().isLoopback())) {
       notes.add(

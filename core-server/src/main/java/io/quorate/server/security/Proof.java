@@ -1,0 +1,13 @@
+package io.quorate.server.security;
+
+import io.quorate.data.Identity;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An identity that the other side of a connection has proved. The connection ends with the proof.
+ *
+ * @param lapse returns why the proof is no longer valid, or null while it is. One thread calls it
+ *     every second, so it must be fast
+ */
+public record Proof(Identity identity, Supplier<@Nullable String> lapse) {}
