@@ -143,6 +143,12 @@ public final class QuorateServer implements AutoCloseable {
         admin == null ? "off" : admin.address(),
         config.dataDir(),
         config.ensemble().servers());
+    if (config.zooKeeper().skipsAcl()) {
+      LOG.warn(
+          "ACCESS CONTROL IS OFF (zookeeper.skip.acl or skipACL). Any ZooKeeper client can read,"
+              + " change and delete all znodes. server={}",
+          config.serverId());
+    }
     if (!config.unencryptedPorts().isEmpty()) {
       LOG.warn(
           "These ports accept plain text from other machines: {}. See docs/security.md to turn TLS"
@@ -348,6 +354,7 @@ public final class QuorateServer implements AutoCloseable {
     ReplicaConfig defaults = ReplicaConfig.defaults(config.serverId(), membership);
     long cacheBytes = config.withinBudget(defaults.limits().tailCacheBytesMax());
     return defaults
+        .withStayingWhenRemoved(config.zooKeeper().allowsReconfig())
         .withLimits(new ReplicaConfig.Limits(cacheBytes))
         .withTimings(
             config.ensemble().heartbeatInterval().toNanos(), electionNanos, 2 * electionNanos);

@@ -147,6 +147,11 @@ final class Contradictions {
   }
 
   private void findInAuth() {
+    refuse(
+        config.zooKeeper().skipsAcl() && config.auth().required(),
+        "off, because auth.required is on and every user would be an admin",
+        "zookeeper.skip.acl",
+        "auth.required");
     require("auth.jwt.issuer", config.auth().jwtKeys() != null, "auth.jwt.keys");
     refuse(
         !List.of(Identity.X509, Identity.SASL, Identity.USER, Identity.DIGEST, Identity.IP)

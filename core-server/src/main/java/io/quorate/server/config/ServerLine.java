@@ -1,8 +1,5 @@
 package io.quorate.server.config;
 
-import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,32 +16,35 @@ public record ServerLine(PeerAddress peer, int electionPort, @Nullable HostPort 
 
   private static final String ALL_ADDRESSES = "0.0.0.0";
 
-  /** Further addresses of a server follow a bar, and are ignored. */
-  private static final Pattern LINE =
-      Pattern.compile(
-          "(?<peer>(\\[[^]]*]|[^:]+):[ 0-9]+)(:(?<election>[ 0-9]+))?(\\|[^;]*?)?"
-              + "(:(?<role>participant|observer))?\\s*(;(?<client>[^;]*))?",
-          Pattern.CASE_INSENSITIVE);
-
   /**
    * Parses the text after {@code server.ID=}.
    *
    * @throws IllegalArgumentException if it is invalid
    */
   public static ServerLine parse(int id, String text) {
-    Matcher line = LINE.matcher(text.strip());
-    if (!line.matches()) {
-      throw new IllegalArgumentException("expected " + EXPECTED + ", found \"" + text + "\"");
+    try {
+      int semicolon = text.indexOf(';');
+      String client = semicolon < 0 ? "" : text.substring(semicolon + 1).strip();
+      String server = (semicolon < 0 ? text : text.substring(0, semicolon)).strip();
+      int lastColon = server.lastIndexOf(':');
+      String role = server.substring(lastColon + 1);
+      boolean observer = role.equalsIgnoreCase("observer");
+      if (observer || role.equalsIgnoreCase("participant")) {
+        server = server.substring(0, Math.max(0, lastColon));
+      }
+      int bar = server.indexOf('|'); // further addresses are ignored
+      String first = bar < 0 ? server : server.substring(0, bar);
+      int secondColon = first.indexOf(':', first.indexOf(':', first.indexOf(']') + 1) + 1);
+      String peer = secondColon < 0 ? first : first.substring(0, secondColon);
+      return new ServerLine(
+          new PeerAddress(id, HostPort.parse(peer), observer),
+          secondColon < 0 ? 0 : HostPort.parsePort(first.substring(secondColon + 1).strip()),
+          client.isEmpty()
+              ? null
+              : HostPort.parse(client.contains(":") ? client : ALL_ADDRESSES + ":" + client));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("expected " + EXPECTED + ", found \"" + text + "\"", e);
     }
-    boolean observer = "observer".equalsIgnoreCase(line.group("role"));
-    String election = Objects.requireNonNullElse(line.group("election"), "0").strip();
-    String client = Objects.requireNonNullElse(line.group("client"), "").strip();
-    return new ServerLine(
-        new PeerAddress(id, HostPort.parse(line.group("peer")), observer),
-        HostPort.parsePort(election),
-        client.isEmpty()
-            ? null
-            : HostPort.parse(client.contains(":") ? client : ALL_ADDRESSES + ":" + client));
   }
 
   public int id() {

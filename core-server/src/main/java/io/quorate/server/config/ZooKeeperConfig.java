@@ -42,8 +42,16 @@ public record ZooKeeperConfig(
             value = "off",
             doc =
                 "Whether ZooKeeper's clients may change the members with reconfig. They also need"
-                    + " the permission to write /zookeeper/config.")
+                    + " the permission to write /zookeeper/config. A removed server then keeps"
+                    + " running, so that it can be added again.")
         boolean allowsReconfig,
+    @Setting(
+            name = "zookeeper.skip.acl",
+            value = "off",
+            doc =
+                "Whether all ZooKeeper clients have all permissions on every znode, as with"
+                    + " skipACL=yes. Any client can then read, change and delete all data.")
+        boolean skipsAcl,
     @Setting(
             name = "zookeeper.sasl.jaas",
             doc =

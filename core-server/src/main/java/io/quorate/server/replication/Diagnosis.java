@@ -7,6 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Tells operators why this server does not serve. It only reads. */
 final class Diagnosis {
+  static final String WAITS_AS_REMOVED =
+      "was removed from the ensemble, and serves no clients until it is added again. Stop this"
+          + " server if you no longer need it";
+
   private final NodeState node;
 
   Diagnosis(NodeState node) {
@@ -21,6 +25,9 @@ final class Diagnosis {
     Role role = node.role();
     if (role.serving()) {
       return null;
+    }
+    if (node.membership().member(node.id()) == null && node.committed().reconfigured()) {
+      return WAITS_AS_REMOVED;
     }
     if (role instanceof Leader leader) {
       return leading(leader);

@@ -3,6 +3,7 @@ package io.quorate.server.replication;
 import io.quorate.server.base.Invariant;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,9 @@ final class HardStateStore {
   private final Deque<Pending> pending = new ArrayDeque<>();
   private HardState current = NONE;
   private HardState durable = NONE;
+
+  /** Whether this server was removed, and another machine has been added with its id. */
+  private boolean replaced;
 
   HardStateStore(NodeState node) {
     this.node = node;
@@ -73,6 +77,15 @@ final class HardStateStore {
     if (known != null && committed.zxid() <= known.zxid()) {
       return;
     }
+    if (known != null && node.config.staysWhenRemoved()) {
+      replaced |= namesAnotherMachine(committed, known);
+      if (replaced) {
+        return; // the disk keeps the removal, so that no later start takes part either
+      }
+      if (known.member(node.id()) != null && committed.member(node.id()) == null) {
+        node.notice(Diagnosis.WAITS_AS_REMOVED);
+      }
+    }
     if (known != null && !committed.isConfiguredLike(known)) {
       node.remark("the members are now " + committed.describe());
     }
@@ -88,6 +101,19 @@ final class HardStateStore {
               + " for a second server that runs on a copy of it");
     }
     save(current.withMembership(committed, node.id()), () -> {});
+  }
+
+  /** Whether the id of this removed server has returned at an address that it never had. */
+  private boolean namesAnotherMachine(Membership committed, Membership known) {
+    Member added = committed.member(node.id());
+    return added != null
+        && known.member(node.id()) == null
+        && Stream.concat(known.removed().stream(), node.config.configured().members().stream())
+            .noneMatch(own -> own.id() == node.id() && own.equals(own.withAddressOf(added)));
+  }
+
+  boolean isReplaced() {
+    return replaced;
   }
 
   private boolean isNamedIn(Membership membership) {

@@ -215,12 +215,16 @@ public final class Replica {
   /** Stops this server once its removal is on its disk, so that a restart stops it as well. */
   private boolean stopsAsRemoved() {
     Membership known = node.hardState.durable().membership();
-    if (known == null || known.member(node.id()) != null) {
+    boolean replaced = node.hardState.isReplaced();
+    if (known == null
+        || known.member(node.id()) != null
+        || (node.config.staysWhenRemoved() && !replaced)) {
       return false;
     }
     node.haltReason =
-        "server %d was removed from the ensemble, whose members are %s. To use this machine again, delete its data directory and run quorate member add"
-            .formatted(node.id(), known.describe());
+        "server %d was removed from the ensemble, whose members are %s%s. To use this machine again, delete its data directory and run quorate member add"
+            .formatted(
+                node.id(), known.describe(), replaced ? ", and another machine has its id" : "");
     node.emit(new Effect.Removed(node.haltReason));
     return true;
   }

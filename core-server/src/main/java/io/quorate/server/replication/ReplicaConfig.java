@@ -14,6 +14,7 @@ import io.quorate.server.base.Invariant;
  *     looks for a leader itself
  * @param electionTimeoutMaxNanos exclusive upper bound of that silence; a leader that does not hear
  *     of a quorum for this long steps down
+ * @param staysWhenRemoved whether this server waits to be added again, instead of stopping
  */
 public record ReplicaConfig(
     int nodeId,
@@ -21,6 +22,7 @@ public record ReplicaConfig(
     long heartbeatNanos,
     long electionTimeoutMinNanos,
     long electionTimeoutMaxNanos,
+    boolean staysWhenRemoved,
     Limits limits) {
   private static final long MILLI = 1_000_000L;
 
@@ -70,7 +72,13 @@ public record ReplicaConfig(
   /** The defaults of production. */
   public static ReplicaConfig defaults(int nodeId, Membership configured) {
     return new ReplicaConfig(
-        nodeId, configured, 100 * MILLI, 1_000 * MILLI, 2_000 * MILLI, new Limits(32L << 20));
+        nodeId,
+        configured,
+        100 * MILLI,
+        1_000 * MILLI,
+        2_000 * MILLI,
+        false,
+        new Limits(32L << 20));
   }
 
   /** The same with other timings. */
@@ -82,6 +90,19 @@ public record ReplicaConfig(
         newHeartbeatNanos,
         newElectionTimeoutMinNanos,
         newElectionTimeoutMaxNanos,
+        staysWhenRemoved,
+        limits);
+  }
+
+  /** The same with another {@code staysWhenRemoved}. */
+  public ReplicaConfig withStayingWhenRemoved(boolean stays) {
+    return new ReplicaConfig(
+        nodeId,
+        configured,
+        heartbeatNanos,
+        electionTimeoutMinNanos,
+        electionTimeoutMaxNanos,
+        stays,
         limits);
   }
 
@@ -93,6 +114,7 @@ public record ReplicaConfig(
         heartbeatNanos,
         electionTimeoutMinNanos,
         electionTimeoutMaxNanos,
+        staysWhenRemoved,
         newLimits);
   }
 }

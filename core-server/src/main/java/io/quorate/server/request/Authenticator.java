@@ -6,6 +6,7 @@ import io.quorate.server.config.AuthConfig;
 import io.quorate.server.config.Secret;
 import io.quorate.server.config.UserRole;
 import io.quorate.server.statemachine.Caller;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -32,7 +33,14 @@ final class Authenticator {
   /** Returns the identities of a new connection. */
   static List<Identity> atFirst(ClientConnection connection) {
     String address = connection.hostAddress();
-    return address.isEmpty() ? List.of() : List.of(new Identity(Identity.IP, address));
+    List<Identity> identities = new ArrayList<>();
+    if (!address.isEmpty()) {
+      identities.add(new Identity(Identity.IP, address));
+    }
+    if (connection.skipsAcl()) {
+      identities.add(ClientConnection.SKIP_ACL);
+    }
+    return List.copyOf(identities);
   }
 
   /** Adds the identities that the transport has verified. */

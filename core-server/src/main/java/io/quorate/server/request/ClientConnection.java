@@ -9,6 +9,14 @@ import java.util.List;
  * Never blocks.
  */
 public interface ClientConnection {
+  /** The identity that gives all permissions to a client that {@link #skipsAcl}. */
+  Identity SKIP_ACL = new Identity(Identity.SUPER, "skipACL");
+
+  /** Whether no access control list applies to this client. */
+  default boolean skipsAcl() {
+    return false;
+  }
+
   /** Unique among the connections of this process, never reused. */
   long id();
 

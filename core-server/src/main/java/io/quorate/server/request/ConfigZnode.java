@@ -10,6 +10,7 @@ import io.quorate.data.ReadOp;
 import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodeStat;
 import io.quorate.server.access.Access;
+import io.quorate.server.base.ByteWriter;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
@@ -20,7 +21,11 @@ import io.quorate.server.replication.Member;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.session.Refusal;
 import io.quorate.server.status.ServerState;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,10 +36,20 @@ import org.jspecify.annotations.Nullable;
  * <p>The tree stores the list after a line with the cluster id. A restored backup has another
  * cluster id, so it ignores the list of its source. Until the first change, clients see the
  * founding members.
+ *
+ * <p>ZooKeeper's clients can also set any data, which has no effect on the members. The tree stores
+ * it behind the list and a zero byte, and these clients see it until the next change:
+ *
+ * <pre>
+ *   cluster=HEX \n | list, if there was a change | 0 | 1 and the data, or nothing for null
+ * </pre>
  */
 public final class ConfigZnode {
   /** As in ZooKeeper. The last line of the list has its real version. */
-  private static final int SHOWN_VERSION = -1;
+  public static final int VERSION_OF_A_LIST = -1;
+
+  /** The expected version that marks a write of ZooKeeper's protocol as a change of the members. */
+  public static final int RECONFIG = Integer.MIN_VALUE;
 
   private static final int NO_SUCH_VERSION = -2;
 
@@ -47,6 +62,9 @@ public final class ConfigZnode {
   private @Nullable ServerList stored;
 
   private long storedZxid;
+
+  /** Where the data of a ZooKeeper client begins, with its flag; 0 if there is none. */
+  private int plainFrom;
 
   ConfigZnode(ServerConfig config, ServerState server) {
     this.config = config;
@@ -65,9 +83,16 @@ public final class ConfigZnode {
     OpResult.Data znode = znode();
     if (znode.stat().mzxid() != storedZxid) {
       storedZxid = znode.stat().mzxid();
-      String text = textOf(znode.data());
-      ServerList list = text.startsWith(header()) ? parse(text.substring(header().length())) : null;
-      stored = list == null ? null : new ServerList(list.servers(), storedZxid);
+      byte[] data = Objects.requireNonNullElse(znode.data(), new byte[0]);
+      int end = 0;
+      while (end < data.length && data[end] != 0) {
+        end++;
+      }
+      String text = new String(data, 0, end, UTF_8);
+      boolean isOwn = text.startsWith(header());
+      plainFrom = isOwn && end < data.length ? end + 1 : 0;
+      ServerList list = isOwn ? parse(text.substring(header().length())) : null;
+      stored = list == null || plainFrom > 0 ? list : new ServerList(list.servers(), storedZxid);
     }
     return stored;
   }
@@ -100,6 +125,14 @@ public final class ConfigZnode {
                     new Member(
                         one.id(), !one.observer(), 0, one.address().host(), one.address().port()))
             .toList());
+  }
+
+  /** Returns whether a server still votes although the wanted members do not let it. */
+  boolean hasLeavingVoters() {
+    Input.Reconfigure change = wanted();
+    return change != null
+        && server.membership().members().stream()
+            .anyMatch(member -> member.voter() && !change.wanted().isVoter(member.id()));
   }
 
   // --- reads -------------------------------------------------------------------------------------
@@ -135,30 +168,47 @@ public final class ConfigZnode {
     if (!ServerList.PATH.equals(op.path())) {
       return found;
     }
-    ServerList list = list();
-    // The znode of a standalone ZooKeeper server is empty.
-    boolean standalone =
-        list.version() == 0 && list.servers().size() == 1 && list.servers().get(0).client() == null;
-    boolean empty = standalone && client.speaksZooKeeper();
-    if (empty && storedZxid == 0) {
-      return found;
+    if (found instanceof OpResult.Data) {
+      return shownTo(client);
     }
-    byte[] text = empty ? new byte[0] : list.toBytes();
-    if (found instanceof OpResult.Data data) {
-      return new OpResult.Data(text, shown(data.stat(), text.length));
-    }
-    ZnodeStat stat = found instanceof OpResult.Existence existence ? existence.stat() : null;
-    return stat == null ? found : new OpResult.Existence(shown(stat, text.length));
+    boolean exists = found instanceof OpResult.Existence existence && existence.stat() != null;
+    return exists ? new OpResult.Existence(shownTo(client).stat()) : found;
   }
 
-  private static ZnodeStat shown(ZnodeStat stat, int dataLength) {
+  private OpResult.Data shownTo(ClientConnection client) {
+    ServerList list = list();
+    OpResult.Data znode = znode();
+    byte[] all = znode.data();
+    if (client.speaksZooKeeper() && plainFrom > 0 && all != null) {
+      byte[] data =
+          plainFrom == all.length ? null : Arrays.copyOfRange(all, plainFrom + 1, all.length);
+      int length = data == null ? 0 : data.length;
+      return new OpResult.Data(data, shown(znode.stat(), znode.stat().version(), length));
+    }
+    boolean empty = client.speaksZooKeeper() && isStandalone(list);
+    if (empty && storedZxid == 0) {
+      return znode;
+    }
+    byte[] text = empty ? new byte[0] : list.toBytes();
+    return new OpResult.Data(text, shown(znode.stat(), VERSION_OF_A_LIST, text.length));
+  }
+
+  /** The znode of a standalone ZooKeeper server is empty. A server that can grow is not one. */
+  private boolean isStandalone(ServerList list) {
+    ServerLine first = list.servers().get(0);
+    boolean canGrow = config.zooKeeper().allowsReconfig() && first.peer().address().port() != 0;
+    return list.version() == 0 && list.servers().size() == 1 && first.client() == null && !canGrow;
+  }
+
+  /** Returns a stat of this znode with the version and the length that a client sees. */
+  public static ZnodeStat shown(ZnodeStat stat, int version, int dataLength) {
     return new ZnodeStat(
         stat.czxid(),
         stat.mzxid(),
         stat.pzxid(),
         stat.ctimeMillis(),
         stat.mtimeMillis(),
-        SHOWN_VERSION,
+        version,
         stat.cversion(),
         stat.aversion(),
         stat.ephemeralOwner(),
@@ -170,7 +220,7 @@ public final class ConfigZnode {
   // --- writes ------------------------------------------------------------------------------------
 
   /** Returns the index of the operation that sets the data of this znode; -1 if there is none. */
-  static int indexOfChange(WriteOp op) {
+  public static int indexOfChange(WriteOp op) {
     if (op instanceof WriteOp.Multi multi) {
       for (int i = 0; i < multi.ops().size(); i++) {
         if (indexOfChange(multi.ops().get(i)) == 0) {
@@ -203,16 +253,19 @@ public final class ConfigZnode {
    * Checks a write that changes this znode, and returns the operation for the log. That operation
    * fails if another change comes first.
    *
-   * @throws Refusal if the change is invalid, or is part of a multi
+   * @throws Refusal if a change of the members is invalid, or is part of a multi
    */
   WriteOp checked(ClientState connection, List<Identity> identities, WriteOp op) {
     if (!isWritableBy(identities)) {
       return failing(op);
     }
+    boolean isReconfig = op instanceof WriteOp.SetData set && set.expectedVersion() == RECONFIG;
+    if (connection.client().speaksZooKeeper() && !isReconfig) {
+      return keepingTheList(op, shownTo(connection.client()).stat().version());
+    }
     boolean enabled = !connection.client().speaksZooKeeper() || config.zooKeeper().allowsReconfig();
     ServerList list = enabled ? listIn(op) : null;
-    if (list == null
-        || (!config.authenticatesPeers() && !list.peers().get(0).address().isLoopback())) {
+    if (list == null || (!config.authenticatesPeers() && !list.isLocal())) {
       throw new Refusal(ErrorCode.BAD_ARGUMENTS, 0, 0);
     }
     long version = list().version();
@@ -220,6 +273,35 @@ public final class ConfigZnode {
     requireQuorum(membershipOf(list.peers()));
     return new WriteOp.SetData(
         ServerList.PATH, (header() + list).getBytes(UTF_8), znode().stat().version());
+  }
+
+  /**
+   * Returns a write that stores the data of a ZooKeeper client behind the list. It fails if another
+   * write comes first, because it would bring the old list back.
+   */
+  private WriteOp keepingTheList(WriteOp op, int shownVersion) {
+    List<WriteOp> ops =
+        new ArrayList<>(op instanceof WriteOp.Multi multi ? multi.ops() : List.of(op));
+    int[] changes =
+        IntStream.range(0, ops.size()).filter(i -> indexOfChange(ops.get(i)) == 0).toArray();
+    int version = znode().stat().version();
+    for (int i = 0; i < changes.length; i++, version++) {
+      WriteOp.SetData set = (WriteOp.SetData) ops.get(changes[i]);
+      boolean matches =
+          set.expectedVersion() == WriteOp.ANY_VERSION
+              || set.expectedVersion() == (i == 0 ? shownVersion : version);
+      // Only the last data of a multi stays, so the list is not repeated in the others.
+      byte[] data = i == changes.length - 1 ? behindTheList(set.data()) : null;
+      ops.set(
+          changes[i], new WriteOp.SetData(set.path(), data, matches ? version : NO_SUCH_VERSION));
+    }
+    return op instanceof WriteOp.Multi ? new WriteOp.Multi(ops) : ops.get(0);
+  }
+
+  private byte[] behindTheList(byte @Nullable [] data) {
+    String list = Objects.toString(stored(), "");
+    ByteWriter out = new ByteWriter(0).putRaw((header() + list).getBytes(UTF_8)).putByte(0);
+    return (data == null ? out : out.putByte(1).putRaw(data)).toBytes();
   }
 
   /**

@@ -4,6 +4,7 @@ import io.quorate.data.Identity;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.ServerList;
+import io.quorate.server.replication.Membership;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.status.ServerState;
@@ -102,6 +103,16 @@ public final class ServerView {
   /** The members as in {@code /zookeeper/config}. Only if {@link #state} is available. */
   public ServerList members() {
     return configZnode.list();
+  }
+
+  /** The newest members that this server knows to be committed. */
+  public Membership membership() {
+    return server.membership();
+  }
+
+  /** Whether a removed or demoted server still votes. Only if {@link #state} is available. */
+  public boolean hasLeavingVoters() {
+    return configZnode.hasLeavingVoters();
   }
 
   /** The watches of the clients of this server. */

@@ -2,9 +2,15 @@ package io.quorate.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ServerListTest {
   @ParameterizedTest
@@ -12,6 +18,7 @@ class ServerListTest {
       delimiter = ' ',
       value = {
         "server.1=a:2888:3888 server.1=a:2888:3888:participant",
+        "6=a:2888 server.6=a:2888:0:participant",
         "server.1=a:2888 server.1=a:2888:0:participant",
         "server.01=a:2888:3888:OBSERVER;2181 server.1=a:2888:3888:observer;0.0.0.0:2181",
         "server.1=[::1]:2888:3888;[::1]:2181 server.1=[::1]:2888:3888:participant;[::1]:2181",
@@ -21,8 +28,43 @@ class ServerListTest {
     assertThat(ServerList.parseLine(given)).hasToString(shown);
   }
 
+  /** Each text makes a backtracking parser, or one that sorts for each line, take minutes. */
+  @Test
+  void hostileText_isRefusedWithoutHanging() {
+    List<String> texts = new ArrayList<>();
+    for (String start :
+        List.of("server.4", "server.4=", "server.4=h:", "server.4=[", "server.4=h:1:2|")) {
+      for (String filler : List.of(" ", "1", ":", "|", ";", "[", "1 ", ": ", "\n")) {
+        texts.add(start + filler.repeat(1_000_000 / filler.length()) + "x;;");
+      }
+    }
+    texts.add("server.1=h:1\n".repeat(80_000).strip());
+    assertTimeoutPreemptively(
+        Duration.ofSeconds(30),
+        () -> {
+          for (String text : texts) {
+            assertThatIllegalArgumentException().isThrownBy(() -> ServerList.parseLine(text));
+            assertThatIllegalArgumentException()
+                .isThrownBy(() -> ServerList.parse(text + "\nversion=0"));
+          }
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "server.1=a:1 server.100=0.0.0.0:2:3:observer",
+        "server.1=localhost:1 server.100=0.0.0.0:2:3:observer",
+        "server.1=localhost:1 server.100=0.0.0.0:2:3"
+      })
+  void wildcardAddress_isValid_whereItCannotCostTheQuorum(String lines) {
+    ServerList list = ServerList.parse(lines.replace(' ', '\n') + "\nversion=0");
+    assertThat(list.requireValid().servers()).hasSize(2);
+  }
+
   @ParameterizedTest
   @CsvSource({
+    "server.1=a:1 server.2=0.0.0.0:1 version=0, a host and a port",
     "'', version=HEX",
     "server.1=a:1, version=HEX",
     "version=0, at least one voter",

@@ -178,6 +178,10 @@ final class MemberCommand {
   }
 
   private static ServerLine lineFor(ServerList list, PeerAddress peer, @Nullable String client) {
+    if (peer.address().isWildcard()) {
+      throw new IllegalArgumentException(
+          "expected a host at which the other servers can connect, found " + peer.address());
+    }
     // Curator would connect only to those servers whose addresses it finds.
     boolean othersHaveOne = list.servers().stream().anyMatch(server -> server.client() != null);
     if (othersHaveOne && client == null) {

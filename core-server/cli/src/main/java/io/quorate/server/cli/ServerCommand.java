@@ -19,7 +19,9 @@ import io.quorate.server.console.Console;
 import io.quorate.server.node.RemovedException;
 import io.quorate.server.security.Security;
 import io.quorate.server.storage.file.RealDisk;
+import io.quorate.server.threads.Worker;
 import io.quorate.server.zookeeper.ZooKeeperProtocol;
+import io.quorate.server.zookeeper.config.DynamicConfigFile;
 import io.quorate.server.zookeeper.config.ZooCfg;
 import io.quorate.server.zookeeper.migration.ZooKeeperData;
 import java.io.IOException;
@@ -84,6 +86,8 @@ final class ServerCommand implements Callable<Integer> {
   /** False if a zoo.cfg does not mention the port, which another server may use. */
   private boolean needsAdminPort = true;
 
+  private @Nullable DynamicConfigFile dynamicFile;
+
   ServerCommand(CliContext context) {
     this.context = context;
   }
@@ -100,7 +104,11 @@ final class ServerCommand implements Callable<Integer> {
       stopWhenInputEnds();
     }
     context.stop().arm();
-    try (QuorateServer server = start(settings)) {
+    try (QuorateServer server = start(settings);
+        Worker files = new Worker("quorate-" + settings.serverId() + "-dynamic-config")) {
+      if (dynamicFile != null) {
+        dynamicFile.follow(files, look -> server.post(node -> look.accept(node.requests().view())));
+      }
       Console.attachTo(server);
       boolean stopped = awaitRole(server);
       context.out().println(startLine(server, settings));
@@ -128,6 +136,7 @@ final class ServerCommand implements Callable<Integer> {
     }
     ZooCfg.Translated translated = ZooCfg.read(source.zooCfg);
     translated.notes().forEach(context.err()::println);
+    dynamicFile = translated.dynamicFile();
     needsAdminPort = translated.namesAdminPort();
     if (!checkConfig && translated.founds()) {
       requireImport(translated);

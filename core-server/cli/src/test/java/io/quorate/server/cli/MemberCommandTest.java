@@ -123,6 +123,13 @@ class MemberCommandTest {
     servers.remove(id).close();
   }
 
+  private void awaitWaitingAsRemoved(int id) {
+    ServerProcesses.await(
+        "server " + id + " to wait",
+        () -> CommandRun.of(client(id), "status").out().contains("until it is added again"));
+    assertThat(stops).isEmpty();
+  }
+
   @Test
   void oneServer_growsToThree_andIsReplaced() throws InterruptedException {
     found(1);
@@ -265,11 +272,11 @@ class MemberCommandTest {
     byte[] list = ("server.1=" + peer(1).substring(2) + "\nversion=0").getBytes(UTF_8);
     try (ZooKeeperAdmin admin = new ZooKeeperAdmin(client(1), 10_000, event -> {})) {
       admin.addAuthInfo("digest", SUPER.getBytes(UTF_8));
-      assertThatThrownBy(() -> admin.setData(ServerList.PATH, list, -1))
-          .isInstanceOf(KeeperException.BadArgumentsException.class);
+      admin.setData(ServerList.PATH, list, -1);
       assertThatThrownBy(() -> admin.reconfigure(null, "2", null, -1, null))
           .isInstanceOf(KeeperException.ReconfigDisabledException.class);
     }
+    assertThat(succeed("list")).containsPattern("2 +voter");
   }
 
   @Test
@@ -296,11 +303,6 @@ class MemberCommandTest {
           .isInstanceOf(KeeperException.BadArgumentsException.class);
       assertThatThrownBy(() -> admin.reconfigure(null, "1,2,3", null, -1, null))
           .isInstanceOf(KeeperException.BadArgumentsException.class);
-      assertThatThrownBy(
-              () ->
-                  admin.multi(
-                      List.of(org.apache.zookeeper.Op.setData(ServerList.PATH, new byte[0], -1))))
-          .isInstanceOf(KeeperException.BadArgumentsException.class);
       assertThat(fired).isNotDone();
 
       start(4, 4);
@@ -311,9 +313,9 @@ class MemberCommandTest {
           .doesNotContain("server.1")
           .endsWith("version=" + Long.toHexString(stat.getMzxid()));
       assertThat(fired.get(1, TimeUnit.MINUTES).getPath()).isEqualTo(ServerList.PATH);
-      awaitRemoval(1);
+      awaitWaitingAsRemoved(1);
     }
     assertThat(succeed("remove", "4", "--auth", "digest:" + SUPER)).contains("Voters: 2");
-    awaitRemoval(4);
+    awaitWaitingAsRemoved(4);
   }
 }

@@ -259,6 +259,16 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
     noteUnread(bytes);
   }
 
+  /** Sends a frame at once that no message of the node has caused. */
+  protected final void sendNow(byte[] frame) {
+    if (!finishing) {
+      writeOut();
+      noteUnread(frame.length);
+      write(channel.alloc().buffer(frame.length).writeBytes(frame));
+      channel.flush();
+    }
+  }
+
   /** Counts more bytes for the client, or fewer if negative. */
   private void noteUnread(long difference) {
     unreadBytes += difference;

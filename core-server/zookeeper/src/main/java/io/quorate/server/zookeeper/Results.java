@@ -4,6 +4,7 @@ import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
 import io.quorate.data.OpResult;
 import io.quorate.data.ZnodeStat;
+import io.quorate.server.request.ClientConnection;
 import io.quorate.server.zookeeper.protocol.OpCode;
 import io.quorate.server.zookeeper.protocol.ZooKeeperReply;
 import io.quorate.server.zookeeper.protocol.ZooKeeperRequest;
@@ -71,7 +72,10 @@ final class Results {
     }
     if (result instanceof OpResult.Identities identities) {
       return new ZooKeeperReply.Users(
-          identities.identities().stream().map(Results::userOnly).toList());
+          identities.identities().stream()
+              .filter(one -> !one.equals(ClientConnection.SKIP_ACL))
+              .map(Results::userOnly)
+              .toList());
     }
     if (request.code() == OpCode.SYNC) {
       return new ZooKeeperReply.PathOnly(request.path());

@@ -2,6 +2,8 @@ package io.quorate.server.zookeeper;
 
 import io.quorate.data.CreateMode;
 import io.quorate.data.WriteOp;
+import io.quorate.server.config.ServerList;
+import io.quorate.server.request.ConfigZnode;
 import io.quorate.server.zookeeper.protocol.OpCode;
 import io.quorate.server.zookeeper.protocol.ZooKeeperRequest;
 import java.util.ArrayList;
@@ -35,7 +37,9 @@ final class Writes {
       return new WriteOp.Delete(delete.path(), delete.version());
     }
     if (request instanceof ZooKeeperRequest.SetData set) {
-      return new WriteOp.SetData(set.path(), set.data(), set.version());
+      // The znode has neither of these versions, and only reconfig may use the first one.
+      boolean isMark = set.version() == ConfigZnode.RECONFIG && set.path().equals(ServerList.PATH);
+      return new WriteOp.SetData(set.path(), set.data(), set.version() + (isMark ? 1 : 0));
     }
     if (request instanceof ZooKeeperRequest.SetAcl set) {
       return new WriteOp.SetAcl(set.path(), set.acl(), set.version());

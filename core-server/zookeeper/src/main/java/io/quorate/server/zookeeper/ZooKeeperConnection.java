@@ -6,8 +6,9 @@ import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
-import io.quorate.server.base.Invariant;
 import io.quorate.server.config.AuthConfig;
+import io.quorate.server.request.ClientInbox;
+import io.quorate.server.request.ServerView;
 import io.quorate.server.security.LoginRefusedException;
 import io.quorate.server.security.Proof;
 import io.quorate.server.security.Security;
@@ -22,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.ScheduledFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The connection of a ZooKeeper client. It reads and writes frames and keeps the session alive. */
@@ -33,6 +35,7 @@ public final class ZooKeeperConnection extends ClientSocket {
   private static final int KEEP_ALIVES = 4;
 
   private final Channel channel;
+  private final ClientInbox inbox;
   private final Security security;
   private final @Nullable Reloadable<Jaas> jaas;
   private final ZooKeeperSession session;
@@ -49,6 +52,7 @@ public final class ZooKeeperConnection extends ClientSocket {
       ClientPort port, Channel channel, Admission admission, @Nullable Reloadable<Jaas> jaas) {
     super(port, channel, admission, false);
     this.channel = channel;
+    this.inbox = port.inbox();
     this.security = port.security();
     this.jaas = jaas;
     session = new ZooKeeperSession(new Bridge(), security.config().zooKeeper().allowsReconfig());
@@ -60,11 +64,34 @@ public final class ZooKeeperConnection extends ClientSocket {
       ZooKeeperConnection.this.deliver(message, bytes);
     }
 
-    /** Called only while the node sends a message, so there is a buffer. */
     @Override
     public void send(byte[] frame) {
-      Invariant.present(out, "frames are sent only while the node sends a message")
-          .writeBytes(frame);
+      if (out == null) {
+        sendNow(frame);
+      } else {
+        out.writeBytes(frame);
+      }
+    }
+
+    @Override
+    public <T> void inspect(Duration delay, Function<ServerView, T> question, Consumer<T> then) {
+      Consumer<ServerView> look =
+          view -> {
+            if (!view.hasState()) {
+              end();
+              return;
+            }
+            T result = question.apply(view);
+            session.later(
+                () -> {
+                  if (channel.isActive()) {
+                    then.accept(result);
+                    noteHeld();
+                    updateReading();
+                  }
+                });
+          };
+      var unused = Threads.after(channel.eventLoop(), delay, () -> inbox.ask(look));
     }
 
     @Override
@@ -122,6 +149,11 @@ public final class ZooKeeperConnection extends ClientSocket {
   @Override
   public boolean speaksZooKeeper() {
     return true;
+  }
+
+  @Override
+  public boolean skipsAcl() {
+    return security.config().zooKeeper().skipsAcl();
   }
 
   @Override

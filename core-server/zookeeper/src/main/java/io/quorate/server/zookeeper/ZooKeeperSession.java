@@ -8,6 +8,8 @@ import io.quorate.data.WatchEvent;
 import io.quorate.data.WriteOp;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
+import io.quorate.server.request.ConfigZnode;
+import io.quorate.server.request.ServerView;
 import io.quorate.server.zookeeper.protocol.Handshake;
 import io.quorate.server.zookeeper.protocol.OpCode;
 import io.quorate.server.zookeeper.protocol.ReplyCodec;
@@ -15,11 +17,13 @@ import io.quorate.server.zookeeper.protocol.RequestCodec;
 import io.quorate.server.zookeeper.protocol.ZooKeeperReply;
 import io.quorate.server.zookeeper.protocol.ZooKeeperRequest;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +45,12 @@ final class ZooKeeperSession {
 
     /** Runs a task after other connections had their turn. */
     void later(Runnable task);
+
+    /**
+     * Asks a question about the server after a delay, and passes the result on. Closes the
+     * connection instead if the server has no state then.
+     */
+    <T> void inspect(Duration delay, Function<ServerView, T> question, Consumer<T> then);
 
     /** Evaluates a SASL token. The result comes on the event loop, now or later. */
     void sasl(byte[] token, Consumer<SaslStep> done);
@@ -155,7 +165,7 @@ final class ZooKeeperSession {
 
   ZooKeeperSession(Connection connection, boolean allowsReconfig) {
     this.connection = connection;
-    reconfigs = new ReconfigRequests(this, allowsReconfig);
+    reconfigs = new ReconfigRequests(this, connection, allowsReconfig);
   }
 
   /** Returns the session timeout; 0 while there is no session. */
@@ -430,7 +440,11 @@ final class ZooKeeperSession {
           response -> reply(request.xid(), response.zxid(), new ZooKeeperReply.Results(List.of())));
     } else {
       WriteOp known = Writes.of(body);
-      write(request, known == null ? Writes.ALWAYS_REFUSED : known, answer(request));
+      if (known != null && ConfigZnode.indexOfChange(known) >= 0) {
+        reconfigs.setData(request, known);
+      } else {
+        write(request, known == null ? Writes.ALWAYS_REFUSED : known, answer(request));
+      }
     }
   }
 
@@ -438,6 +452,13 @@ final class ZooKeeperSession {
   void setBusy(boolean nowBusy) {
     busy = nowBusy;
     gatheredBytes = 0;
+  }
+
+  /** Answers the request that others wait for, between two messages of the node. */
+  void finish(Request request, long zxid, OpResult result) {
+    answer(request, zxid, result);
+    setBusy(false);
+    goOn();
   }
 
   boolean isReadOnly() {

@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
+import io.quorate.server.request.ServerView;
 import io.quorate.server.zookeeper.protocol.ClientFrames;
 import io.quorate.server.zookeeper.protocol.Handshake;
 import io.quorate.server.zookeeper.protocol.OpCode;
 import io.quorate.server.zookeeper.protocol.ZooKeeperRequest;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +38,10 @@ class ZooKeeperSessionTest {
             public void later(Runnable task) {
               task.run();
             }
+
+            @Override
+            public <T> void inspect(
+                Duration delay, Function<ServerView, T> ask, Consumer<T> then) {}
 
             @Override
             public void sasl(byte[] token, Consumer<ZooKeeperSession.SaslStep> done) {}

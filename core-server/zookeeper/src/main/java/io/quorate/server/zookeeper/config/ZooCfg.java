@@ -12,6 +12,7 @@ import io.quorate.server.config.Need;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.ServerLine;
+import io.quorate.server.config.ServerList;
 import io.quorate.server.config.Settings;
 import io.quorate.server.storage.file.DirectoryOwner;
 import java.io.IOException;
@@ -113,13 +114,15 @@ public final class ZooCfg {
    * @param zooKeeperData the data directory of ZooKeeper
    * @param zooKeeperLog its log directory; null if it is the same
    * @param namesAdminPort whether the file sets the admin port
+   * @param dynamicFile null unless the server has to rewrite one
    */
   public record Translated(
       ServerConfig config,
       List<String> notes,
       Path zooKeeperData,
       @Nullable Path zooKeeperLog,
-      boolean namesAdminPort) {
+      boolean namesAdminPort,
+      @Nullable DynamicConfigFile dynamicFile) {
     public Translated {
       notes = List.copyOf(notes);
     }
@@ -192,7 +195,13 @@ public final class ZooCfg {
     giveSecret();
     ServerConfig config = ConfigParser.of(cfg.file(), List.copyOf(given.values()), problems);
     noteUnused();
-    return new Translated(config, notes, dataDir, dataLogDir, given.containsKey("admin.port"));
+    String dynamic = take("dynamicConfigFile");
+    DynamicConfigFile dynamicFile =
+        dynamic == null || servers.isEmpty() || !config.zooKeeper().allowsReconfig()
+            ? null
+            : new DynamicConfigFile(Path.of(dynamic), config.serverId(), former.servers());
+    return new Translated(
+        config, notes, dataDir, dataLogDir, given.containsKey("admin.port"), dynamicFile);
   }
 
   // --- finding and giving ------------------------------------------------------------------------
@@ -365,7 +374,10 @@ public final class ZooCfg {
     if (!peer.address().isWildcard()) {
       return server;
     }
-    if (!isSelf && servers.size() > 1) {
+    if (!isSelf && !new ServerList(servers, 0).isUnreachableVoter(peer)) {
+      return server;
+    }
+    if (!isSelf) {
       wrong(
           keyOf(server),
           "a name or an address at which this server reaches the other one",
@@ -400,7 +412,10 @@ public final class ZooCfg {
       give("peer.port", "0", "server.*");
     } else {
       HostPort place = self.peer().address();
-      everywhere &= servers.size() > 1; // a single server needs no remote connections
+      // A single server needs no remote connections, unless it can grow.
+      everywhere &=
+          servers.size() > 1
+              || ("true".equalsIgnoreCase(take("reconfigEnabled")) && !place.isLoopback());
       give("ensemble.servers", all, "server.*");
       give("peer.bind", everywhere ? ALL_ADDRESSES : place.host(), keyOf(self));
       give("peer.port", String.valueOf(place.port()), keyOf(self));
@@ -541,10 +556,8 @@ public final class ZooCfg {
    */
   private void giveSecret() {
     boolean isGiven = given.containsKey("peer.secret") || given.containsKey("peer.secret.file");
-    // A single server also opens a port for others if the file names it.
-    boolean isAlone =
-        servers.size() < 2 && servers.stream().allMatch(one -> one.peer().address().isLoopback());
-    if (isGiven || isAlone) {
+    // A single server needs it too if the file names it, because others can join it.
+    if (isGiven || servers.isEmpty()) {
       return;
     }
     give("peer.secret", EnsembleConfig.NO_SECRET, "server.*");

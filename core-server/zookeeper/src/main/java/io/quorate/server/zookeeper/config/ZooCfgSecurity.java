@@ -25,6 +25,7 @@ final class ZooCfgSecurity {
     translateProtocols();
     translateSasl();
     translateIdentities();
+    translateSkipAcl();
     if (isTrue("audit.enable")) {
       Path file = Path.of(String.valueOf(cfg.given("data.dir"))).resolveSibling("audit.log");
       cfg.give("audit.file", file.toString(), "audit.enable");
@@ -179,6 +180,19 @@ final class ZooCfgSecurity {
           cfg.note(name, "IS NOT IN FORCE: the schemes are world, ip, digest, x509 and sasl");
         }
       }
+    }
+  }
+
+  /** ZooKeeper reacts only to the exact value "yes". */
+  private void translateSkipAcl() {
+    String value = cfg.take("skipACL");
+    if ("yes".equals(value)) {
+      cfg.give("zookeeper.skip.acl", "on", "skipACL");
+      cfg.note(
+          "skipACL",
+          "TURNS ACCESS CONTROL OFF: any ZooKeeper client can read, change and delete all znodes");
+    } else if (value != null && !value.equals("no")) {
+      cfg.note("skipACL", "is not used: as in ZooKeeper, only the value yes has an effect");
     }
   }
 

@@ -86,9 +86,6 @@ final class ZooCfgUnused {
               "server.principal",
               "server.realm"),
           // Other answers to clients.
-          unused(
-              "access control lists always apply, so a client that relied on this gets NoAuth",
-              "skipACL"),
           unused("it only concerns how ZooKeeper works inside", "jute.maxbuffer.extrasize"),
           unused(
               "there is no such setting, data has at most 1 MiB; larger znodes must be split or"
