@@ -23,6 +23,6 @@ public final class SocketFailure {
             .findFirst()
             .orElse("")
             .replaceFirst("^\\w+\\(\\.\\.\\) failed( with error\\(-?\\d+\\))?: ", "")
-            .replaceFirst(": \\S*/\\S+:\\d+$", "");
+            .replaceFirst(": [^\\s/]*+/\\S+:\\d+$", "");
   }
 }

@@ -199,7 +199,7 @@ public final class TlsHandshake extends ChannelInboundHandlerAdapter {
     }
     // A certificate of a stranger can contain any text.
     String reason = SocketFailure.reason(cause).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
-    if (reason.matches("(\\(\\w+\\) )?Received fatal alert: (\\w*certificate\\w*|unknown_ca)")) {
+    if (reason.matches("(\\(\\w+\\) )?Received fatal alert: (?=\\w*certificate|unknown_ca$)\\w+")) {
       return "the other side requires a valid certificate and did not get one; its log has the"
           + " reason ("
           + reason

@@ -57,7 +57,7 @@ final class IpPrefix {
   }
 
   private static byte @Nullable [] ipv4(String text) {
-    String[] parts = text.split("\\.", -1);
+    String[] parts = text.split("\\.", IPV4_BYTES + 1);
     if (parts.length != IPV4_BYTES) {
       return null;
     }
@@ -101,8 +101,9 @@ final class IpPrefix {
     return unmapped(address.array());
   }
 
+  /** Stops counting after one group too many. */
   private static int groupsIn(String text) {
-    return text.isEmpty() ? 0 : text.split(":", -1).length;
+    return text.isEmpty() ? 0 : text.split(":", IPV6_GROUPS + 1).length;
   }
 
   /** Writes {@code ::ffff:1.2.3.4} as {@code ::ffff:102:304}; null if it ends in something else. */

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -292,7 +293,12 @@ final class Cli {
     String message = failure.getMessage();
     return message == null
         ? failure.getClass().getSimpleName()
-        : TextTable.printable(message.strip().replaceAll("\\s*\\R\\s*", "; "));
+        : TextTable.printable(
+            message
+                .lines()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty())
+                .collect(Collectors.joining("; ")));
   }
 
   /** Returns why a file cannot be used. Java's message often contains only the file. */

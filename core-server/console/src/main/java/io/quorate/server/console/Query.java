@@ -5,6 +5,9 @@ import java.util.Map;
 
 /** The parameters of a request. An invalid one is a {@link Problem}. */
 record Query(Map<String, String> parameters) {
+  /** A search takes time in proportion to this length times that of the searched text. */
+  private static final int SEARCH_CHARS_MAX = 256;
+
   /** Returns an empty text for a missing parameter. */
   String text(String name) {
     return parameters.getOrDefault(name, "");
@@ -36,6 +39,11 @@ record Query(Map<String, String> parameters) {
   /** Whether a text contains a parameter, in upper or lower case. */
   boolean matches(String name, String text) {
     String wanted = lowerCase(text(name).strip());
+    if (wanted.length() > SEARCH_CHARS_MAX) {
+      throw new Problem(
+          "Expected at most %d characters to search for, found %d."
+              .formatted(SEARCH_CHARS_MAX, wanted.length()));
+    }
     return wanted.isEmpty() || lowerCase(text).contains(wanted);
   }
 

@@ -143,6 +143,14 @@ class HostileDataTest extends ConsoleFixture {
   }
 
   @Test
+  void longSearchText_isRefused() throws InterruptedException {
+    client().create("/" + "a".repeat(60_000), null);
+
+    assertThat(request("search?q=" + "a".repeat(4_000) + "b", null).problem())
+        .contains("at most 256 characters");
+  }
+
+  @Test
   void longReasonOfADeadLetter_isShortened() throws InterruptedException {
     QuorateClient client = client();
     for (String folder : List.of("", "/ready", "/inflight", "/dead")) {
