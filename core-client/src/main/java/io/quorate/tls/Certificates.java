@@ -116,8 +116,7 @@ public final class Certificates {
     return parse(
         key == null ? certificate : key,
         "the private key of " + certificate,
-        bytes ->
-            new OwnCertificate(new Pem(bytes).key(chain.get(0).getPublicKey(), password), chain));
+        bytes -> OwnCertificate.among(chain, new Pem(bytes).key(password)));
   }
 
   private static OwnCertificate firstKey(KeyStore store, char[] password)

@@ -7,7 +7,9 @@ import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +48,44 @@ final class OwnCertificate extends X509ExtendedKeyManager {
     if (!signature.verify(signed)) {
       throw new GeneralSecurityException("the key belongs to another certificate");
     }
+  }
+
+  /**
+   * Finds the certificate of a key, and puts its issuers behind it. Authorities deliver their
+   * chains in either order.
+   *
+   * @param key as {@link Pem#key} returns it
+   */
+  static OwnCertificate among(List<X509Certificate> certificates, byte[] key)
+      throws GeneralSecurityException {
+    GeneralSecurityException failure = null;
+    for (X509Certificate leaf : certificates) {
+      try {
+        return new OwnCertificate(Pem.toKey(key, leaf.getPublicKey()), chainOf(leaf, certificates));
+      } catch (GeneralSecurityException e) {
+        failure = e;
+      }
+    }
+    throw new GeneralSecurityException(
+        "the key belongs to another certificate, or is damaged. To compare them, run openssl pkey"
+            + " -pubout -in KEY and openssl x509 -pubkey -noout -in CERTIFICATE",
+        failure);
+  }
+
+  private static List<X509Certificate> chainOf(X509Certificate leaf, List<X509Certificate> all) {
+    Set<X509Certificate> chain = new LinkedHashSet<>();
+    for (X509Certificate next = leaf; next != null; ) {
+      chain.add(next);
+      Principal issuer = next.getIssuerX500Principal();
+      next =
+          all.stream()
+              .filter(
+                  each -> !chain.contains(each) && each.getSubjectX500Principal().equals(issuer))
+              .findFirst()
+              .orElse(null);
+    }
+    chain.addAll(all); // the other side may need a cross-signed certificate
+    return List.copyOf(chain);
   }
 
   List<X509Certificate> chain() {

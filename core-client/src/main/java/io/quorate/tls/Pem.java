@@ -3,9 +3,6 @@ package io.quorate.tls;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.security.AlgorithmParameters;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
@@ -14,43 +11,56 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import javax.crypto.Cipher;
-import javax.crypto.EncryptedPrivateKeyInfo;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.PBEKeySpec;
 
 /**
- * Reads certificates and private keys in the text format of RFC 7468. Error messages never include
- * the file's contents.
+ * Reads certificates and private keys in the text format of RFC 7468, or a single one in DER. Error
+ * messages never include the file's contents.
  */
 final class Pem {
   private static final String BEGIN = "-----BEGIN ";
   private static final Pattern BLOCK =
       Pattern.compile(BEGIN + "([A-Z0-9 ]{1,40})-----(.*?)-----END \\1-----", Pattern.DOTALL);
 
-  // Tags of DER (X.690).
-  private static final int SEQUENCE = 0x30;
-  private static final int OCTET_STRING = 0x04;
-  private static final byte[] INTEGER_ZERO = {0x02, 1, 0};
+  private static final Pattern ENCRYPTION =
+      Pattern.compile("DEK-Info: *([A-Z0-9-]+),(\\p{XDigit}+)");
 
   private final List<MatchResult> blocks;
 
   Pem(byte[] file) throws GeneralSecurityException {
-    String text = new String(file, ISO_8859_1);
+    String label = labelOfDer(file);
+    String text =
+        label.isEmpty()
+            ? new String(file, ISO_8859_1)
+            : "%s%s-----%s-----END %2$s-----"
+                .formatted(BEGIN, label, Base64.getEncoder().encodeToString(file));
     blocks = BLOCK.matcher(text).results().toList();
     if (blocks.size() != text.split(BEGIN, -1).length - 1) {
       throw new GeneralSecurityException("a PEM block is incomplete");
     }
   }
 
+  /** Returns whether this class reads the file. It does not read key stores. */
   static boolean isPem(byte[] file) {
-    return new String(file, ISO_8859_1).contains(BEGIN);
+    return new String(file, ISO_8859_1).contains(BEGIN) || !labelOfDer(file).isEmpty();
+  }
+
+  /** Returns the label that a binary file would have as text; empty if it has another format. */
+  private static String labelOfDer(byte[] file) {
+    List<Der> fields = Der.fieldsOf(file);
+    if (fields.size() < 2) {
+      return "";
+    }
+    if (fields.get(0).tag == Der.SEQUENCE) {
+      return fields.size() == 2 ? "ENCRYPTED PRIVATE KEY" : "CERTIFICATE";
+    }
+    boolean isKeyStore = fields.get(0).hex().equals("03"); // the version of PKCS #12
+    return isKeyStore ? "" : "PRIVATE KEY";
   }
 
   /** Returns the certificates in the order of the file. */
@@ -79,77 +89,63 @@ final class Pem {
     return intact;
   }
 
-  /** Returns the first private key, which must be of the same type as {@code publicKey}. */
-  PrivateKey key(PublicKey publicKey, char[] password)
-      throws GeneralSecurityException, IOException {
+  /** Returns the first private key, decrypted, for {@link #toKey}. */
+  byte[] key(char[] password) throws GeneralSecurityException {
     MatchResult block =
         blocks.stream()
             .filter(each -> each.group(1).endsWith("PRIVATE KEY"))
             .findFirst()
             .orElseThrow(() -> new GeneralSecurityException("it contains no private key"));
-    if (block.group(2).contains("Proc-Type:")) {
-      throw new GeneralSecurityException(
-          "the key has OpenSSL's obsolete encryption; convert it with openssl pkcs8 -topk8");
+    Matcher encryption = ENCRYPTION.matcher(block.group(2));
+    if (encryption.find()) {
+      return KeyEncryption.decryptTraditional(
+          encryption.group(1),
+          HexFormat.of().parseHex(encryption.group(2)),
+          decode(block.group(2).substring(encryption.end())),
+          password);
     }
-    PKCS8EncodedKeySpec pkcs8 =
-        switch (block.group(1)) {
-          case "PRIVATE KEY" -> new PKCS8EncodedKeySpec(decode(block));
-          case "ENCRYPTED PRIVATE KEY" -> decrypt(decode(block), password);
-          default -> toPkcs8(decode(block), publicKey);
-        };
-    return KeyFactory.getInstance(publicKey.getAlgorithm()).generatePrivate(pkcs8);
+    return switch (block.group(1)) {
+      case "ENCRYPTED PRIVATE KEY" -> KeyEncryption.decryptPkcs8(decode(block), password);
+      case "OPENSSH PRIVATE KEY" ->
+          throw new GeneralSecurityException(
+              "it contains an OPENSSH PRIVATE KEY. Convert a copy with: ssh-keygen -p -m PKCS8 -f"
+                  + " COPY");
+      default -> decode(block);
+    };
   }
 
   private static byte[] decode(MatchResult block) throws GeneralSecurityException {
+    return decode(block.group(2));
+  }
+
+  private static byte[] decode(String base64) throws GeneralSecurityException {
     try {
-      return Base64.getDecoder().decode(block.group(2).replaceAll("\\s", ""));
+      return Base64.getDecoder().decode(base64.replaceAll("\\s", ""));
     } catch (IllegalArgumentException e) {
       throw new GeneralSecurityException("a PEM block is not valid Base64");
     }
   }
 
-  private static PKCS8EncodedKeySpec decrypt(byte[] encrypted, char[] password)
-      throws GeneralSecurityException, IOException {
-    EncryptedPrivateKeyInfo info = new EncryptedPrivateKeyInfo(encrypted);
-    AlgorithmParameters parameters = info.getAlgParameters();
-    // Java 17 names the cipher of PBES2 only in the text of its parameters.
-    String algorithm =
-        info.getAlgName().equals("PBES2") ? String.valueOf(parameters) : info.getAlgName();
-    Cipher cipher = Cipher.getInstance(algorithm);
-    try {
-      cipher.init(
-          Cipher.DECRYPT_MODE,
-          SecretKeyFactory.getInstance(algorithm).generateSecret(new PBEKeySpec(password)),
-          parameters);
-      return info.getKeySpec(cipher);
-    } catch (GeneralSecurityException e) {
-      throw new GeneralSecurityException("the password does not decrypt the key", e);
-    }
-  }
-
   /**
-   * Converts an {@code RSA PRIVATE KEY} or an {@code EC PRIVATE KEY}, which cert-manager writes by
-   * default. PKCS #8 adds a version and the algorithm, which is the first field of the public key.
+   * Parses a private key of the same type as {@code publicKey}. An {@code RSA PRIVATE KEY} or an
+   * {@code EC PRIVATE KEY}, which cert-manager writes by default, lacks the algorithm that PKCS #8
+   * has in its second field. It is the first field of the public key.
    */
-  private static PKCS8EncodedKeySpec toPkcs8(byte[] key, PublicKey publicKey) {
-    byte[] info = publicKey.getEncoded();
-    int start = info[1] >= 0 ? 2 : 2 + (info[1] & 0x7F);
-    byte[] algorithm = Arrays.copyOfRange(info, start, start + 2 + (info[start + 1] & 0x7F));
-    return new PKCS8EncodedKeySpec(der(SEQUENCE, INTEGER_ZERO, algorithm, der(OCTET_STRING, key)));
-  }
-
-  private static byte[] der(int tag, byte[]... parts) {
-    int length = Stream.of(parts).mapToInt(part -> part.length).sum();
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    out.write(tag);
-    if (length > 0xFF) {
-      out.write(0x82);
-      out.write(length >> 8);
-    } else if (length > 0x7F) {
-      out.write(0x81);
+  static PrivateKey toKey(byte[] key, PublicKey publicKey) throws GeneralSecurityException {
+    List<Der> fields = Der.fieldsOf(key);
+    if (fields.size() < 2) {
+      throw new GeneralSecurityException("the key is damaged");
     }
-    out.write(length);
-    Stream.of(parts).forEach(out::writeBytes);
-    return out.toByteArray();
+    byte[] pkcs8 =
+        fields.get(1).tag == Der.SEQUENCE
+            ? key
+            : new Der(
+                    Der.SEQUENCE,
+                    new Der(Der.INTEGER, new byte[1]).encoded(),
+                    Der.fieldsOf(publicKey.getEncoded()).get(0).encoded(),
+                    new Der(Der.OCTET_STRING, key).encoded())
+                .encoded();
+    return KeyFactory.getInstance(publicKey.getAlgorithm())
+        .generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
   }
 }

@@ -4,12 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +48,15 @@ class CertificatesTest {
     "ec.crt, ec-sec1.key, '', CN=ec",
     "ec.crt, ec-encrypted.key, changeit, CN=ec",
     "ed25519.crt, ed25519.key, '', CN=ed25519",
+    "rsa.crt, rsa-3des.key, changeit, CN=rsa",
+    "ec.crt, ec-aes128-sha1.key, changeit, CN=ec",
+    "ec.crt, ec-aes192-sha512.key, changeit, CN=ec",
+    "ec.crt, ec-pkcs12-3des.key, changeit, CN=ec",
+    "ec.crt, ec-umlauts.key, größe, CN=ec",
+    "ec.crt, ec-traditional-aes.key, changeit, CN=ec",
+    "ec.crt, ec-traditional-3des.key, changeit, CN=ec",
+    "ec.crt, ec-with-parameters.key, '', CN=ec",
+    "pss.crt, pss.key, '', CN=pss",
     "ec.p12, '', changeit, CN=ec",
     "ec.jks, '', changeit, CN=ec",
   })
@@ -52,6 +69,14 @@ class CertificatesTest {
     "ec.crt, '', '', 'ec.crt: expected the private key of', it contains no private key",
     "ec.key, '', '', 'ec.key: expected a certificate', it contains no certificate",
     "ec.crt, ec-encrypted.key, hunter2, ec-encrypted.key, the password does not decrypt the key",
+    "rsa.crt, rsa-3des.key, hunter2, rsa-3des.key, the password does not decrypt the key",
+    "ec.crt, ec-traditional-aes.key, hunter2, aes.key, the password does not decrypt the key",
+    "rsa.crt, rsa-3des.key, '', 'the key is encrypted, and there is no password', openssl pkey",
+    "ec.crt, ec-scrypt.key, changeit, encryption is not supported, openssl pkcs8 -topk8",
+    "ec.crt, ec-camellia.key, changeit, encryption is not supported, openssl pkcs8 -topk8",
+    "ec.crt, openssh.key, '', OPENSSH PRIVATE KEY, ssh-keygen -p -m PKCS8",
+    "ec.crt, rsa.key, '', rsa.key, the key belongs to another certificate",
+    "ec.crt, rsa-pkcs1.key, '', rsa-pkcs1.key, the key belongs to another certificate",
     "ec.p12, '', hunter2, ec.p12, the password is wrong",
     "ec.jks, '', hunter2, ec.jks, the password is wrong",
     "create, '', '', create, 'it is neither PEM, PKCS12 nor JKS'",
@@ -92,5 +117,56 @@ class CertificatesTest {
     assertThat(subject(certificates.refresh())).isEqualTo("CN=ec");
     Files.write(files.key(), ExampleFiles.read("rsa.key"));
     assertThat(subject(certificates.refresh())).isEqualTo("CN=rsa");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "leaf intermediate ed25519, ec.key",
+    "ed25519 intermediate leaf, ec.key",
+    "intermediate leaf, ec-sec1.key",
+    "leaf ed25519 intermediate, ec-encrypted.key",
+    "leaf leaf intermediate, ec.key",
+  })
+  void chainInAnyOrder_isPresentedWithTheLeafFirst(String order, String key) throws Exception {
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    Stream.of(order.split(" ")).forEach(name -> file.writeBytes(ExampleFiles.read(name + ".crt")));
+    Path chain = Files.write(directory.resolve("chain.crt"), file.toByteArray());
+    SSLContext server =
+        Certificates.read(
+                new TlsFiles(chain, ExampleFiles.copy(key, directory), "changeit", null, ""))
+            .context();
+    SSLContext client =
+        Certificates.read(
+                new TlsFiles(null, null, "", ExampleFiles.copy("ed25519.crt", directory), ""))
+            .context();
+
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    try (ServerSocket port = server.getServerSocketFactory().createServerSocket(0, 1, loopback);
+        SSLSocket socket =
+            (SSLSocket) client.getSocketFactory().createSocket(loopback, port.getLocalPort());
+        SSLSocket accepted = (SSLSocket) port.accept()) {
+      CompletableFuture<?> handshake = CompletableFuture.runAsync(accepted::getSession);
+      socket.startHandshake();
+      handshake.get();
+
+      assertThat(socket.getSession().getPeerCertificates())
+          .extracting(each -> ((X509Certificate) each).getSubjectX500Principal().getName())
+          .startsWith("CN=leaf", "CN=intermediate");
+    }
+  }
+
+  @Test
+  void certificateAndKeyInDer_areRead() throws IOException {
+    TlsFiles files = files("ec.crt", "ec.key", "");
+    for (Path file : List.of(files.certificate(), files.key())) {
+      Files.write(
+          file, Base64.getMimeDecoder().decode(Files.readString(file).replaceAll("-.*-", "")));
+    }
+
+    Certificates certificates =
+        Certificates.read(
+            new TlsFiles(files.certificate(), files.key(), "", files.certificate(), ""));
+
+    assertThat(subject(certificates)).isEqualTo("CN=ec");
   }
 }
