@@ -121,8 +121,8 @@ public final class SavedState {
     }
     if (isContinuedIn(logs)) {
       throw new BackupException(
-          ("The archived entries after %s are missing or damaged, but later ones exist. Add the"
-                  + " archive of another server, use a newer backup, or restore --at %s.")
+          ("The archived entries after %s are missing or damaged, but the archive had later ones."
+               + " Add the archive of another server, use a newer backup, or restore --at %s.")
               .formatted(position(), Zxid.format(state.appliedZxid())));
     }
     if (!target.equals(Moment.END) && state.logTimeMillis() != target.timeMillis()) {
@@ -135,7 +135,7 @@ public final class SavedState {
 
   private static boolean areEmpty(List<HistoryReader> logs) throws IOException {
     for (HistoryReader log : logs) {
-      if (log.continuesAfter(Zxid.NONE)) {
+      if (log.hasEntries()) {
         return false;
       }
     }
@@ -249,7 +249,7 @@ public final class SavedState {
   }
 
   /** Returns the zxid and the time of the newest applied entry. */
-  String position() {
+  public String position() {
     return "%s (%s)"
         .formatted(Zxid.format(state.appliedZxid()), Instant.ofEpochMilli(state.logTimeMillis()));
   }

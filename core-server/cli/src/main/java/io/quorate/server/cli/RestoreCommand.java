@@ -54,8 +54,16 @@ final class RestoreCommand implements Callable<Integer> {
     }
     ensemble.check(!dryRun);
     SavedState saved = read(backup, context);
+    String ofBackup = saved.position();
     saved.rollForward(ensemble.archives, target);
     context.out().println(saved);
+    String limit =
+        at != null
+            ? "--at ends the restore"
+            : saved.position().equals(ofBackup) ? "The backup ends" : "The archive ends";
+    context
+        .out()
+        .println("%s at %s. Later writes are not restored.".formatted(limit, saved.position()));
     if (!dryRun) {
       ensemble.create(saved.state(), 0, context.out());
     }

@@ -29,6 +29,9 @@ public final class ArchiveWriter implements AutoCloseable {
   /** The newest archived entry; null until it is known. */
   private @Nullable EpochBoundary last;
 
+  /** The zxid in the file {@link Layout#END}. It never falls, also while a lost end is refilled. */
+  private long markedEnd;
+
   private ArchiveWriter(
       HistoryReader source, RealDisk disk, StorageOptions options, Consumer<String> report) {
     this.source = source;
@@ -104,7 +107,9 @@ public final class ArchiveWriter implements AutoCloseable {
     if (first == null) {
       throw new IOException("expected a log in " + source.directory() + ", found none");
     }
-    EpochBoundary archived = new HistoryReader(disk.directory()).last();
+    HistoryReader archive = new HistoryReader(disk.directory());
+    markedEnd = archive.markedEnd();
+    EpochBoundary archived = archive.last();
     if (archived != null && archived.lastZxid() >= first.lastZxid()) {
       return archived;
     }
@@ -126,6 +131,10 @@ public final class ArchiveWriter implements AutoCloseable {
     log.settle();
     log.closeOlderSegments();
     last = new EpochBoundary(log.identifiers().lastZxid(), log.identifiers().lastHash());
+    if (last.lastZxid() > markedEnd) {
+      markedEnd = last.lastZxid();
+      Layout.write(disk, Layout.ROOT, Layout.END, file -> EndMark.write(file, 0, markedEnd));
+    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.quorate.server.storage.file;
 
+import io.quorate.data.Zxid;
 import io.quorate.server.replication.EpochBoundary;
 import io.quorate.server.replication.LogEntry;
 import io.quorate.server.storage.Disk;
@@ -93,8 +94,26 @@ public final class HistoryReader {
     return true;
   }
 
+  /** Whether the directory has a segment that contains or contained entries. */
+  public boolean hasEntries() throws IOException {
+    return !Layout.segments(disk, Layout.ROOT).isEmpty() && continuesAfter(Zxid.NONE);
+  }
+
+  /** Returns the zxid that an archive once reached; {@link Zxid#NONE} if it is not known. */
+  long markedEnd() throws IOException {
+    if (!disk.list(Layout.ROOT).contains(Layout.END)) {
+      return Zxid.NONE;
+    }
+    try (Disk.File file = disk.open(Layout.END)) {
+      return EndMark.read(file, 0);
+    }
+  }
+
   /** Whether the files show that entries after this zxid existed, even if they are damaged. */
   public boolean continuesAfter(long zxid) throws IOException {
+    if (markedEnd() > zxid) {
+      return true;
+    }
     List<Long> segments = Layout.segments(disk, Layout.ROOT);
     if (segments.isEmpty()) {
       return false;

@@ -138,6 +138,9 @@ final class LogSegment {
     }
     file.sync();
     Identifier.write(file, header, entries, offsets, identified, count);
+    if (identified == 0) { // a busy log may not settle before the segment is full
+      EndMark.write(file, SegmentHeader.MARK_OFFSET, count);
+    }
     identified = count;
     unsettled = true;
   }
@@ -146,6 +149,7 @@ final class LogSegment {
   void settle(LogIdentifiers entries) throws IOException {
     sync(entries);
     if (unsettled) {
+      EndMark.write(file, SegmentHeader.MARK_OFFSET, count);
       file.sync();
       unsettled = false;
     }

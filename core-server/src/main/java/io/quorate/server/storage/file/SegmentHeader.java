@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
  *   0       8         12             16          24                32                40
  *   | magic | version | slotCapacity | historyId | predecessorZxid | predecessorHash | crc |
  *
- *   file:  0 header | 4096 header again | 8192 identifier slots | entriesOffset() entries ...
+ *   file:  0 header | 64 mark | 4096 header again | 8192 identifier slots | entriesOffset() entries ...
  * </pre>
  *
  * @param slotCapacity maximum number of entries
@@ -19,6 +19,10 @@ import java.nio.ByteBuffer;
  */
 record SegmentHeader(int slotCapacity, long historyId, long predecessorZxid, long predecessorHash) {
   static final int BYTES = 44;
+
+  /** Offset of a {@link EndMark} with the number of entries that were durable. */
+  static final int MARK_OFFSET = 64;
+
   static final int COPY_OFFSET = 4096;
   static final int SLOTS_OFFSET = 8192;
   static final int SLOT_CAPACITY_MAX = 1 << 20;

@@ -43,6 +43,7 @@ final class SegmentRewrite {
         mend(fresh, scan, entry);
       }
       Identifier.write(fresh, scan.header(), scan.entries(), offsets, 0, kept);
+      EndMark.write(fresh, SegmentHeader.MARK_OFFSET, kept);
       fresh.sync();
       written = SegmentScan.of(temporary, fresh, predecessor, null);
       verify(scan.entries(), written, kept, mended);

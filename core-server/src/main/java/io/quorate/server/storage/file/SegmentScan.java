@@ -31,6 +31,9 @@ final class SegmentScan {
   /** Number of slots up to the last used one. Their entries were durable. */
   private final int slotsUsed;
 
+  /** Number of entries that were durable, even if their slots are lost. */
+  private final long marked;
+
   private final List<Finding> findings;
   private final LogIdentifiers entries;
 
@@ -57,6 +60,7 @@ final class SegmentScan {
       used--;
     }
     this.slotsUsed = used;
+    this.marked = EndMark.read(file, SegmentHeader.MARK_OFFSET);
     this.offsets[0] = (int) header.entriesOffset();
     this.window = new byte[(int) Math.min(WINDOW_BYTES, fileLength - offsets[0] + 1)];
   }
@@ -84,6 +88,9 @@ final class SegmentScan {
     while (goesOn && scan.count() < header.slotCapacity() && !scan.endsBefore(next)) {
       goesOn = scan.readEntry();
     }
+    Expect.that(
+        scan.count() > 0 || scan.marked > 0 || !scan.isBlank(SegmentHeader.COPY_OFFSET, -1),
+        "a second header expected, found only zeros behind the first; any entries were lost");
     return scan;
   }
 
@@ -139,7 +146,7 @@ final class SegmentScan {
                 : Identifier.isBlank(slots, loadSlot(slot))
                     ? Verdict.Content.BLANK
                     : Verdict.Content.DAMAGED,
-            slot + 1 < slotsUsed,
+            slot + 1 < slotsUsed || slot < marked,
             intact
                 ? Verdict.Content.INTACT
                 : isBlank(offset, bodyLength) ? Verdict.Content.BLANK : Verdict.Content.DAMAGED,

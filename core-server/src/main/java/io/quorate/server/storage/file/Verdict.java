@@ -40,7 +40,8 @@ enum Verdict {
   /**
    * Looks up the table above.
    *
-   * @param laterSlotUsed whether a later slot is not blank
+   * @param laterSlotUsed whether a later slot is not blank, or the mark of the segment counts this
+   *     one
    * @param agree whether identifier and entry have the same zxid and hash
    */
   static Verdict of(Content slot, boolean laterSlotUsed, Content entry, boolean agree) {

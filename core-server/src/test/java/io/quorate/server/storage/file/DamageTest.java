@@ -361,6 +361,7 @@ class DamageTest {
     String segment = HISTORY + Layout.segment(entries.get(44).zxid());
     if (!settled) {
       alter(segment, bytes -> zero(bytes, 8192 + 2 * 32, 32)); // what a power loss may do
+      alter(segment, bytes -> zero(bytes, SegmentHeader.MARK_OFFSET, 12));
     }
     alter(segment, bytes -> zero(bytes, ENTRIES_OFFSET + 2 * RECORD_BYTES, 20));
     return recover().holes().stream().map(Recovered.Hole::zxid).toList();

@@ -39,7 +39,9 @@ class GoldenFormatTest {
     Bench.snapshot(storage, entries.get(2));
     storage.append(entries.subList(4, 6));
     storage.sync();
-    List<String> written = dump(bench.disk);
+    List<String> written = new ArrayList<>(dump(bench.disk));
+    // The mark is optional, so the file of the first release lacks it.
+    assertThat(written.removeIf(line -> line.matches(" +64 0{15}4\\p{XDigit}{8}0{40}"))).isTrue();
     if (Boolean.getBoolean("quorate.rewrite")) {
       Files.write(Path.of("src/test/resources" + FORMAT_1), written);
     }

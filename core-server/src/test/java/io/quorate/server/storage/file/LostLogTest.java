@@ -12,10 +12,13 @@ import io.quorate.server.replication.Recovered;
 import io.quorate.server.storage.StorageException;
 import io.quorate.server.storage.file.CheckReport.Consequence;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A log that lost files is noticed; if other servers have the data, it is given up for theirs. */
 class LostLogTest {
@@ -72,6 +75,19 @@ class LostLogTest {
   void newestSegmentEmptied_logIsFetchedFromTheOthers() {
     write(THREE);
     assertGivenUp(newest -> bench.disk.put(newest, new byte[0]));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {SegmentHeader.BYTES, SegmentHeader.COPY_OFFSET, SegmentHeader.SLOTS_OFFSET})
+  void newestSegmentZeroed_logIsFetchedFromTheOthers(int from) {
+    write(THREE);
+
+    assertGivenUp(
+        newest -> {
+          byte[] bytes = bench.disk.content(newest);
+          Arrays.fill(bytes, from, bytes.length, (byte) 0);
+          bench.disk.put(newest, bytes);
+        });
   }
 
   @Test
