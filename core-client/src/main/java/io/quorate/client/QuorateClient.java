@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
@@ -58,7 +59,8 @@ public abstract class QuorateClient implements AutoCloseable {
   /**
    * Returns a client with the default settings. It connects in the background.
    *
-   * @param servers the servers as {@code host:port,host:port}; the default port is 2181
+   * @param servers the servers as {@code host:port,host:port}; the default port is 2181. A path
+   *     behind the last server, as in {@code host:2181/app}, is the namespace
    */
   public static QuorateClient connect(String servers) {
     return builder(servers).build();
@@ -79,6 +81,7 @@ public abstract class QuorateClient implements AutoCloseable {
     ServerAddress address = ServerAddress.parse(server);
     return StatusRequest.send(
         InetSocketAddress.createUnresolved(address.host(), address.port()),
+        OptionalInt.empty(),
         ConnectionSecurity.NONE,
         timeout);
   }

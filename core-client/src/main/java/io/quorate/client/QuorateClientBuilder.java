@@ -1,8 +1,8 @@
 package io.quorate.client;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.client.connection.ConnectString;
 import io.quorate.client.connection.ConnectionSecurity;
-import io.quorate.client.connection.ServerAddress;
 import io.quorate.client.session.SessionConfig;
 import io.quorate.data.Credential;
 import io.quorate.data.ZnodePath;
@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -54,7 +55,8 @@ public final class QuorateClientBuilder {
 
   /**
    * Sets a prefix for all paths of this client. The client creates this path if it does not exist.
-   * Paths in results and events do not contain the prefix.
+   * Paths in results and events do not contain the prefix. If the connect string ends with a path,
+   * this one is below it.
    */
   public QuorateClientBuilder namespace(String path) {
     this.namespace = path;
@@ -204,8 +206,8 @@ public final class QuorateClientBuilder {
    * @throws IllegalArgumentException if the servers, the namespace or the client name are invalid
    */
   public QuorateClient build() {
-    List<String> addresses =
-        ServerAddress.parseList(servers).stream().map(ServerAddress::toString).toList();
+    ConnectString connect = ConnectString.parse(servers);
+    List<String> addresses = connect.addresses();
     String name = clientName == null ? defaultClientName() : clientName;
     if (name.length() > Framing.CLIENT_NAME_CHARS_MAX) {
       throw new IllegalArgumentException(
@@ -216,7 +218,7 @@ public final class QuorateClientBuilder {
         new ClientCore(
             new ClientCore.Settings(
                 new SessionConfig(addresses, sessionTimeout.toMillis(), name, credentials),
-                namespace,
+                connect.resolve(Paths.valid(namespace)),
                 requestTimeout,
                 List.copyOf(credentialRefused),
                 meters,
@@ -233,7 +235,18 @@ public final class QuorateClientBuilder {
    * @param server an unresolved address is looked up in the background
    */
   public CompletableFuture<ServerStatus> statusAsync(InetSocketAddress server) {
-    return StatusRequest.send(server, new ConnectionSecurity(tls, login), requestTimeout);
+    return StatusRequest.send(
+        server, OptionalInt.empty(), new ConnectionSecurity(tls, login), requestTimeout);
+  }
+
+  /**
+   * Reads the status of a member through another server, which asks the member over their own
+   * connection. The future fails with {@link UnavailableException} if the member does not answer
+   * within a second, or if one of the two runs a release without this feature.
+   */
+  public CompletableFuture<ServerStatus> statusAsync(InetSocketAddress via, int serverId) {
+    return StatusRequest.send(
+        via, OptionalInt.of(serverId), new ConnectionSecurity(tls, login), requestTimeout);
   }
 
   private static String defaultClientName() {

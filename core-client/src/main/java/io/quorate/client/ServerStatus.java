@@ -31,6 +31,9 @@ import java.util.List;
  * @param alarm a problem that an operator must solve; empty if there is none
  * @param peers the other servers, in the order of their ids
  * @param members the present members as {@code ID@HOST:PORT}, with their ports for other servers
+ * @param clusterId the same for all servers of an ensemble; 0 while the server belongs to none, and
+ *     from older releases
+ * @param startId differs for each start of a server; 0 from older releases
  */
 public record ServerStatus(
     int serverId,
@@ -58,7 +61,9 @@ public record ServerStatus(
     String reason,
     String alarm,
     List<Peer> peers,
-    List<String> members) {
+    List<String> members,
+    long clusterId,
+    long startId) {
 
   public ServerStatus {
     peers = List.copyOf(peers);

@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -18,18 +19,20 @@ final class StatusRequest implements SessionIo.Events {
   private static final long XID = 1;
 
   private final InetSocketAddress server;
+  private final OptionalInt member;
   private final ClientIo io;
   private final CompletableFuture<ServerStatus> future = new CompletableFuture<>();
   private SessionIo.@Nullable Link link;
 
-  private StatusRequest(InetSocketAddress server, ConnectionSecurity security) {
+  private StatusRequest(InetSocketAddress server, OptionalInt member, ConnectionSecurity security) {
     this.server = server;
+    this.member = member;
     io = new ClientIo("quorate-status", security);
   }
 
   static CompletableFuture<ServerStatus> send(
-      InetSocketAddress server, ConnectionSecurity security, Duration timeout) {
-    StatusRequest request = new StatusRequest(server, security);
+      InetSocketAddress server, OptionalInt member, ConnectionSecurity security, Duration timeout) {
+    StatusRequest request = new StatusRequest(server, member, security);
     request.io.execute(() -> request.start(timeout));
     return request.future;
   }
@@ -45,7 +48,7 @@ final class StatusRequest implements SessionIo.Events {
   public void up() {
     SessionIo.Link to = link;
     if (to != null) {
-      to.write(new ClientMessage.StatusQuery(XID));
+      to.write(new ClientMessage.StatusQuery(XID, member));
       to.flush();
     }
   }
@@ -53,8 +56,12 @@ final class StatusRequest implements SessionIo.Events {
   @Override
   public void received(ServerMessage message) {
     if (message instanceof ServerMessage.Status status) {
-      future.complete(convert(status));
-      end();
+      if (member.orElse(status.serverId()) == status.serverId()) {
+        future.complete(convert(status));
+        end();
+      } else {
+        down("its release cannot ask other members");
+      }
     } else if (message instanceof ServerMessage.Refused refused) {
       down(refused.code() + ": " + refused.reason());
     } else {
@@ -119,6 +126,8 @@ final class StatusRequest implements SessionIo.Events {
         status.reason(),
         status.alarm(),
         peers,
-        status.members());
+        status.members(),
+        status.clusterId(),
+        status.startId());
   }
 }

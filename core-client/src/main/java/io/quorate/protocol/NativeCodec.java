@@ -11,6 +11,7 @@ import io.quorate.protocol.wire.Wire;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 
 /**
  * Encodes and decodes the messages of the native protocol. Thread-safe.
@@ -115,7 +116,9 @@ public final class NativeCodec {
     } else if (message instanceof ClientMessage.CloseSession close) {
       frame.setCloseSession(Wire.CloseSession.newBuilder().setXid(close.xid()));
     } else if (message instanceof ClientMessage.StatusQuery query) {
-      frame.setStatusQuery(Wire.StatusQuery.newBuilder().setXid(query.xid()));
+      Wire.StatusQuery.Builder wire = Wire.StatusQuery.newBuilder().setXid(query.xid());
+      query.serverId().ifPresent(wire::setServerId);
+      frame.setStatusQuery(wire);
     } else {
       throw new IllegalArgumentException("no encoding for " + message.getClass());
     }
@@ -157,7 +160,12 @@ public final class NativeCodec {
               WireValues.secret(frame.getAttachSession().getSecret()),
               WireValues.atLeast(0, frame.getAttachSession().getLastZxid(), "last_zxid"));
       case CLOSE_SESSION -> new ClientMessage.CloseSession(frame.getCloseSession().getXid());
-      case STATUS_QUERY -> new ClientMessage.StatusQuery(frame.getStatusQuery().getXid());
+      case STATUS_QUERY ->
+          new ClientMessage.StatusQuery(
+              frame.getStatusQuery().getXid(),
+              frame.getStatusQuery().hasServerId()
+                  ? OptionalInt.of(frame.getStatusQuery().getServerId())
+                  : OptionalInt.empty());
       case BODY_NOT_SET -> throw WireValues.unknown("message");
     };
   }
@@ -337,6 +345,11 @@ public final class NativeCodec {
     return new ServerMessage.Events(WireValues.atLeast(0, events.getZxid(), "zxid"), fired);
   }
 
+  /** Returns a status as the answer to another query. */
+  public static ServerMessage.Status withXid(ServerMessage.Status status, long xid) {
+    return fromWire(toWire(status).toBuilder().setXid(xid).build());
+  }
+
   private static Wire.Status toWire(ServerMessage.Status status) {
     Wire.Status.Builder wire =
         Wire.Status.newBuilder()
@@ -365,6 +378,8 @@ public final class NativeCodec {
             .setStateVersionMax(status.stateVersionMax())
             .setReason(status.reason())
             .setAlarm(status.alarm())
+            .setClusterId(status.clusterId())
+            .setStartId(status.startId())
             .addAllMembers(status.members());
     for (ServerMessage.PeerStatus peer : status.peers()) {
       wire.addPeers(
@@ -420,6 +435,8 @@ public final class NativeCodec {
         status.getReason(),
         status.getAlarm(),
         peers,
-        status.getMembersList());
+        status.getMembersList(),
+        status.getClusterId(),
+        status.getStartId());
   }
 }

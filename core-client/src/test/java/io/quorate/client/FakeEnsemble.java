@@ -546,7 +546,9 @@ final class FakeEnsemble implements AutoCloseable {
                 "",
                 "",
                 List.of(new ServerMessage.PeerStatus(2, "voter", true, "stream", true, zxid, 5)),
-                List.of()));
+                List.of(),
+                0,
+                0));
         return;
       }
       if (sessionId == 0) {

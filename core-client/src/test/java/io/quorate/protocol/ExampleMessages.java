@@ -14,6 +14,7 @@ import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /** Messages of every kind, with every kind of operation, result and error. */
@@ -86,6 +87,7 @@ public final class ExampleMessages {
                 new ClientMessage.Registration(2, "/b", WatchKind.EXIST))));
     messages.add(new ClientMessage.ResumeWatches(4, 0, List.of()));
     messages.add(new ClientMessage.StatusQuery(8));
+    messages.add(new ClientMessage.StatusQuery(9, OptionalInt.of(0)));
     messages.add(new ClientMessage.Auth(8, "digest", new byte[] {'a', ':', 'b'}));
     return messages.stream();
   }
@@ -161,7 +163,9 @@ public final class ExampleMessages {
             List.of(
                 new ServerMessage.PeerStatus(1, "voter", true, "stream", true, 18, 19),
                 new ServerMessage.PeerStatus(3, "observer", false, "none", false, 0, -1)),
-            List.of("1@a:2888", "2@b:2888", "3@[::1]:2888")));
+            List.of("1@a:2888", "2@b:2888", "3@[::1]:2888"),
+            -20,
+            21));
     return messages.stream();
   }
 }

@@ -230,9 +230,17 @@ public final class QuorateServer implements AutoCloseable {
                   options.observer()));
       opened.add(node);
       node.start(sockets.peers(), rebuilt);
-      PeerInquiries inquiries = new PeerInquiries(sockets.peers(), node, this::answerPeer);
+      PeerInquiries inquiries =
+          new PeerInquiries(
+              sockets.peers(),
+              node,
+              StatusRelay.responder(
+                  () -> node.status().toMessage(0, options.clock()), this::answerPeer));
       sockets.peers().start(inquiries);
-      sockets.clients().start(node, options.protocol().apply(info), options.faults());
+      sockets
+          .clients()
+          .start(
+              node, new StatusRelay(inquiries), options.protocol().apply(info), options.faults());
       if (at.storage().diskReserveBytes() > 0) {
         patient.waitForRoom(node::waitsForRoom);
       }

@@ -4,6 +4,7 @@ import io.quorate.data.ReadOp;
 import io.quorate.data.WatchKind;
 import io.quorate.data.WriteOp;
 import java.util.List;
+import java.util.OptionalInt;
 
 /**
  * A message from a client.
@@ -126,6 +127,15 @@ public sealed interface ClientMessage {
   /** A watch to resume. */
   record Registration(long watchId, String path, WatchKind kind) {}
 
-  /** Asks for the status of this server. This needs no session, and works without a majority. */
-  record StatusQuery(long xid) implements ClientMessage {}
+  /**
+   * Asks for the status of a server. This needs no session, and works without a majority.
+   *
+   * @param serverId the member whose status this server passes on; empty for its own
+   */
+  record StatusQuery(long xid, OptionalInt serverId) implements ClientMessage {
+    /** Asks for the status of this server. */
+    public StatusQuery(long xid) {
+      this(xid, OptionalInt.empty());
+    }
+  }
 }

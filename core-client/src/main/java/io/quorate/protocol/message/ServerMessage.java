@@ -100,7 +100,9 @@ public sealed interface ServerMessage {
       String reason,
       String alarm,
       List<PeerStatus> peers,
-      List<String> members)
+      List<String> members,
+      long clusterId,
+      long startId)
       implements ServerMessage {
     public Status {
       peers = List.copyOf(peers);

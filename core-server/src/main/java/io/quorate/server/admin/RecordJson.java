@@ -12,8 +12,9 @@ import java.util.stream.Collectors;
 /**
  * Writes records as JSON. A component can be a number, a boolean, a text, a record or a list.
  *
- * <p>A component whose name ends in {@code zxid} or {@code digest} becomes a text with hexadecimal
- * digits, because many JSON parsers keep only 53 bits of a number.
+ * <p>A component whose name ends in {@code zxid} or {@code digest}, or is {@code clusterId} or
+ * {@code startId}, becomes a text with hexadecimal digits, because many JSON parsers keep only 53
+ * bits of a number.
  */
 public final class RecordJson {
   private RecordJson() {}
@@ -37,7 +38,8 @@ public final class RecordJson {
     if (value instanceof Long bits && name.endsWith("zxid")) {
       return JsonText.quote("0x" + Long.toHexString(bits));
     }
-    if (value instanceof Long bits && name.endsWith("digest")) {
+    if (value instanceof Long bits
+        && (name.endsWith("digest") || name.matches("(cluster|start)id"))) {
       return JsonText.quote(String.format(Locale.ROOT, "%016x", bits));
     }
     return value(value);

@@ -122,7 +122,7 @@ public final class SavedState {
     if (isContinuedIn(logs)) {
       throw new BackupException(
           ("The archived entries after %s are missing or damaged, but the archive had later ones."
-               + " Add the archive of another server, use a newer backup, or restore --at %s.")
+                  + " Add the archive of another server, use a newer backup, or restore --at %s.")
               .formatted(position(), Zxid.format(state.appliedZxid())));
     }
     if (!target.equals(Moment.END) && state.logTimeMillis() != target.timeMillis()) {

@@ -76,6 +76,14 @@ public interface ClientConnection {
   /** Queues a message behind the earlier ones. Ignored once the connection is closed. */
   void send(ServerMessage message);
 
+  /**
+   * Asks another member for its status, and sends it or a refusal later. A transport that cannot
+   * ask closes the connection.
+   */
+  default void relayStatus(long xid, int serverId) {
+    close();
+  }
+
   /** Sends the queued messages. Called once per turn of the node. */
   void flush();
 

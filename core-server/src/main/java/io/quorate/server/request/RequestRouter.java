@@ -232,7 +232,11 @@ public final class RequestRouter {
 
   private void status(ClientState connection, ClientMessage.StatusQuery query) {
     if (config.showsStatusTo(connection.identities())) {
-      connections.send(connection, server.status().toMessage(query.xid(), clock));
+      if (query.serverId().orElse(config.serverId()) == config.serverId()) {
+        connections.send(connection, server.status().toMessage(query.xid(), clock));
+      } else {
+        connection.client().relayStatus(query.xid(), query.serverId().orElseThrow());
+      }
     } else {
       connections.refuse(
           connection,

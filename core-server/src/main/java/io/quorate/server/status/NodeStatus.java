@@ -72,7 +72,8 @@ public record NodeStatus(
       long stateBytes,
       long usableBytes,
       List<PeerStatus> peers,
-      List<Member> members) {
+      List<Member> members,
+      long clusterId) {
 
     /** Returns all that an operator must act upon, in one line; empty if nothing. */
     public String findings() {
@@ -148,7 +149,9 @@ public record NodeStatus(
         more.reason(),
         more.findings(),
         more.peers().stream().map(NodeStatus::toMessage).toList(),
-        more.members().stream().map(NodeStatus::addressOf).toList());
+        more.members().stream().map(NodeStatus::addressOf).toList(),
+        more.clusterId(),
+        more.startedNanos());
   }
 
   private static String addressOf(Member member) {

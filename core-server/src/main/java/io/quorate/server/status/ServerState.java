@@ -323,7 +323,8 @@ public final class ServerState {
                 shown == null ? 0 : shown.stateBytes(),
                 disk.equals(DiskSpace.UNKNOWN) ? -1 : disk.usableBytes(),
                 replica.peers(),
-                membership().members()));
+                membership().members(),
+                clusterId()));
   }
 
   /** The status after the last turn. Any thread. */

@@ -78,6 +78,7 @@ final class Pictures {
             0,
             -1,
             List.of(new PeerStatus(3, true, true, PeerStatus.Sync.NONE, true, 0, -1)),
-            List.of()));
+            List.of(),
+            0xC1));
   }
 }

@@ -119,6 +119,7 @@ class MetricsReferenceTest {
         0,
         0,
         0,
-        new NodeStatus.Detail(0, 0, 0, 0, 0, 0, 0, 0, "", 0, "", "", "", 0, 0, peers, List.of()));
+        new NodeStatus.Detail(
+            0, 0, 0, 0, 0, 0, 0, 0, "", 0, "", "", "", 0, 0, peers, List.of(), 0));
   }
 }

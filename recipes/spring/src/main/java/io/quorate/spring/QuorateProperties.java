@@ -13,7 +13,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param enabled false for an application that runs without Quorate: it has no client, and never
  *     runs a {@code @LeaderOnly} method
  * @param connect servers as host:port, in a list or separated by commas; the port is 2181 if left
- *     out
+ *     out. A path behind the last server, as in host:2181/app, contains the namespace
  * @param namespace znode that every path of the application is below; created when it does not
  *     exist
  * @param sessionTimeout after so long without contact the ensemble gives away what the application

@@ -86,6 +86,18 @@ class SettingsTest {
   }
 
   @Test
+  void pathBehindTheServers_isTheNamespace() throws Exception {
+    try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(1);
+        ConfigurableApplicationContext application =
+            start(
+                Object::new, "quorate.connect=%1$s,%1$s/app".formatted(ensemble.connectString()))) {
+      application.getBean(QuorateClient.class).create("/a", null);
+
+      assertThat(ensemble.client("root").exists("/app/a")).isPresent();
+    }
+  }
+
+  @Test
   void unknownProperty_failsTheStart() {
     assertThatThrownBy(() -> start(Object::new, "quorate.conect=127.0.0.1:1"))
         .hasStackTraceContaining("quorate.conect");

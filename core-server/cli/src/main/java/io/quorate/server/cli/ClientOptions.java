@@ -2,6 +2,7 @@ package io.quorate.server.cli;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
+import io.quorate.client.connection.ConnectString;
 import io.quorate.data.Credential;
 import io.quorate.tls.Certificates;
 import io.quorate.tls.TlsFiles;
@@ -25,7 +26,9 @@ import picocli.CommandLine.ScopeType;
  */
 final class ClientOptions implements AutoCloseable {
   private final CliContext context;
+  private final List<QuorateClient> opened = new ArrayList<>();
   private @Nullable QuorateClient client;
+  private @Nullable QuorateClient rootClient;
 
   /** The options of the shell that runs this command; null outside a shell. */
   private @Nullable ClientOptions shell;
@@ -33,10 +36,10 @@ final class ClientOptions implements AutoCloseable {
   @Option(
       names = "--connect",
       scope = ScopeType.INHERIT,
-      paramLabel = "HOST:PORT,...",
+      paramLabel = "HOST:PORT,...[/PATH]",
       description =
-          "Servers to connect to. Default: the environment variable QUORATE_CONNECT, or"
-              + " 127.0.0.1:2181.")
+          "Servers to connect to. With /PATH, the paths of all commands are below that znode."
+              + " Default: the environment variable QUORATE_CONNECT, or 127.0.0.1:2181.")
   String servers;
 
   @Option(
@@ -107,11 +110,35 @@ final class ClientOptions implements AutoCloseable {
     return client != null ? client : connect(QuorateClient.builder(servers).clientName("quorate"));
   }
 
+  /** Returns a client without the namespace, for the znodes that belong to the whole ensemble. */
+  QuorateClient connectAtRoot() throws InterruptedException {
+    if (connectString().namespace().isEmpty()) {
+      return connect();
+    }
+    if (shell != null) {
+      return shell.connectAtRoot().withRequestTimeout(timeout);
+    }
+    if (rootClient == null) {
+      String addresses = String.join(",", connectString().addresses());
+      rootClient = open(QuorateClient.builder(addresses).clientName("quorate"));
+    }
+    return rootClient;
+  }
+
+  ConnectString connectString() {
+    return ConnectString.parse(servers);
+  }
+
   /** Connects as above, with other settings. The client is closed with this object. */
   QuorateClient connect(QuorateClientBuilder builder) throws InterruptedException {
+    client = open(builder);
+    return client;
+  }
+
+  private QuorateClient open(QuorateClientBuilder builder) throws InterruptedException {
     List<Credential> credentials = credentials();
     QuorateClient connected = configure(builder, credentials).build();
-    client = connected;
+    opened.add(connected);
     for (Credential credential : credentials) {
       if (!credential.isLogin()) {
         connected.addCredential(credential.scheme(), credential.bytes());
@@ -170,9 +197,7 @@ final class ClientOptions implements AutoCloseable {
 
   @Override
   public void close() {
-    if (client != null) {
-      client.close();
-    }
+    opened.forEach(QuorateClient::close);
   }
 
   /** Returns the credentials of the options, or that of the environment if there are none. */

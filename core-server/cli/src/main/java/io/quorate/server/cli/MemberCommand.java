@@ -232,8 +232,9 @@ final class MemberCommand {
   }
 
   private ServerList read() throws InterruptedException {
-    quorate.client.connect().sync();
-    byte[] text = Objects.requireNonNull(quorate.client.connect().get(ServerList.PATH).data());
+    quorate.client.connectAtRoot().sync();
+    byte[] text =
+        Objects.requireNonNull(quorate.client.connectAtRoot().get(ServerList.PATH).data());
     return ServerList.parse(new String(text, UTF_8));
   }
 
@@ -241,7 +242,7 @@ final class MemberCommand {
   private ServerList write(ServerList before, ServerList after) throws InterruptedException {
     try {
       if (!after.equals(before)) {
-        quorate.client.connect().set(ServerList.PATH, after.requireValid().toBytes());
+        quorate.client.connectAtRoot().set(ServerList.PATH, after.requireValid().toBytes());
       }
       return after;
     } catch (BadVersionException e) {
@@ -299,7 +300,7 @@ final class MemberCommand {
    */
   private @Nullable ServerStatus bestStatus(ServerList wanted, List<String> problems)
       throws InterruptedException {
-    Set<String> addresses = new LinkedHashSet<>(List.of(quorate.client.servers.split("\\s*,\\s*")));
+    Set<String> addresses = new LinkedHashSet<>(quorate.client.connectString().addresses());
     wanted.servers().stream()
         .map(ServerLine::reachableClient)
         .filter(Objects::nonNull)

@@ -53,7 +53,7 @@ final class QuotaCommand {
     rows.add(
         List.of("COUNT", "COUNT-HARD", "BYTES", "BYTES-HARD", "COUNT-USED", "BYTES-USED", "PATH"));
     if (path == null) {
-      Subtree quotas = new Subtree(quorate.client.connect(), QUOTAS);
+      Subtree quotas = new Subtree(quorate.client.connectAtRoot(), QUOTAS);
       Subtree.Walk walk = quotas.walk();
       for (String at = walk.next(); at != null; at = walk.next()) {
         if (at.endsWith(LIMITS)) {
@@ -62,7 +62,7 @@ final class QuotaCommand {
       }
     } else {
       String quota = quotaOf(path);
-      QuorateClient client = quorate.client.connect();
+      QuorateClient client = quorate.client.connectAtRoot();
       if (client.exists(quota + LIMITS).isEmpty()) {
         throw missing(client, path);
       }
@@ -119,7 +119,7 @@ final class QuotaCommand {
           "a limit is missing: --count-hard, --bytes-hard, --count or --bytes");
     }
     String quota = quotaOf(path);
-    QuorateClient client = quorate.client.connect();
+    QuorateClient client = quorate.client.connectAtRoot();
     while (true) {
       QuotaLimits before = read(client, quota + LIMITS);
       QuotaLimits after =
@@ -128,7 +128,7 @@ final class QuotaCommand {
               limit("--bytes", bytes, before.bytes()),
               limit("--count-hard", countHard, before.countHard()),
               limit("--bytes-hard", bytesHard, before.bytesHard()));
-      if (client.exists(path).isEmpty()) {
+      if (client.exists(resolve(path)).isEmpty()) {
         throw missing(client, path);
       }
       try {
@@ -174,7 +174,7 @@ final class QuotaCommand {
   @Command(name = "rm", description = "Removes all limits of a subtree.")
   void rm(@Parameters(paramLabel = "PATH") String path) throws InterruptedException {
     String quota = quotaOf(path);
-    QuorateClient client = quorate.client.connect();
+    QuorateClient client = quorate.client.connectAtRoot();
     try {
       client.delete(quota + LIMITS);
     } catch (NoAuthException e) {
@@ -194,16 +194,21 @@ final class QuotaCommand {
   }
 
   /** Returns the znode that contains the quota of a subtree. */
-  private static String quotaOf(String path) {
+  private String quotaOf(String path) {
     String problem = ZnodePath.problemWith(path);
     if (problem != null) {
       throw new IllegalArgumentException("PATH: " + problem + ": '" + path + "'");
     }
-    if ((path + "/").startsWith("/zookeeper/")) {
+    String resolved = resolve(path);
+    if ((resolved + "/").startsWith("/zookeeper/")) {
       throw new IllegalArgumentException(
           "PATH: nothing below /zookeeper is limited, found '" + path + "'");
     }
-    return path.equals(ZnodePath.ROOT) ? QUOTAS : QUOTAS + path;
+    return resolved.equals(ZnodePath.ROOT) ? QUOTAS : QUOTAS + resolved;
+  }
+
+  private String resolve(String path) {
+    return quorate.client.connectString().resolve(path);
   }
 
   private static QuotaLimits read(QuorateClient client, String znode) throws InterruptedException {
@@ -214,9 +219,8 @@ final class QuotaCommand {
     }
   }
 
-  private static CommandFailure missing(QuorateClient client, String path)
-      throws InterruptedException {
-    boolean exists = client.exists(path).isPresent();
+  private CommandFailure missing(QuorateClient client, String path) throws InterruptedException {
+    boolean exists = client.exists(resolve(path)).isPresent();
     return new CommandFailure(
         ExitCodes.FAILED, "znode " + path + (exists ? " has no quota" : " does not exist"));
   }

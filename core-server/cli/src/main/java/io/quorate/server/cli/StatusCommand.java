@@ -13,9 +13,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "status",
     description = {
-      "Prints one line for each server of --connect, then one line for each problem.",
-      "The exit code is 0 if all servers serve clients, one of them leads, and their states"
-          + " are equal."
+      "Prints one line for each member of the ensemble, then one line for each problem.",
+      "The exit code is 0 if all members serve clients, one of them leads, and their states"
+          + " are equal. It is enough to name one server in --connect."
     })
 final class StatusCommand implements Callable<Integer> {
   private static final List<String> HEADINGS =
@@ -50,7 +50,8 @@ final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    Survey survey = Survey.take(quorate.client.builder(), quorate.client.servers);
+    Survey survey =
+        Survey.take(quorate.client.builder(), quorate.client.connectString().addresses());
     List<ServerStatus> answers = survey.statuses();
     List<String> alarms = survey.alarms();
     if (json) {

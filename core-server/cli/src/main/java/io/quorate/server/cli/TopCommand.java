@@ -14,8 +14,7 @@ import picocli.CommandLine.Command;
 /** {@code quorate top}. Like {@code status}, it also works without a quorum. */
 @Command(
     name = "top",
-    description =
-        "Shows the load and the problems of the servers of --connect each second, until Ctrl-C.")
+    description = "Shows the load and the problems of all members each second, until Ctrl-C.")
 final class TopCommand implements Callable<Integer> {
   private static final String CLEAR_SCREEN = "\033[H\033[J";
   private static final List<String> HEADINGS =
@@ -49,7 +48,7 @@ final class TopCommand implements Callable<Integer> {
       Survey survey =
           Survey.take(
               quorate.client.builder().requestTimeout(Duration.ofSeconds(2)),
-              quorate.client.servers);
+              quorate.client.connectString().addresses());
       List<String> lines = new ArrayList<>(survey.table(HEADINGS, this::row));
       lines.addAll(survey.alarms());
       // One write, so that the screen does not flicker.
@@ -65,7 +64,7 @@ final class TopCommand implements Callable<Integer> {
         String.valueOf(status.serverId()),
         status.role(),
         StatusCommand.lag(status),
-        writesPerSecond(earlier.put(server, status), status),
+        writesPerSecond(earlier.put(server + " " + status.serverId(), status), status),
         String.valueOf(status.sessions()),
         String.valueOf(status.connections()),
         String.valueOf(status.watches()),

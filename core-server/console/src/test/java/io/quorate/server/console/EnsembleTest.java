@@ -117,7 +117,9 @@ class EnsembleTest extends ConsoleFixture {
             "",
             "",
             List.of(),
-            List.of());
+            List.of(),
+            0,
+            0);
     Vitals.Sample sample = new Vitals.Sample(0, 0, 0, null, null, syncMillis, busy, pauseMillis);
     Report report = new Report(status, "", 0, 0, 0, "", null, 0, List.of(sample));
 

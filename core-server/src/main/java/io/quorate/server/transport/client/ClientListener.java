@@ -113,10 +113,13 @@ public final class ClientListener implements AutoCloseable {
    * @param other serves the connections that are not native
    * @param faults told when a connection cannot continue because of an error of the JVM
    */
-  public void start(ClientInbox inbox, ClientProtocol other, FaultHandler faults) {
+  public void start(
+      ClientInbox inbox, MemberStatuses members, ClientProtocol other, FaultHandler faults) {
     Invariant.check(!listeners.isEmpty(), "bind() comes before start()");
     security.follow(other.files());
-    detector = new ProtocolDetector(new ClientPort(inbox, security, meters, faults), other);
+    detector =
+        new ProtocolDetector(
+            new ClientPort(inbox, security, meters, faults).relaying(members), other);
     listeners.forEach(listener -> listener.config().setAutoRead(true));
   }
 

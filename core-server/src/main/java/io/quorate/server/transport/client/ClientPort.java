@@ -16,6 +16,7 @@ public final class ClientPort {
   private final FaultHandler faults;
   private final ClientMemory memory;
   private final Worker fileReader;
+  private MemberStatuses members = MemberStatuses.NONE;
   private long lastConnectionId;
 
   public ClientPort(ClientInbox inbox, Security security, PortMeters meters, FaultHandler faults) {
@@ -27,6 +28,16 @@ public final class ClientPort {
     memory = new ClientMemory(config);
     meters.watch(memory);
     fileReader = new Worker("quorate-" + security.config().serverId() + "-files");
+  }
+
+  /** Lets clients ask other members for their status. Called before the first connection. */
+  ClientPort relaying(MemberStatuses statuses) {
+    members = statuses;
+    return this;
+  }
+
+  MemberStatuses members() {
+    return members;
   }
 
   long nextConnectionId() {

@@ -9,6 +9,7 @@ import io.quorate.protocol.ProtocolException;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.security.Logins;
+import io.quorate.server.transport.Unwatched;
 import io.quorate.server.transport.client.PortMeters.Cause;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ public final class NativeConnection extends ClientSocket {
   private static final int MESSAGES_DURING_LOGIN_MAX = 2;
 
   private final Logins logins;
+  private final MemberStatuses members;
   private final Channel channel;
   private boolean first = true;
 
@@ -30,7 +32,29 @@ public final class NativeConnection extends ClientSocket {
   public NativeConnection(ClientPort port, Channel channel, Admission admission) {
     super(port, channel, admission, true);
     this.logins = port.security().logins();
+    this.members = port.members();
     this.channel = channel;
+  }
+
+  @Override
+  public void relayStatus(long xid, int serverId) {
+    var unused =
+        members
+            .of(serverId)
+            .whenComplete(
+                (status, failure) ->
+                    Unwatched.later(
+                        channel,
+                        () -> {
+                          if (status != null) {
+                            send(NativeCodec.withXid(status, xid));
+                            flush();
+                          } else {
+                            String reason = "no answer from server " + serverId;
+                            send(new ServerMessage.Refused(ErrorCode.NOT_SERVING, reason));
+                            close();
+                          }
+                        }));
   }
 
   @Override

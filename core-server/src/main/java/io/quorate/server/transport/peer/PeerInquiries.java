@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
- * Lets a server ask the others over the links of the replication, for the console. All other
- * messages pass through to the node.
+ * Lets a server ask the others over the links of the replication, for the console and the status.
+ * All other messages pass through to the node.
  *
  * <pre>
  *   0      1          9

@@ -31,7 +31,7 @@ final class TestClientPort implements AutoCloseable {
     PortMeters meters = new PortMeters(new ServerMeters(registry, 1));
     listener = new ClientListener(security(settings), loops, meters);
     address = listener.bind(0);
-    listener.start(inbox, NONE, faults);
+    listener.start(inbox, MemberStatuses.NONE, NONE, faults);
   }
 
   /** Without certificates, it has no thread to close. */
