@@ -211,6 +211,7 @@ final class ClientCore {
                       || failure instanceof OutcomeUnknownException) {
                     createQuietly(serverPath);
                   } else if (failure != null
+                      && serverPath.equals(paths.root()) // its parents may belong to others
                       && !(failure instanceof NodeExistsException)
                       && !(failure instanceof ClientClosedException)) {
                     LOG.warn("The client cannot create the namespace {}.", paths.root(), failure);

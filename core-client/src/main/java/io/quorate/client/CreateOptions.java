@@ -12,14 +12,14 @@ import java.util.List;
  * The ensemble deletes a znode at the end of its lifetime, as soon as it has no children.
  *
  * @param mode for example persistent, ephemeral or sequential
- * @param acl the access control list, with at least one entry
+ * @param acl the access control list; if it is empty, the znode inherits the list of its parent
  * @param ttl the time to live since the last change of the data. Modes with a time to live need
  *     one, the others must have zero
  * @param expireAfter the time until the znode expires, even if its data changes; zero for never
  */
 public record CreateOptions(CreateMode mode, List<Acl> acl, Duration ttl, Duration expireAfter) {
 
-  /** A persistent znode without expiry. Every client has all permissions. */
+  /** A persistent znode without expiry that inherits the access control list of its parent. */
   public static final CreateOptions DEFAULT = of(CreateMode.PERSISTENT);
 
   /** The longest time to live or expiry. */
@@ -27,9 +27,6 @@ public record CreateOptions(CreateMode mode, List<Acl> acl, Duration ttl, Durati
 
   public CreateOptions {
     acl = List.copyOf(acl);
-    if (acl.isEmpty()) {
-      throw new IllegalArgumentException("an access control list needs at least one entry");
-    }
     if (!ttl.isZero()) {
       requireWithinLimits(ttl, "time to live");
       if (!mode.hasTtl()) {
@@ -42,11 +39,11 @@ public record CreateOptions(CreateMode mode, List<Acl> acl, Duration ttl, Durati
   }
 
   /**
-   * Returns options for a mode. The znode has no expiry, and every client has all permissions.
-   * Modes with a time to live also need {@link #withTtl}.
+   * Returns options for a mode. The znode has no expiry, and inherits the access control list of
+   * its parent. Modes with a time to live also need {@link #withTtl}.
    */
   public static CreateOptions of(CreateMode mode) {
-    return new CreateOptions(mode, Acl.OPEN, Duration.ZERO, Duration.ZERO);
+    return new CreateOptions(mode, List.of(), Duration.ZERO, Duration.ZERO);
   }
 
   /** Returns options for a persistent znode with a time to live. */
@@ -54,8 +51,11 @@ public record CreateOptions(CreateMode mode, List<Acl> acl, Duration ttl, Durati
     return of(CreateMode.PERSISTENT_TTL).withTtl(ttl);
   }
 
-  /** Returns a copy with this access control list. */
+  /** Returns a copy with this access control list, which needs at least one entry. */
   public CreateOptions withAcl(List<Acl> entries) {
+    if (entries.isEmpty()) {
+      throw new IllegalArgumentException("an access control list needs at least one entry");
+    }
     return new CreateOptions(mode, entries, ttl, expireAfter);
   }
 

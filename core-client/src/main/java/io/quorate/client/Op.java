@@ -82,7 +82,8 @@ public final class Op {
                 options.mode(),
                 options.acl(),
                 options.ttl().toMillis(),
-                options.expireAfter().toMillis()));
+                options.expireAfter().toMillis(),
+                options.acl().isEmpty()));
   }
 
   /** Deletes a znode. The multi fails if it has children. */

@@ -5,7 +5,8 @@ import java.util.List;
 /**
  * An entry of an access control list, which gives an identity some permissions.
  *
- * <p>The permissions are those of ZooKeeper. Children do not inherit the list of their parent.
+ * <p>The permissions are those of ZooKeeper. A znode that is created without a list gets a copy of
+ * its parent's list. Later changes of the parent do not affect it.
  *
  * @param permissions the sum of {@link #READ}, {@link #WRITE}, {@link #CREATE}, {@link #DELETE} and
  *     {@link #ADMIN}
@@ -30,11 +31,14 @@ public record Acl(int permissions, Identity identity) {
   /** All permissions. */
   public static final int ALL = 31;
 
-  /** Gives every client all permissions. This is the default for a new znode. */
+  /** Gives every client all permissions. */
   public static final List<Acl> OPEN = List.of(new Acl(ALL, Identity.ANYONE));
 
   /** Allows every client to read, and no client to change anything. */
   public static final List<Acl> READ_ONLY = List.of(new Acl(READ, Identity.ANYONE));
+
+  /** Gives no client any permission. Only admins can use such a znode. */
+  public static final List<Acl> CLOSED = List.of(new Acl(0, Identity.ANYONE));
 
   /** Gives all permissions to the identities with which the creator has authenticated. */
   public static final List<Acl> CREATOR_ALL = List.of(new Acl(ALL, new Identity("auth", "")));

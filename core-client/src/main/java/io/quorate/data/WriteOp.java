@@ -89,6 +89,11 @@ public sealed interface WriteOp {
   /** Returns the path of the znode; the root for a multi. */
   String path();
 
+  /** Returns the operations of a multi, otherwise this operation alone. */
+  default List<WriteOp> ops() {
+    return List.of(this);
+  }
+
   /** Returns the name of the operation in messages. */
   default String title() {
     return kind().title();
@@ -122,9 +127,10 @@ public sealed interface WriteOp {
    * Creates a znode.
    *
    * @param path the full path; for sequential modes the prefix, which may end in {@code /}
-   * @param acl the access control list, with at least one entry
+   * @param acl the access control list, with at least one entry; empty if it is inherited
    * @param ttlMillis the time to live since the last change of the data; 0 for modes without one
    * @param expireAfterMillis the log time until the expiry, see {@link SetExpiry}; 0 for none
+   * @param inheritsAcl whether the znode gets the list that its parent has at that moment
    */
   record Create(
       String path,
@@ -132,11 +138,23 @@ public sealed interface WriteOp {
       CreateMode mode,
       List<Acl> acl,
       long ttlMillis,
-      long expireAfterMillis)
+      long expireAfterMillis,
+      boolean inheritsAcl)
       implements WriteOp {
-    /** Creates a znode without expiry. Every client has all permissions. */
+    /** Creates a znode with its own access control list. */
+    public Create(
+        String path,
+        byte @Nullable [] data,
+        CreateMode mode,
+        List<Acl> acl,
+        long ttlMillis,
+        long expireAfterMillis) {
+      this(path, data, mode, acl, ttlMillis, expireAfterMillis, false);
+    }
+
+    /** Creates a znode without expiry that inherits the access control list of its parent. */
     public Create(String path, byte @Nullable [] data, CreateMode mode) {
-      this(path, data, mode, Acl.OPEN, 0, 0);
+      this(path, data, mode, List.of(), 0, 0, true);
     }
 
     @Override
@@ -148,7 +166,13 @@ public sealed interface WriteOp {
     @Override
     public String toString() {
       return "Create[path=%s, data=%s, mode=%s, acl=%s, ttlMillis=%d, expireAfterMillis=%d]"
-          .formatted(path, lengthOf(data), mode, acl, ttlMillis, expireAfterMillis);
+          .formatted(
+              path,
+              lengthOf(data),
+              mode,
+              inheritsAcl ? "inherited" : acl,
+              ttlMillis,
+              expireAfterMillis);
     }
   }
 
@@ -215,6 +239,8 @@ public sealed interface WriteOp {
    * Sets or renews the expiry of a znode. The ensemble deletes the znode when {@code
    * expireAfterMillis} of log time have passed since this entry, as soon as it has no children.
    * Fires no watch and changes neither version nor mzxid.
+   *
+   * <p>A new or earlier expiry is a deletion, so it also needs {@link Acl#DELETE} on the parent.
    *
    * @param expireAfterMillis 0 removes the expiry
    */

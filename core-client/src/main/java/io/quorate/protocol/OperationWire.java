@@ -31,7 +31,7 @@ final class OperationWire {
                 .setMode(create.mode().wireNumber())
                 .setTtlMillis(create.ttlMillis())
                 .setExpireAfterMillis(create.expireAfterMillis());
-        if (!create.acl().equals(Acl.OPEN)) {
+        if (!create.inheritsAcl()) {
           builder.addAllAcl(toWire(create.acl())).setAclEmpty(create.acl().isEmpty());
         }
         byte[] data = create.data();
@@ -106,14 +106,14 @@ final class OperationWire {
     return switch (op.getOpCase()) {
       case CREATE -> {
         Wire.Create create = op.getCreate();
-        boolean isOpen = create.getAclCount() == 0 && !create.getAclEmpty();
         yield new WriteOp.Create(
             create.getPath(),
             create.hasData() ? create.getData().toByteArray() : null,
             WireValues.known(CreateMode::ofWireNumber, create.getMode()),
-            isOpen ? Acl.OPEN : aclFromWire(create.getAclList()),
+            aclFromWire(create.getAclList()),
             WireValues.atLeast(0, create.getTtlMillis(), "ttl_millis"),
-            WireValues.atLeast(0, create.getExpireAfterMillis(), "expire_after_millis"));
+            WireValues.atLeast(0, create.getExpireAfterMillis(), "expire_after_millis"),
+            create.getAclCount() == 0 && !create.getAclEmpty());
       }
       case DELETE ->
           new WriteOp.Delete(op.getDelete().getPath(), op.getDelete().getExpectedVersion());

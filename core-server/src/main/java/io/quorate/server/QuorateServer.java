@@ -117,6 +117,7 @@ public final class QuorateServer implements AutoCloseable {
       lasting.add(archive);
       security = new Security(this.config, recorder::loginFailed);
       lasting.add(security);
+      requireAdminForClosedRoot(config);
       admin = config.admin().isOn() ? bindAdmin() : null;
       if (admin != null) {
         lasting.add(admin);
@@ -155,6 +156,18 @@ public final class QuorateServer implements AutoCloseable {
               + " on. server={}",
           String.join(", ", config.unencryptedPorts()),
           config.serverId());
+    }
+  }
+
+  /** Nobody could ever create a znode in a new ensemble with a closed root and without an admin. */
+  private static void requireAdminForClosedRoot(ServerConfig config) {
+    if (config.auth().closesRoot()
+        && !config.hasAdmin()
+        && RealDisk.logBytes(config.dataDir()) + RealDisk.snapshotBytes(config.dataDir()) <= 0) {
+      throw new IllegalArgumentException(
+          "auth.required reserves the root of a new ensemble for admins, but no admin can log in,"
+              + " so nobody could create a znode. Set auth.admins to an identity that this server"
+              + " can verify, or set auth.open.root = on.");
     }
   }
 

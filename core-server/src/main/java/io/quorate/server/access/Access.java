@@ -40,6 +40,11 @@ public final class Access {
     return false;
   }
 
+  /** Whether a list gives every client a permission other than READ. */
+  public static boolean isOpenToChanges(List<Acl> acl) {
+    return allows(acl, Acl.ALL & ~Acl.READ, List.of());
+  }
+
   /** The list as a caller without ADMIN sees it. */
   public static List<Acl> masked(List<Acl> acl) {
     return acl.stream()

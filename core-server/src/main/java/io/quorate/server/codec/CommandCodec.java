@@ -26,6 +26,7 @@ import java.util.List;
  *   |         |   7  | Sweep          n int, then n times path string, czxid long,  |
  *   |         |      |                mzxid long, cversion int                      |
  *   |         |   8  | RaiseVersion   version int                                   |
+ *   |         |   9  | CloseRoot                                                    |
  *
  *   identities and operation: see {@link OperationFormat}
  * </pre>

@@ -64,6 +64,7 @@ final class CommandReader {
               in.readLong());
       case SWEEP -> new Command.Sweep(in.readList(TARGET_BYTES_MIN, CommandReader::readTarget));
       case RAISE_VERSION -> new Command.RaiseVersion(in.readInt());
+      case CLOSE_ROOT -> new Command.CloseRoot();
     };
   }
 

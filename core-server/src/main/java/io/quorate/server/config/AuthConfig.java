@@ -21,6 +21,13 @@ public record AuthConfig(
                     + " the scheme digest.")
         List<String> requiredSchemes,
     @Setting(
+            name = "auth.open.root",
+            value = "off",
+            doc =
+                "Whether every client may change / although auth.required is on. If not, a new"
+                    + " ensemble reserves / for admins, and an existing one warns while / is open.")
+        boolean openRoot,
+    @Setting(
             name = "auth.users.file",
             doc =
                 "Users with the hashes of their passwords and tokens, as quorate user"
@@ -101,9 +108,21 @@ public record AuthConfig(
    * loopback, and a server that neither requires identities nor gives roles to any.
    */
   public boolean trustsLocally(List<Identity> identities) {
-    boolean hasRoles =
-        superDigest != null || !admins.isEmpty() || !operators.isEmpty() || !viewers.isEmpty();
-    return !required && !hasRoles && identities.stream().anyMatch(AuthConfig::isLoopback);
+    return !required && !hasRoles() && identities.stream().anyMatch(AuthConfig::isLoopback);
+  }
+
+  private boolean hasRoles() {
+    return superDigest != null || !admins.isEmpty() || !operators.isEmpty() || !viewers.isEmpty();
+  }
+
+  /** Returns whether the server requires identities, has users or gives roles. */
+  public boolean isConfigured() {
+    return required || hasRoles() || usersFile != null || jwtKeys != null;
+  }
+
+  /** Returns whether only admins should be able to change the root. */
+  public boolean closesRoot() {
+    return required && !openRoot;
   }
 
   /** Returns the highest role of a client with these identities. */
@@ -125,7 +144,7 @@ public record AuthConfig(
   }
 
   /** Parses {@code scheme:id} of a verified scheme; {@link IllegalArgumentException} otherwise. */
-  static Identity parseIdentity(String text) {
+  public static Identity parseIdentity(String text) {
     String[] parts = text.strip().split(":", 2);
     if (parts.length < 2
         || !Identity.VERIFIED_SCHEMES.contains(parts[0])

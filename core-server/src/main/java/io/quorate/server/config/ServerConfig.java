@@ -154,4 +154,17 @@ public record ServerConfig(
     }
     return this;
   }
+
+  /** Returns whether there is an admin whose identity this server can verify. */
+  public boolean hasAdmin() {
+    return auth.superDigest() != null || auth.admins().stream().anyMatch(this::canVerify);
+  }
+
+  private boolean canVerify(Identity identity) {
+    return switch (identity.scheme()) {
+      case Identity.USER -> auth.usersFile() != null || auth.jwtKeys() != null;
+      case Identity.SASL -> zooKeeper.jaas() != null;
+      default -> tls.clientMode() != Need.OFF || tls.clientPort() >= 0;
+    };
+  }
 }

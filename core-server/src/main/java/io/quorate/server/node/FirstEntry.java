@@ -10,8 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets the rules of a new ensemble before any command of a client. The leader holds those commands
- * back until the voters have said which versions of the state machine they know.
+ * Sets the version of a new ensemble, and closes its root, before any command of a client. The
+ * leader holds those commands back until the voters have said which versions of the state machine
+ * they know.
  */
 final class FirstEntry {
   /** How long the leader waits for the answer of a connected voter. */
@@ -19,6 +20,7 @@ final class FirstEntry {
 
   private final ServerState server;
   private final DigestExchange digests;
+  private final boolean closesRoot;
   private final List<Input> held = new ArrayList<>();
 
   /** Whether this server leads, and has not yet proposed the entry or found it unnecessary. */
@@ -26,7 +28,8 @@ final class FirstEntry {
 
   private long sinceNanos;
 
-  FirstEntry(ServerState server, DigestExchange digests) {
+  FirstEntry(ServerState server, DigestExchange digests, boolean closesRoot) {
+    this.closesRoot = closesRoot;
     this.server = server;
     this.digests = digests;
   }
@@ -68,9 +71,11 @@ final class FirstEntry {
     }
     open = false;
     int version = digests.chooseFirstVersion(nowNanos);
-    return version > StateMachine.FIRST_VERSION
-        ? List.of(new Command.RaiseVersion(version))
-        : List.of();
+    if (version == StateMachine.FIRST_VERSION) {
+      return List.of();
+    }
+    Command raise = new Command.RaiseVersion(version);
+    return closesRoot ? List.of(raise, new Command.CloseRoot()) : List.of(raise);
   }
 
   /** Returns the commands that were held back, in their order, and forgets them. */

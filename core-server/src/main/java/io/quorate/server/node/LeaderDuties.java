@@ -116,7 +116,7 @@ final class LeaderDuties {
       case CLOSE_SESSION -> removeIfGone(((Command.CloseSession) command).sessionId());
       case EXPIRE_SESSION -> removeIfGone(((Command.ExpireSession) command).sessionId());
       case SWEEP -> sweeper.applied();
-      case WRITE, REFUSED_WRITE, RAISE_VERSION -> {}
+      case WRITE, REFUSED_WRITE, RAISE_VERSION, CLOSE_ROOT -> {}
     }
   }
 

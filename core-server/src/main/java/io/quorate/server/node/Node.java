@@ -1,6 +1,10 @@
 package io.quorate.server.node;
 
 import io.quorate.data.ErrorCode;
+import io.quorate.data.OpResult;
+import io.quorate.data.ReadOp;
+import io.quorate.data.ZnodePath;
+import io.quorate.server.access.Access;
 import io.quorate.server.codec.CommandCodec;
 import io.quorate.server.codec.PeerMessageCodec;
 import io.quorate.server.config.ServerConfig;
@@ -62,6 +66,8 @@ public final class Node {
 
   /** Whether writes that need space are refused. */
   private boolean refusesGrowth;
+
+  private boolean rootIsOpen;
 
   /**
    * @param stateMachineVersionMax newest version of the state machine that this server knows;
@@ -130,6 +136,7 @@ public final class Node {
     }
     reconfigure();
     noteShortage();
+    noteOpenRoot();
     requests.tick();
     if (!server.hearsLeader()) {
       requests.refuseSessions(
@@ -386,6 +393,26 @@ public final class Node {
       String text =
           refusesGrowth ? ServerState.shortage(shortage, disk.space()) : "accepts all writes again";
       ports.observers().forEach(each -> each.notice(text, refusesGrowth));
+    }
+  }
+
+  /** Warns if the root should be closed but is not, for example after an upgrade or an import. */
+  private void noteOpenRoot() {
+    if (!config.auth().closesRoot()
+        || !server.serves()
+        || server.state().isNew()
+        || !driver.isBetweenEntries()) {
+      return;
+    }
+    OpResult root = server.state().read(new ReadOp.GetAcl(ZnodePath.ROOT));
+    boolean before = rootIsOpen;
+    rootIsOpen = Access.isOpenToChanges(((OpResult.AclRead) root).acl());
+    if (rootIsOpen && !before) {
+      String text =
+          "THE ROOT IS OPEN: every client with an identity can change /, although auth.required is"
+              + " on. Close it as an admin with \"quorate set-acl / world:anyone:\", or set"
+              + " auth.open.root = on. See docs/operations/tenants.md";
+      ports.observers().forEach(each -> each.notice(text, true));
     }
   }
 

@@ -80,7 +80,7 @@ final class ReplicaDriver {
     this.disk = disk;
     this.snapshots = snapshots;
     digests = new DigestExchange(nodeId, stateMachineVersionMax, new Digests());
-    firstEntry = new FirstEntry(server, digests);
+    firstEntry = new FirstEntry(server, digests, config.auth().closesRoot());
     applyLoop =
         new ApplyLoop(
             config.watches(),

@@ -424,7 +424,7 @@ public final class RequestRouter {
     switch (command.kind()) {
       case OPEN_SESSION -> gate.applied(zxid, (Command.OpenSession) command, result);
       case ATTACH_SESSION -> gate.applied(zxid, (Command.AttachSession) command, result);
-      case SWEEP, RAISE_VERSION, EXPIRE_SESSION -> {
+      case SWEEP, RAISE_VERSION, CLOSE_ROOT, EXPIRE_SESSION -> {
         // No client waits for it, or the client was told before the events.
       }
       case CLOSE_SESSION -> answered = writes.applied(zxid, (Command.CloseSession) command, result);

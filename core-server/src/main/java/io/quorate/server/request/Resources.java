@@ -60,6 +60,18 @@ final class Resources {
     return shortage(memoryBytesMax, memoryBytesMax - memoryBytesMax / PARTS, usedBytes(), own);
   }
 
+  /**
+   * For an admin's changes of members, quotas and access. They are the way out of a full memory, so
+   * they are accepted as long as sessions are.
+   */
+  @Nullable Shortage shortageForAdministration(ClientState connection) {
+    if (!server.room().isAmple()) {
+      return shortage(connection);
+    }
+    Shortage memory = shortageForWatches(connection);
+    return memory != null && memory.isSevere() ? memory : null;
+  }
+
   /** For watches. */
   @Nullable Shortage shortageForWatches(ClientState connection) {
     long own = watches.bytesOf(connection.connectionId());
@@ -98,7 +110,7 @@ final class Resources {
    * if there is none.
    */
   int firstThatGrows(WriteOp op, Shortage shortage) {
-    List<WriteOp> ops = op instanceof WriteOp.Multi multi ? multi.ops() : List.of(op);
+    List<WriteOp> ops = op.ops();
     boolean deletes = ops.stream().anyMatch(one -> one.kind() == WriteOp.Kind.DELETE);
     for (int i = 0; i < ops.size(); i++) {
       WriteOp one = ops.get(i);

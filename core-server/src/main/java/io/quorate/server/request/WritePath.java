@@ -34,6 +34,7 @@ final class WritePath {
   private final int writesInFlightMax;
   private final Connections connections;
   private final ConfigZnode configZnode;
+  private final AdminWrites adminWrites;
 
   WritePath(
       ServerConfig config,
@@ -49,6 +50,7 @@ final class WritePath {
     writesInFlightMax = config.client().writesInFlightMax();
     this.connections = connections;
     this.configZnode = configZnode;
+    adminWrites = new AdminWrites(config.auth());
   }
 
   void write(ClientState connection, ClientMessage.Write request) {
@@ -67,6 +69,9 @@ final class WritePath {
     }
     connection.confirmed(request.confirmedUpTo());
     Shortage shortage = server.serves() ? resources.shortage(connection) : null;
+    if (shortage != null && adminWrites.isAdministration(connection.identities(), request.op())) {
+      shortage = resources.shortageForAdministration(connection);
+    }
     PendingRequest pending =
         connection.isReadOnly()
             ? PendingRequest.local(request, connection.identities())
@@ -104,6 +109,10 @@ final class WritePath {
     if (crowded != null) {
       return refused(connection, request, crowded.code(), 0, crowded.expected(), crowded.found());
     }
+    int forbidden = adminWrites.firstForbidden(connection.identities(), request.op());
+    if (forbidden >= 0) {
+      return refused(connection, request, ErrorCode.NO_AUTH, forbidden, 0, 0);
+    }
     int growing = shortage == null ? -1 : resources.firstThatGrows(request.op(), shortage);
     if (shortage != null && (growing >= 0 || shortage.logsNothing())) {
       return refused(
@@ -137,15 +146,18 @@ final class WritePath {
 
   private byte[] accepted(
       ClientState connection, ClientMessage.Write request, List<Identity> identities, WriteOp op) {
+    WriteOp logged = EarlyInheritance.resolve(server.state(), connection, op);
     byte[] payload =
-        proposals.encode(
-            new Command.Write(
-                connection.sessionId(),
-                connection.attachZxid(),
-                request.number(),
-                request.confirmedUpTo(),
-                identities,
-                op));
+        logged == null
+            ? null
+            : proposals.encode(
+                new Command.Write(
+                    connection.sessionId(),
+                    connection.attachZxid(),
+                    request.number(),
+                    request.confirmedUpTo(),
+                    identities,
+                    logged));
     return payload != null
         ? payload
         : refused(connection, request, ErrorCode.REQUEST_TOO_LARGE, 0, 0, 0);

@@ -131,7 +131,16 @@ final class ApplyContext {
 
   /** Refuses the operation if the growth at a path would exceed the limit of a subtree. */
   void requireQuota(String path, int moreZnodes, long moreBytes) {
-    quotas.check(tree, path, moreZnodes, moreBytes, caller.isLimited(), warnings);
+    quotas.check(tree, path, moreZnodes, moreBytes, caller.isLimited(), countsExcess(), warnings);
+  }
+
+  /** What the path and the list of a znode count for a quota of bytes. */
+  long excessBytes(String path, List<Acl> acl) {
+    return countsExcess() && !quotas.isEmpty() ? ZnodeTree.excessBytes(path, acl) : 0;
+  }
+
+  private boolean countsExcess() {
+    return version >= StateMachine.SECOND_VERSION;
   }
 
   /**

@@ -25,7 +25,8 @@ public sealed interface Command {
     WRITE(5, Write.class),
     REFUSED_WRITE(6, RefusedWrite.class),
     SWEEP(7, Sweep.class),
-    RAISE_VERSION(8, RaiseVersion.class);
+    RAISE_VERSION(8, RaiseVersion.class),
+    CLOSE_ROOT(9, CloseRoot.class);
 
     private static final List<Kind> ALL = List.of(values());
 
@@ -152,4 +153,10 @@ public sealed interface Command {
    * members know this version. Has no effect if the version is not higher than the current one.
    */
   record RaiseVersion(int version) implements Command {}
+
+  /**
+   * Reserves the root of a new ensemble for admins. Has no effect if its access control list was
+   * ever changed. Needs version 2.
+   */
+  record CloseRoot() implements Command {}
 }

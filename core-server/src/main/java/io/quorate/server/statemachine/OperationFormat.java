@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   operation: kind byte, then
- *     1 Create        mode byte, path string, data bytes or null, acl (-1 for the open one),
- *                     ttl long, expire after long
+ *     1 Create        mode byte, path string, data bytes or null, acl (-1 for the open one,
+ *                     -2 for that of the parent), ttl long, expire after long
  *     2 Delete        path string, version int
  *     3 SetData       path string, data bytes or null, version int
  *     4 CheckVersion  path string, version int
@@ -60,6 +60,9 @@ public final class OperationFormat {
   /** In place of the number of entries. */
   private static final int OPEN_ACL = -1;
 
+  /** In place of the number of entries, from version 2 of the state machine on. */
+  private static final int INHERITED_ACL = -2;
+
   /** Length of an answer that contains only a stat. */
   private static final int USUAL_ANSWER_BYTES = 85;
 
@@ -71,7 +74,11 @@ public final class OperationFormat {
     out.putByte(op.kind().wireNumber());
     if (op instanceof WriteOp.Create create) {
       out.putByte(create.mode().wireNumber()).putString(create.path()).putBytes(create.data());
-      putAclOrOpen(out, create.acl());
+      if (create.inheritsAcl()) {
+        out.putInt(INHERITED_ACL);
+      } else {
+        putAclOrOpen(out, create.acl());
+      }
       out.putLong(create.ttlMillis()).putLong(create.expireAfterMillis());
     } else if (op instanceof WriteOp.Delete delete) {
       out.putString(delete.path()).putInt(delete.expectedVersion());
@@ -103,7 +110,10 @@ public final class OperationFormat {
         CreateMode mode = CreateMode.ofWireNumber(in.readByte());
         String path = in.readString();
         byte @Nullable [] data = in.readBytesOrNull();
-        yield new WriteOp.Create(path, data, mode, readAclOrOpen(in), in.readLong(), in.readLong());
+        int entries = in.readInt();
+        boolean inherits = entries == INHERITED_ACL;
+        List<Acl> acl = inherits ? List.of() : readAclOrOpen(in, entries);
+        yield new WriteOp.Create(path, data, mode, acl, in.readLong(), in.readLong(), inherits);
       }
       case DELETE -> new WriteOp.Delete(in.readString(), in.readInt());
       case SET_DATA -> new WriteOp.SetData(in.readString(), in.readBytesOrNull(), in.readInt());
@@ -290,7 +300,10 @@ public final class OperationFormat {
   }
 
   public static List<Acl> readAclOrOpen(ByteReader in) {
-    int count = in.readInt();
+    return readAclOrOpen(in, in.readInt());
+  }
+
+  private static List<Acl> readAclOrOpen(ByteReader in, int count) {
     if (count == OPEN_ACL) {
       return Acl.OPEN;
     }

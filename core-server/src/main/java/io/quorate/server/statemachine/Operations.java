@@ -112,15 +112,17 @@ final class Operations {
     unless(
         isDataValid(op.data()) && isLifetimeValid(op) && slash >= 0 && given.indexOf('\0') < 0,
         ErrorCode.BAD_ARGUMENTS);
-    List<Acl> acl = aclToStore(context, op.acl());
+    List<Acl> own = op.inheritsAcl() ? null : aclToStore(context, op.acl());
     String parent = slash == 0 ? ZnodePath.ROOT : given.substring(0, slash);
+    unless(!isCallersAlready(context, op), ErrorCode.NODE_EXISTS);
     FoundZnode parentFound = context.require(parent, op);
     String path = op.mode().isSequential() ? given + sequence(parentFound.creations()) : given;
     unless(TreeLimits.isPathPossible(path), ErrorCode.BAD_ARGUMENTS);
     unless(!context.tree().exists(path), ErrorCode.NODE_EXISTS);
     unless(parentFound.owner() == 0, ErrorCode.NO_CHILDREN_FOR_EPHEMERALS);
     unless(context.mayLimit(path, op.data()), ErrorCode.NO_AUTH);
-    context.requireQuota(path, 1, length(op.data()));
+    List<Acl> acl = own == null ? parentFound.acl() : own;
+    context.requireQuota(path, 1, length(op.data()) + context.excessBytes(path, acl));
     return new OpResult.Created(
         path,
         context.create(
@@ -130,6 +132,19 @@ final class Operations {
             op.data(),
             op.mode().isEphemeral(),
             terms(context, op, acl)));
+  }
+
+  /**
+   * Whether a create without a list names an existing znode on which the caller has a permission.
+   * The caller then needs none on the parent, so that "create it unless it exists" works for the
+   * top of its subtree. A create with a list keeps ZooKeeper's order of checks.
+   */
+  private static boolean isCallersAlready(ApplyContext context, WriteOp.Create op) {
+    if (!op.inheritsAcl() || op.mode().isSequential()) {
+      return false;
+    }
+    FoundZnode found = context.tree().at(op.path());
+    return found != null && context.caller().may(Acl.ALL, found.acl());
   }
 
   /** Formats the number in a sequential name as ZooKeeper does. */
@@ -202,6 +217,8 @@ final class Operations {
     List<Acl> acl = aclToStore(context, op.acl());
     ZnodeTerms terms = context.require(op.path(), op).terms();
     requireVersion(op.expectedAversion(), terms.aversion());
+    long more = context.excessBytes(op.path(), acl) - context.excessBytes(op.path(), terms.acl());
+    context.requireQuota(op.path(), 0, more);
     return new OpResult.AclSet(
         context.setTerms(op.path(), terms.withAcl(acl, nextVersion(terms.aversion()))));
   }
@@ -215,6 +232,12 @@ final class Operations {
     ZnodeTerms terms = context.require(op.path(), op).terms();
     unless(context.mayLimit(op.path(), null), ErrorCode.NO_AUTH);
     long expiresAt = expiresAt(context, op.expireAfterMillis());
+    long before = terms.expiresAtMillis();
+    boolean deletesEarlier = expiresAt != 0 && (before == 0 || expiresAt < before);
+    if (deletesEarlier && context.version() >= StateMachine.SECOND_VERSION) {
+      context.require(
+          ZnodePath.parent(op.path()), new WriteOp.Delete(op.path(), WriteOp.ANY_VERSION));
+    }
     return new OpResult.ExpirySet(context.setTerms(op.path(), terms.withExpiry(expiresAt)));
   }
 
@@ -238,6 +261,11 @@ final class Operations {
         context.deleteExpired(target.path());
       }
     }
+  }
+
+  /** Takes all permissions on the root away. */
+  static void closeRoot(ApplyContext context) {
+    apply(context, new WriteOp.SetAcl(ZnodePath.ROOT, Acl.CLOSED, 0));
   }
 
   private static void requireVersion(int expected, int found) {

@@ -4,6 +4,7 @@ import io.quorate.data.ErrorCode;
 import io.quorate.data.ZnodePath;
 import io.quorate.server.session.Refusal;
 import io.quorate.server.tree.FoundZnode;
+import io.quorate.server.tree.TreeLimits;
 import io.quorate.server.tree.TreeView;
 import java.util.List;
 import java.util.TreeMap;
@@ -19,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * nothing if there are no limits. Confined to the node thread.
  */
 final class QuotaIndex {
-  private static final String SYSTEM = "/zookeeper";
   static final String PREFIX = "/zookeeper/quota";
   private static final String LIMITS = "/zookeeper_limits";
   private static final String STATS = "/zookeeper_stats";
@@ -53,6 +53,10 @@ final class QuotaIndex {
     return next == null ? limits.remove(subtree) : limits.put(subtree, next);
   }
 
+  boolean isEmpty() {
+    return limits.isEmpty();
+  }
+
   /** Whether the subtree has a hard limit now. */
   boolean isHard(String subtree) {
     QuotaLimits present = limits.get(subtree);
@@ -64,6 +68,7 @@ final class QuotaIndex {
    * that does not grow a subtree is always allowed.
    *
    * @param enforced whether hard limits refuse; otherwise they only warn, as soft ones do
+   * @param countsExcess whether long paths and access control lists count as bytes
    * @param warnings gets a line for each limit that this change exceeds without being refused
    */
   void check(
@@ -72,11 +77,9 @@ final class QuotaIndex {
       int moreZnodes,
       long moreBytes,
       boolean enforced,
+      boolean countsExcess,
       List<String> warnings) {
-    if (limits.isEmpty()
-        || (moreZnodes <= 0 && moreBytes <= 0)
-        || path.equals(SYSTEM)
-        || path.startsWith(SYSTEM + "/")) {
+    if (limits.isEmpty() || (moreZnodes <= 0 && moreBytes <= 0) || TreeLimits.isSystem(path)) {
       return;
     }
     int end = 1;
@@ -86,7 +89,8 @@ final class QuotaIndex {
       if (found != null) {
         FoundZnode root = tree.at(subtree);
         long znodes = root == null ? 0 : root.descendants() + 1;
-        long bytes = root == null ? 0 : root.subtreeBytes();
+        long bytes =
+            root == null ? 0 : root.subtreeBytes() + (countsExcess ? root.subtreeExcessBytes() : 0);
         if (enforced) {
           refuse(moreZnodes, znodes, found.countHard());
           refuse(moreBytes, bytes, found.bytesHard());

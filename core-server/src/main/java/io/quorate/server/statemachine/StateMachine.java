@@ -169,6 +169,10 @@ public final class StateMachine {
         Operations.sweep(context, ((Command.Sweep) command).targets());
         yield done(zxid, context.changes());
       }
+      case CLOSE_ROOT -> {
+        Operations.closeRoot(context(zxid, timeMillis, Caller.ENSEMBLE));
+        yield done(zxid, List.of());
+      }
       case RAISE_VERSION -> {
         raise(zxid, ((Command.RaiseVersion) command).version());
         yield done(zxid, List.of());

@@ -85,6 +85,11 @@ public final class FoundZnode {
     return inner == null ? ZnodeRecord.dataLength(record) : inner.subtreeBytes;
   }
 
+  /** Sum of {@link ZnodeTree#excessBytes} over this znode and all znodes below it. */
+  public long subtreeExcessBytes() {
+    return ZnodeRecord.excessBytes(path.length, record) + (inner == null ? 0 : inner.excessBelow);
+  }
+
   /** Whether it has a time to live or an expiry, or is a container. */
   public boolean hasLifetime() {
     return ZnodeRecord.hasLifetime(record);

@@ -33,6 +33,9 @@ final class InnerZnode {
   /** Bytes of the data of this znode and of all znodes below it. */
   long subtreeBytes;
 
+  /** Sum of {@link ZnodeRecord#excessBytes} over the znodes below this one. */
+  long excessBelow;
+
   @Nullable Page<Object> children;
 
   InnerZnode(long stamp, byte[] record) {
@@ -51,6 +54,7 @@ final class InnerZnode {
     copy.childCount = childCount;
     copy.descendants = descendants;
     copy.subtreeBytes = subtreeBytes;
+    copy.excessBelow = excessBelow;
     copy.children = children;
     return copy;
   }

@@ -146,6 +146,7 @@ public final class TreeBuilder {
     Level parent = above.get(above.size() - 1);
     parent.znode.descendants++;
     parent.znode.subtreeBytes += ZnodeRecord.dataLength(record);
+    parent.znode.excessBelow += ZnodeRecord.excessBytes(pathLength, record);
   }
 
   /** Adds a slot to the children of its parent. */
@@ -221,6 +222,8 @@ public final class TreeBuilder {
       InnerZnode parent = above.get(above.size() - 1).znode;
       parent.descendants += znode.descendants + 1;
       parent.subtreeBytes += znode.subtreeBytes;
+      parent.excessBelow +=
+          znode.excessBelow + ZnodeRecord.excessBytes(level.pathLength, znode.record);
     }
   }
 

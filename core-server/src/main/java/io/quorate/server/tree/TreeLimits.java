@@ -16,6 +16,9 @@ public final class TreeLimits {
   /** Number of names in a path. It is limited because a change copies all znodes above. */
   public static final int DEPTH_MAX = 4096;
 
+  /** Bytes of a znode's path and packed access control list that no quota of bytes counts. */
+  public static final int UNCOUNTED_BYTES = 256;
+
   /** Names or paths in one page, even if the client asks for more. */
   public static final int PAGE_MAX = 10_000;
 
@@ -33,6 +36,11 @@ public final class TreeLimits {
     return path.length() <= PATH_CHARS_MAX
         && (!mayBeTooDeep || path.chars().filter(c -> c == '/').count() <= DEPTH_MAX)
         && ZnodePath.isValid(path);
+  }
+
+  /** Whether a path is {@code /zookeeper} or below it. */
+  public static boolean isSystem(String path) {
+    return path.equals("/zookeeper") || path.startsWith("/zookeeper/");
   }
 
   /** Whether a znode exists from the start and cannot be deleted. */

@@ -212,6 +212,24 @@ final class ZnodeRecord {
     return (long) record.length + RECORD_OVERHEAD_BYTES;
   }
 
+  /** What a znode's path and list take beyond {@link TreeLimits#UNCOUNTED_BYTES}. */
+  static int excessBytes(int pathBytes, byte[] record) {
+    if ((flags(record) & ACL) == 0) {
+      return excess(pathBytes);
+    }
+    Fields fields = new Fields(record);
+    return excess(pathBytes + fields.aclTo - fields.aclFrom);
+  }
+
+  /** As above, for a list that is not in a record yet. */
+  static int excessBytes(int pathBytes, List<Acl> acl) {
+    return excess(pathBytes + (acl.equals(Acl.OPEN) ? 0 : packed(acl).length));
+  }
+
+  private static int excess(int bytes) {
+    return Math.max(0, bytes - TreeLimits.UNCOUNTED_BYTES);
+  }
+
   /** What this znode adds to the digest, without the part for its children. */
   static long digestPart(byte[] record, long pathHash) {
     return XxHash64.hash(record, 0, record.length, pathHash);

@@ -9,6 +9,7 @@ import io.quorate.server.base.Generations;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.base.OrderedPages.Page;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ZnodeTree extends TreeView {
   /** Approximate memory of an {@link InnerZnode} and its first page. */
-  private static final long OBJECT_BYTES = 216;
+  private static final long OBJECT_BYTES = 224;
 
   private static final ZnodeStat ZERO = new ZnodeStat(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
   private static final byte[] EMPTY = {};
@@ -78,6 +79,11 @@ public final class ZnodeTree extends TreeView {
     return recordBytes + objects * OBJECT_BYTES;
   }
 
+  /** Bytes of a znode's path and list beyond {@link TreeLimits#UNCOUNTED_BYTES}. */
+  public static int excessBytes(String path, List<Acl> acl) {
+    return ZnodeRecord.excessBytes(path.getBytes(UTF_8).length, acl);
+  }
+
   /** A view of the current tree, which costs O(1). It is valid as long as an open pin. */
   public TreeView view() {
     return new TreeView(pages, root, digest);
@@ -118,7 +124,8 @@ public final class ZnodeTree extends TreeView {
     byte[] record = ZnodeRecord.pack(name(bytes), stat, terms, data);
     int slash = lastSlash(bytes);
     long parentHash = pathHash(bytes, slash);
-    InnerZnode parent = ownedPath(bytes, slash, 1, length(data));
+    InnerZnode parent =
+        ownedPath(bytes, slash, 1, length(data), ZnodeRecord.excessBytes(bytes.length, record));
     digest -= parent.digestPart(parentHash);
     parent.children = pages.insert(parent.children, bytes, slash + 1, bytes.length, record);
     parent.childCount++;
@@ -143,7 +150,8 @@ public final class ZnodeTree extends TreeView {
     }
     count(hash, found.record, -1);
     long parentHash = pathHash(bytes, slash);
-    InnerZnode parent = ownedPath(bytes, slash, -1, -found.stat().dataLength());
+    int excess = ZnodeRecord.excessBytes(bytes.length, found.record);
+    InnerZnode parent = ownedPath(bytes, slash, -1, -found.stat().dataLength(), -excess);
     digest -= parent.digestPart(parentHash);
     parent.children = pages.remove(childrenOf(parent), bytes, slash + 1, bytes.length);
     parent.childCount--;
@@ -169,13 +177,17 @@ public final class ZnodeTree extends TreeView {
     long hash = pathHash(path, path.length);
     count(hash, found.record, -1);
     count(hash, changed, 1);
+    int moreExcess =
+        ZnodeRecord.excessBytes(path.length, changed)
+            - ZnodeRecord.excessBytes(path.length, found.record);
     if (found.inner != null) {
-      InnerZnode znode = ownedPath(path, path.length, 0, moreData);
+      InnerZnode znode = ownedPath(path, path.length, 0, moreData, moreExcess);
+      znode.excessBelow -= moreExcess; // it is not below itself
       znode.record = changed;
       return znode.stat();
     }
     int slash = lastSlash(path);
-    InnerZnode parent = ownedPath(path, slash, 0, moreData);
+    InnerZnode parent = ownedPath(path, slash, 0, moreData, moreExcess);
     parent.children = pages.replace(childrenOf(parent), path, slash + 1, path.length, changed);
     return ZnodeRecord.stat(changed);
   }
@@ -189,13 +201,14 @@ public final class ZnodeTree extends TreeView {
   /**
    * Finds the znode at the first {@code end} bytes of a path, and makes it and all znodes above it
    * objects that no view can see. Adds {@code more} to their numbers of descendants, and {@code
-   * moreData} to the sizes of their subtrees.
+   * moreData} and {@code moreExcess} to the sizes of their subtrees.
    */
-  private InnerZnode ownedPath(byte[] path, int end, int more, int moreData) {
+  private InnerZnode ownedPath(byte[] path, int end, int more, int moreData, int moreExcess) {
     root = owned(root);
     InnerZnode at = root;
     at.descendants += more;
     at.subtreeBytes += moreData;
+    at.excessBelow += moreExcess;
     int from = 1;
     while (from < end) {
       int to = componentEnd(path, from, end);
@@ -213,6 +226,7 @@ public final class ZnodeTree extends TreeView {
       }
       next.descendants += more;
       next.subtreeBytes += moreData;
+      next.excessBelow += moreExcess;
       at = next;
       from = to + 1;
     }

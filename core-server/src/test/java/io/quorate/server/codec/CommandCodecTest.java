@@ -49,11 +49,13 @@ class CommandCodecTest {
         arguments(new Command.CloseSession(7, 8), "01 03 0000000000000007 0000000000000008"),
         arguments(new Command.ExpireSession(7, 8), "01 04 0000000000000007 0000000000000008"),
         arguments(
-            write(new WriteOp.Create("/a", new byte[] {5}, CreateMode.EPHEMERAL_SEQUENTIAL)),
+            write(
+                new WriteOp.Create(
+                    "/a", new byte[] {5}, CreateMode.EPHEMERAL_SEQUENTIAL, Acl.OPEN, 0, 0)),
             "01 05 " + IDS + NOBODY + "01 03 00000002 2f61 00000001 05" + OPEN_FOR_EVER),
         arguments(
             write(new WriteOp.Create("/a", null, CreateMode.PERSISTENT)),
-            "01 05 " + IDS + NOBODY + "01 00 00000002 2f61 ffffffff" + OPEN_FOR_EVER),
+            "01 05 " + IDS + NOBODY + "01 00 00000002 2f61 ffffffff fffffffe" + "00".repeat(16)),
         arguments(
             write(new WriteOp.Delete("/a", -1)),
             "01 05 " + IDS + NOBODY + "02 00000002 2f61 ffffffff"),
@@ -118,6 +120,7 @@ class CommandCodecTest {
             new Command.RefusedWrite(
                 0x1_0000_000AL, 0x1_0000_000BL, 3, 2, ErrorCode.REQUEST_TOO_LARGE, 6, 4, 5),
             "01 06 " + IDS + "fffffc13 00000006 0000000000000004 0000000000000005"),
+        arguments(new Command.CloseRoot(), "01 09"),
         arguments(new Command.RaiseVersion(2), "01 08 00000002"));
   }
 

@@ -49,6 +49,7 @@ class ServerConfigTest {
         insecure = on
         auth.required = on
         auth.required.schemes = x509, user
+        auth.open.root = on
         auth.jwt.audience = locks
         auth.admins = user:ann; x509:CN=ops,O=Shop
         auth.super.digest = super:D/InIHSb7yEEbrWz8b9l71RjZJU=

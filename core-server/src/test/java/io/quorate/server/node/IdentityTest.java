@@ -58,7 +58,7 @@ class IdentityTest {
   /** The scheme digest lets a client in before it has an identity, like a ZooKeeper client. */
   @Test
   void clientWithoutIdentity_canOnlyLogIn() {
-    start("auth.required", "on", "auth.required.schemes", "digest");
+    start("auth.required", "on", "auth.required.schemes", "digest", "auth.open.root", "on");
     ExampleMessages.ofClients()
         .filter(
             message ->

@@ -52,6 +52,9 @@ final class TestServer {
   /** Newest version of the state machine that this server knows. */
   int stateMachineVersionMax = StateMachine.VERSION;
 
+  /** What it has told its operators. */
+  final List<String> notices = new ArrayList<>();
+
   /** Why its node stopped itself, oldest first. */
   final List<RuntimeException> stops = new ArrayList<>();
 
@@ -281,6 +284,11 @@ final class TestServer {
   }
 
   private final class Observer implements NodeObserver {
+    @Override
+    public void notice(String text, boolean urgent) {
+      notices.add(text);
+    }
+
     @Override
     public void synced(int peer, SyncPlan plan) {
       plans.add(plan);

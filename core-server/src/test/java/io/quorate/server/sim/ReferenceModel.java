@@ -140,6 +140,7 @@ final class ReferenceModel {
   private static final String QUOTAS = "/zookeeper/quota";
   private static final String LIMITS = "/zookeeper_limits";
 
+  private int version = 1;
   private TreeMap<String, Znode> tree = new TreeMap<>();
   private final Map<String, List<Version>> history = new TreeMap<>();
   private final Map<String, List<ZnodeChange>> eventsByPath = new TreeMap<>();
@@ -219,7 +220,9 @@ final class ReferenceModel {
       case SWEEP -> {
         return new Answer(sweep((Command.Sweep) command), zxid);
       }
+      case CLOSE_ROOT -> throw new AssertionError("no simulated server requires an identity");
       case RAISE_VERSION -> {
+        version = Math.max(version, ((Command.RaiseVersion) command).version());
         return new Answer(new OpResult.Done(), zxid);
       }
     }
@@ -443,6 +446,10 @@ final class ReferenceModel {
         Terms terms = znode.terms();
         refuseUnless(may(session, Acl.WRITE, znode), ErrorCode.NO_AUTH);
         long end = set.expireAfterMillis() == 0 ? 0 : time + set.expireAfterMillis();
+        boolean postpones = end == 0 || (terms.expiresAt() != 0 && end >= terms.expiresAt());
+        Znode parent = tree.get(ZnodePath.parent(set.path()));
+        refuseUnless(
+            version == 1 || postpones || may(session, Acl.DELETE, parent), ErrorCode.NO_AUTH);
         Terms next = new Terms(terms.acl(), terms.aversion(), terms.ttl(), end, terms.container());
         tree.put(set.path(), znode.withTerms(next));
         return new OpResult.ExpirySet(tree.get(set.path()).stat());
@@ -461,7 +468,10 @@ final class ReferenceModel {
 
   private OpResult create(Asker session, WriteOp.Create create) {
     refuseUnless(create.mode().hasTtl() == create.ttlMillis() > 0, ErrorCode.BAD_ARGUMENTS);
-    List<Acl> acl = kept(session, create.acl());
+    List<Acl> acl = create.inheritsAcl() ? null : kept(session, create.acl());
+    Znode existing = create.mode().isSequential() ? null : tree.get(create.path());
+    refuseUnless(
+        acl != null || existing == null || !may(session, Acl.ALL, existing), ErrorCode.NODE_EXISTS);
     String parentPath =
         create.path().lastIndexOf('/') == 0
             ? ZnodePath.ROOT
@@ -479,7 +489,7 @@ final class ReferenceModel {
     refuseUnless(isWithinQuotas(path, 1, length(create.data())), ErrorCode.QUOTA_EXCEEDED);
     Terms terms =
         new Terms(
-            acl,
+            acl == null ? parent.terms().acl() : acl,
             0,
             create.ttlMillis(),
             create.expireAfterMillis() == 0 ? 0 : time + create.expireAfterMillis(),

@@ -138,7 +138,9 @@ public final class RandomOps {
     }
     boolean odd = random.nextInt(20) == 0;
     long ttl = mode.hasTtl() != odd ? 1 + random.nextInt(300) : 0;
-    return new WriteOp.Create(given, data(path), mode, acl(), ttl, after());
+    boolean inherits = random.nextInt(3) == 0;
+    List<Acl> acl = inherits ? List.of() : acl();
+    return new WriteOp.Create(given, data(path), mode, acl, ttl, after(), inherits);
   }
 
   private long after() {

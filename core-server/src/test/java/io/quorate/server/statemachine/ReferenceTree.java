@@ -482,9 +482,13 @@ final class ReferenceTree {
     if (!given.contains("/") || given.contains("\0")) {
       return fail(ErrorCode.BAD_ARGUMENTS);
     }
-    List<Acl> acl = stored(op.acl());
+    List<Acl> acl = op.inheritsAcl() ? List.of() : stored(op.acl());
     if (acl == null) {
       return invalid(op.acl());
+    }
+    Node existing = mode.isSequential() ? null : nodes.get(given);
+    if (op.inheritsAcl() && existing != null && may(Acl.ALL, existing)) {
+      return fail(ErrorCode.NODE_EXISTS);
     }
     String before = given.substring(0, given.lastIndexOf('/'));
     String parentPath = before.isEmpty() ? "/" : before;
@@ -521,7 +525,7 @@ final class ReferenceTree {
     node.mtime = time;
     node.owner = mode.isEphemeral() ? session : 0;
     node.data = op.data();
-    node.acl = acl;
+    node.acl = op.inheritsAcl() ? parent.acl : acl;
     node.ttl = op.ttlMillis();
     node.expiresAt = op.expireAfterMillis() == 0 ? 0 : time + op.expireAfterMillis();
     node.container = mode.isContainer();
@@ -624,8 +628,13 @@ final class ReferenceTree {
     if (!mayLimit(op.path(), null)) {
       return fail(ErrorCode.NO_AUTH);
     }
-    nodes.get(op.path()).expiresAt =
-        op.expireAfterMillis() == 0 ? 0 : time + op.expireAfterMillis();
+    Node node = nodes.get(op.path());
+    long end = op.expireAfterMillis() == 0 ? 0 : time + op.expireAfterMillis();
+    boolean postpones = end == 0 || (node.expiresAt != 0 && end >= node.expiresAt);
+    if (!postpones && !may(Acl.DELETE, nodes.get(ZnodePath.parent(op.path())))) {
+      return fail(ErrorCode.NO_AUTH);
+    }
+    node.expiresAt = end;
     return new OpResult.ExpirySet(stat(op.path()));
   }
 

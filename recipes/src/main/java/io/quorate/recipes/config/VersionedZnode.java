@@ -1,12 +1,9 @@
 package io.quorate.recipes.config;
 
 import io.quorate.client.Children;
-import io.quorate.client.CreateOptions;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
-import io.quorate.client.ZnodeAcl;
-import io.quorate.data.Acl;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.InvalidValueException;
@@ -69,18 +66,8 @@ final class VersionedZnode {
           .thenCompose(created -> replace(client, null, data, List.of()))
           .thenCompose(first -> kept == 0 ? done(first) : noteFirst(client, first));
     }
-    return (kept == 0
-            ? done(List.<Op>of())
-            : entries(client)
-                .thenCombine(aclOf(client), (names, acl) -> notes(current, data, names, kept, acl)))
+    return (kept == 0 ? done(List.<Op>of()) : notes(client, current, data, kept))
         .thenCompose(notes -> replace(client, current, data, notes));
-  }
-
-  /**
-   * The history must not reveal a protected value. If the znode is gone, the write fails anyway.
-   */
-  private CompletableFuture<List<Acl>> aclOf(QuorateClient client) {
-    return Settled.orIfGone(client.getAclAsync(path).thenApply(ZnodeAcl::acl), Acl.OPEN);
   }
 
   private CompletableFuture<Znode> replace(
@@ -99,23 +86,43 @@ final class VersionedZnode {
    * write. If it fails, the next write does it.
    */
   private CompletableFuture<Znode> noteFirst(QuorateClient client, Znode first) {
-    return Parents.create(client, history)
+    return new HistoryFolder(client, path, history)
+        .protect()
         .thenCompose(done -> client.createAsync(entry(first.stat().czxid(), 0), first.data()))
         .handle((done, failure) -> first);
   }
 
-  /** Stores the new value, and the present one if it is missing. Deletes the oldest ones. */
-  private List<Op> notes(Znode current, byte[] data, List<String> names, int kept, List<Acl> acl) {
-    CreateOptions options = CreateOptions.DEFAULT.withAcl(acl);
+  /** Returns the changes of the history that belong to a write. */
+  private CompletableFuture<List<Op>> notes(
+      QuorateClient client, Znode current, byte[] data, int kept) {
+    HistoryFolder folder = new HistoryFolder(client, path, history);
+    return folder
+        .protect()
+        .thenCompose(ready -> client.childrenAsync(history))
+        .thenCompose(
+            entries ->
+                folder
+                    .foreign(entries, current.stat())
+                    .thenApply(foreign -> notes(current, data, entries.names(), foreign, kept)));
+  }
+
+  /**
+   * Stores the new value, and the present one if it is missing. Deletes the foreign entries and the
+   * oldest ones.
+   */
+  private List<Op> notes(
+      Znode current, byte[] data, List<String> found, List<String> foreign, int kept) {
+    List<String> names = found.stream().filter(name -> !foreign.contains(name)).toList();
     long czxid = current.stat().czxid();
     int version = current.stat().version();
     List<Op> ops = new ArrayList<>();
+    foreign.forEach(name -> ops.add(Op.delete(ZnodePath.child(history, name))));
     int earlier = names.size();
     if (!names.contains(name(czxid, version))) {
-      ops.add(Op.create(entry(czxid, version), current.data(), options));
+      ops.add(Op.create(entry(czxid, version), current.data()));
       earlier++;
     }
-    ops.add(Op.create(entry(czxid, version + 1), data, options));
+    ops.add(Op.create(entry(czxid, version + 1), data));
     for (String old : names.subList(0, Math.max(0, earlier - kept))) {
       ops.add(Op.delete(ZnodePath.child(history, old)));
     }
@@ -174,8 +181,20 @@ final class VersionedZnode {
                 throw new InvalidValueException(
                     path, 0, "no version " + version + ", only " + kept, null);
               }
-              return entry(current.stat().czxid(), version);
+              return current.stat();
             })
-        .thenCompose(entry -> client.getAsync(entry));
+        .thenCompose(
+            now ->
+                client
+                    .getAsync(entry(now.czxid(), version))
+                    .thenApply(old -> genuine(old, now, version)));
+  }
+
+  private Znode genuine(Znode entry, ZnodeStat now, long version) {
+    if (!HistoryFolder.isGenuine(entry.stat(), now)) {
+      throw new InvalidValueException(
+          path, 0, "version " + version + " was altered in " + history, null);
+    }
+    return entry;
   }
 }

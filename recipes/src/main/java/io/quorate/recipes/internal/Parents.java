@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Parents are containers: the ensemble deletes a container some time after its last child. So a
  * lock for each invoice leaves nothing behind, and every write has to expect that a parent is gone.
+ * Each new znode inherits the access control list of its parent.
  */
 public final class Parents {
   /**
@@ -115,9 +116,10 @@ public final class Parents {
       int attempts) {
     CompletableFuture<@Nullable Void> all = done();
     for (String parent : parentsOf(paths.get(0))) {
-      all = after(all, createOne(client, parent, null, CreateMode.CONTAINER));
+      all = below(all, createOne(client, parent, null, CreateMode.CONTAINER));
     }
-    for (String path : paths) {
+    all = below(all, createOne(client, paths.get(0), data, mode));
+    for (String path : paths.subList(1, paths.size())) {
       all = after(all, createOne(client, path, data, mode));
     }
     return all.exceptionallyCompose(
@@ -125,6 +127,17 @@ public final class Parents {
             Settled.unwrap(failure) instanceof NoNodeException && attempts > 1
                 ? attempt(client, paths, data, mode, attempts - 1)
                 : CompletableFuture.failedFuture(Settled.unwrap(failure)));
+  }
+
+  /**
+   * The failure of a parent counts only if its child finds it missing. A parent that exists may
+   * belong to somebody else.
+   */
+  private static CompletableFuture<@Nullable Void> below(
+      CompletableFuture<@Nullable Void> parent, CompletableFuture<@Nullable Void> child) {
+    return child.exceptionallyCompose(
+        failure ->
+            Settled.unwrap(failure) instanceof NoNodeException ? after(parent, child) : child);
   }
 
   /** The first failure counts, because it may have caused the others. */

@@ -20,7 +20,11 @@ public final class CClientMain {
   public static void main(String[] args) throws IOException, InterruptedException {
     Path directory = Files.createDirectories(Path.of(args[1]));
     try (EmbeddedEnsemble ensemble =
-        EmbeddedEnsemble.builder().tls(true).setting("auth.required", "on").start()) {
+        EmbeddedEnsemble.builder()
+            .tls(true)
+            .setting("auth.required", "on")
+            .setting("auth.open.root", "on")
+            .start()) {
       Path files = ensemble.certificate("CN=c");
       run(
           ensemble,

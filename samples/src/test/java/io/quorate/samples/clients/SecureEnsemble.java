@@ -26,6 +26,7 @@ final class SecureEnsemble {
     return EmbeddedEnsemble.builder()
         .setting("zookeeper.sasl.jaas", jaas.toString())
         .setting("auth.required", "on")
+        .setting("auth.open.root", "on")
         .setting("auth.required.schemes", "sasl");
   }
 }

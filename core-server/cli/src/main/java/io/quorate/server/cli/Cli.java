@@ -106,6 +106,7 @@ final class Cli {
             new LockCommand(quorate),
             new MemberCommand(quorate),
             new QuotaCommand(quorate),
+            new TenantCommand(quorate),
             new StatusCommand(quorate),
             new UserCommand(context),
             new BackupCommand(quorate),

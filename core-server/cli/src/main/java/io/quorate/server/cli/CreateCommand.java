@@ -9,6 +9,7 @@ import io.quorate.data.ZnodePath;
 import io.quorate.server.access.AclText;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,7 @@ final class CreateCommand implements Callable<Integer> {
 
   @Option(
       names = {"-p", "--parents"},
-      description = "Create missing parents: persistent, empty and open to everyone.")
+      description = "Create missing parents: persistent and empty, with the list of their parent.")
   private boolean parents;
 
   @Option(
@@ -64,9 +65,8 @@ final class CreateCommand implements Callable<Integer> {
   @Option(
       names = "--acl",
       paramLabel = "ACL",
-      defaultValue = "world:anyone:cdrwa",
-      description = "Access control list as in set-acl; default ${DEFAULT-VALUE}.")
-  private String acl = "";
+      description = "Access control list as in set-acl; default: that of the parent.")
+  private @Nullable String acl;
 
   CreateCommand(QuorateCommand quorate) {
     this.quorate = quorate;
@@ -92,7 +92,7 @@ final class CreateCommand implements Callable<Integer> {
     CreateOptions options =
         new CreateOptions(
             mode,
-            AclText.parse(acl),
+            acl == null ? List.of() : AclText.parse(acl),
             lifetime("--ttl", ttl),
             lifetime("--expire-after", expireAfter));
     byte[] data = input.read(quorate.context());

@@ -5,6 +5,8 @@ import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodePath;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +29,9 @@ final class ExportCommand implements Callable<Integer> {
 
   @Parameters(paramLabel = "PATH", description = "Root of the subtree.")
   private String root = "";
+
+  /** The exported ancestors of the present znode whose list is not open, the nearest first. */
+  private final Deque<String> guarded = new ArrayDeque<>();
 
   private long exported;
   private long ephemerals;
@@ -88,8 +93,23 @@ final class ExportCommand implements Callable<Integer> {
     }
     requireHashes(path, content.acl());
     String below = root.equals(ZnodePath.ROOT) ? path : path.substring(root.length());
-    quorate.print(new ExportLine(below.isEmpty() ? ZnodePath.ROOT : below, content).toJson());
+    ZnodeContent shown = needsList(path, content.acl()) ? content : content.withoutAcl();
+    quorate.print(new ExportLine(below.isEmpty() ? ZnodePath.ROOT : below, shown).toJson());
     exported++;
+  }
+
+  /**
+   * An import inherits a missing list. So the open list is left out unless the parent has another.
+   */
+  private boolean needsList(String path, List<Acl> acl) {
+    while (!guarded.isEmpty() && !path.startsWith(ZnodePath.child(guarded.getFirst(), ""))) {
+      guarded.pop();
+    }
+    if (!acl.equals(Acl.OPEN)) {
+      guarded.push(path);
+      return true;
+    }
+    return !guarded.isEmpty() && guarded.getFirst().equals(ZnodePath.parent(path));
   }
 
   /** A list with masked hashes would lock its users out after an import. */

@@ -54,7 +54,7 @@ record ExportLine(String path, ZnodeContent content) {
         line.put("base64", Base64.getEncoder().encodeToString(data));
       }
     }
-    if (!content.acl().equals(Acl.OPEN)) {
+    if (!content.acl().isEmpty()) {
       ArrayNode entries = line.putArray("acl");
       content.acl().forEach(entry -> entries.add(AclText.of(entry)));
     }
@@ -133,7 +133,7 @@ record ExportLine(String path, ZnodeContent content) {
   private static List<Acl> acl(JsonNode line) {
     JsonNode entries = line.path("acl");
     if (entries.isMissingNode()) {
-      return Acl.OPEN;
+      return List.of();
     }
     expect(entries.isArray() && !entries.isEmpty(), "an array with entries as acl", entries);
     List<Acl> acl =

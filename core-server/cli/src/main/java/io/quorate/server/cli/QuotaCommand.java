@@ -29,9 +29,9 @@ import picocli.CommandLine.Parameters;
     addMethodSubcommands = false, // see Cli.parser
     synopsisSubcommandLabel = "<ls|set|rm>")
 final class QuotaCommand {
-  private static final String QUOTAS = "/zookeeper/quota";
-  private static final String LIMITS = "/zookeeper_limits";
-  private static final String USAGE = "/zookeeper_stats";
+  static final String QUOTAS = "/zookeeper/quota";
+  static final String LIMITS = "/zookeeper_limits";
+  static final String USAGE = "/zookeeper_stats";
 
   private final QuorateCommand quorate;
 
@@ -84,7 +84,7 @@ final class QuotaCommand {
         quota.equals(QUOTAS) ? ZnodePath.ROOT : quota.substring(QUOTAS.length()));
   }
 
-  private static String text(long value) {
+  static String text(long value) {
     return value == QuotaLimits.NONE ? "-" : Long.toString(value);
   }
 
@@ -101,7 +101,7 @@ final class QuotaCommand {
       @Option(
               names = "--bytes-hard",
               paramLabel = "N",
-              description = "Maximum size of the data of all znodes together, in bytes.")
+              description = "Maximum bytes of all data, long paths and long access control lists.")
           @Nullable Long bytesHard,
       @Option(
               names = "--count",
@@ -156,7 +156,7 @@ final class QuotaCommand {
   }
 
   /** Returns the operations for one transaction, so that a refused change leaves no znodes. */
-  private static List<Op> changes(QuorateClient client, String quota, QuotaLimits limits)
+  static List<Op> changes(QuorateClient client, String quota, QuotaLimits limits)
       throws InterruptedException {
     List<Op> ops = new ArrayList<>();
     for (String at = quota; client.exists(at).isEmpty(); at = ZnodePath.parent(at)) {
@@ -211,7 +211,7 @@ final class QuotaCommand {
     return quorate.client.connectString().resolve(path);
   }
 
-  private static QuotaLimits read(QuorateClient client, String znode) throws InterruptedException {
+  static QuotaLimits read(QuorateClient client, String znode) throws InterruptedException {
     try {
       return QuotaLimits.parse(client.get(znode).data());
     } catch (NoNodeException e) {
@@ -229,9 +229,9 @@ final class QuotaCommand {
     return new CommandFailure(
         ExitCodes.FAILED,
         refused.getMessage()
-            + "; expected permission a on "
+            + "; expected the role operator. Without authentication: permission a on "
             + path
-            + ", or the role operator for a hard limit on / or a znode right below it where"
-            + " everybody has permission a");
+            + ", which for a hard limit on / or a znode right below it must not be open to"
+            + " everyone");
   }
 }

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +52,10 @@ final class SubtreeImport {
     final int line;
     final String path;
     final ZnodeContent content;
-    boolean isParent;
+
+    /** The permissions on this znode that the rest of the import needs. */
+    int needed;
+
     boolean needsCreate = true;
     boolean needsData;
     boolean needsAcl;
@@ -62,6 +66,7 @@ final class SubtreeImport {
       this.path = path;
       this.content = content;
       needsExpiry = content.lifetime().expiresAtMillis() != 0;
+      needed = needsExpiry ? Acl.WRITE : 0;
     }
 
     boolean differs() {
@@ -156,7 +161,7 @@ final class SubtreeImport {
       String path = ZnodePath.parent(target.path);
       Target parent = targets.get(path);
       if (parent != null && parent.line < target.line) {
-        parent.isParent = true;
+        parent.needed |= Acl.CREATE | (target.needsExpiry ? Acl.DELETE : 0);
       } else if (existing.add(path) && client.exists(path).isEmpty()) {
         throw new CommandFailure(
             ExitCodes.FAILED,
@@ -204,7 +209,7 @@ final class SubtreeImport {
     long shift = existing.lifetime().expiresAtMillis() - wanted.lifetime().expiresAtMillis();
     target.needsCreate = false;
     target.needsData = !Arrays.equals(existing.data(), wanted.data());
-    target.needsAcl = !existing.acl().equals(wanted.acl());
+    target.needsAcl = !wanted.acl().isEmpty() && !existing.acl().equals(wanted.acl());
     target.needsExpiry = Math.abs(shift) > EXPIRY_TOLERANCE_MILLIS;
     if (overwrite || !target.differs()) {
       return null;
@@ -225,16 +230,21 @@ final class SubtreeImport {
     ZnodeContent content = target.content;
     if (target.needsCreate) {
       List<Acl> acl = new ArrayList<>(content.acl());
-      if ((target.isParent && !Access.allows(acl, Acl.CREATE, identities))
-          || (target.needsExpiry && !Access.allows(acl, Acl.WRITE, identities))) {
+      if (!acl.isEmpty() && (target.needed & ~granted(acl, identities)) != 0) {
         acl.add(new Acl(Acl.ALL, ownIdentity(identities)));
         target.needsAcl = true;
       }
-      CreateOptions options = content.options().withAcl(acl);
+      CreateOptions options = acl.isEmpty() ? content.options() : content.options().withAcl(acl);
       send(client, target, () -> client.createAsync(target.path, content.data(), options));
     } else if (target.needsData) {
       send(client, target, () -> client.setAsync(target.path, content.data()));
     }
+  }
+
+  private static int granted(List<Acl> acl, List<Identity> identities) {
+    return IntStream.of(Acl.CREATE, Acl.DELETE, Acl.WRITE)
+        .filter(permission -> Access.allows(acl, permission, identities))
+        .sum();
   }
 
   /** Prefers credentials to the address, which other clients can share. */

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The parts of a znode that an export contains. Zxids, versions and times are not among them. */
+/**
+ * The parts of a znode that an export contains. Zxids, versions and times are not among them. An
+ * empty {@code acl} stands for the list of the parent.
+ */
 record ZnodeContent(
     byte @Nullable [] data, List<Acl> acl, ZnodeLifetime lifetime, boolean ephemeral) {
 
@@ -45,6 +48,10 @@ record ZnodeContent(
   /** Returns the options that create such a znode, without its expiry. */
   CreateOptions options() {
     return new CreateOptions(mode(), acl, lifetime.ttl(), Duration.ZERO);
+  }
+
+  ZnodeContent withoutAcl() {
+    return new ZnodeContent(data, List.of(), lifetime, ephemeral);
   }
 
   int dataLength() {

@@ -69,7 +69,7 @@ class ExportImportTest {
             {"path":"/box/é","ttlMillis":3600000}
             {"path":"/latin1","base64":"/A=="}
             {"path":"/text","data":"ü \\"1\\"\\n","acl":["world:anyone:r","x509:CN=a,O=b:cd"]}
-            {"path":"/text/empty","data":""}
+            {"path":"/text/empty","data":"","acl":["world:anyone:cdrwa"]}
             {"path":"/text-2","base64":"AAE="}
             """);
     assertThat(export.err()).isEqualTo("exported 7 znodes, left out 1 ephemeral ones\n");

@@ -3,7 +3,6 @@ package io.quorate.server.console;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.quorate.Quorate;
-import io.quorate.client.CreateOptions;
 import io.quorate.client.InProcessClients;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateException;
@@ -159,8 +158,7 @@ final class Edits {
         if (!aclVersion(parent).equals(edit.mzxid())) {
           throw changedMeanwhile("The access control list of the parent");
         }
-        CreateOptions options = CreateOptions.DEFAULT.withAcl(parent.acl());
-        quorate.client().create(edit.validPath(), edit.newData(), options);
+        quorate.client().create(edit.validPath(), edit.newData());
       } else {
         change(edit, tree, quorate);
       }

@@ -120,7 +120,7 @@ class AccessTest extends ConsoleFixture {
     startWithUsers();
     QuorateClient admin = admin();
     admin.create("/l", null, acl(CreateMode.PERSISTENT, "user:otto:r"));
-    admin.create("/l/lock-", null, CreateMode.EPHEMERAL_SEQUENTIAL);
+    admin.create("/l/lock-", null, acl(CreateMode.EPHEMERAL_SEQUENTIAL, "world:anyone:r"));
 
     String session = "session?id=" + get("sessions").at("/sessions/0/id").asText();
     assertThat(each(get(session).path("owned"), "/role")).containsExactly("");

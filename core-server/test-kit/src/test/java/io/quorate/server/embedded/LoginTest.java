@@ -72,7 +72,14 @@ class LoginTest extends SecurityFixture {
 
   @Test
   void renewedToken_isUsedForTheNextConnection() throws Exception {
-    start(3, "auth.users.file", users(Users.tokenLine("app", "first")), "auth.required", "on");
+    start(
+        3,
+        "auth.users.file",
+        users(Users.tokenLine("app", "first")),
+        "auth.required",
+        "on",
+        "auth.open.root",
+        "on");
     Path token = Files.writeString(directory.resolve("token"), "first\n");
     QuorateClient client = ensemble.client(builder().tokenFile(token));
     client.create("/a", null, CreateOptions.of(CreateMode.EPHEMERAL).withAcl(Acl.CREATOR_ALL));
@@ -169,7 +176,7 @@ class LoginTest extends SecurityFixture {
 
   @Test
   void clientWithoutIdentity_getsNoSessionIfOneIsRequired() throws Exception {
-    startWithTls("auth.required", "on");
+    startWithTls("auth.required", "on", "auth.open.root", "on");
     QuorateClientBuilder invented =
         builder().tls(trustOnly()).credential("digest", "root:invented");
     QuorateClient anonymous = ensemble.client(invented.requestTimeout(Duration.ofMillis(300)));
@@ -196,7 +203,7 @@ class LoginTest extends SecurityFixture {
     QuorateClient admin = ensemble.client(builder().tls(certificate("admin")));
     viewer.create("/app", null);
     viewer.create("/private", null, CreateOptions.DEFAULT.withAcl(Acl.CREATOR_ALL));
-    viewer.create("/zookeeper/quota/app", null);
+    operator.create("/zookeeper/quota/app", null);
     String limits = "/zookeeper/quota/app/zookeeper_limits";
     byte[] hard = "count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=5".getBytes(UTF_8);
 

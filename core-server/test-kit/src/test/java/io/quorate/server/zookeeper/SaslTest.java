@@ -101,7 +101,13 @@ class SaslTest {
   @CsvSource({"off, off, -115", "on, off, -124", "on, on, -124", "off, on, 0"})
   void wrongPassword_isAnsweredAsZooKeeperDoes(String required, String allowsFailed, int error)
       throws IOException {
-    start("auth.required", required, "zookeeper.sasl.allow.failed", allowsFailed);
+    start(
+        "auth.required",
+        required,
+        "auth.open.root",
+        "on",
+        "zookeeper.sasl.allow.failed",
+        allowsFailed);
     try (WireClient client = connect()) {
       assertThat(logIn(client, "ann", "pl4nted-b")).isEqualTo(error);
       if (error == 0) {
@@ -114,7 +120,7 @@ class SaslTest {
 
   @Test
   void unfinishedLogin_givesNoIdentity() throws IOException {
-    start("auth.required", "on");
+    start("auth.required", "on", "auth.open.root", "on");
     try (WireClient client = connect()) {
       begin(client, "ann", "pl4nted-a");
       assertThat(client.ask(EXISTS).header().error()).isEqualTo(-124);

@@ -55,6 +55,7 @@ class SecureClientsTest {
             .tls(true)
             .setting("zookeeper.sasl.jaas", file.toString())
             .setting("auth.required", "on")
+            .setting("auth.open.root", "on")
             .setting("auth.required.schemes", "sasl");
     for (int i = 0; i < settings.length; i += 2) {
       builder.setting(settings[i], settings[i + 1]);
@@ -184,7 +185,12 @@ class SecureClientsTest {
 
   @Test
   void javaClientWithoutAnyWayToAnIdentity_getsNoSession() throws Exception {
-    ensemble = EmbeddedEnsemble.builder().servers(1).setting("auth.required", "on").start();
+    ensemble =
+        EmbeddedEnsemble.builder()
+            .servers(1)
+            .setting("auth.required", "on")
+            .setting("auth.open.root", "on")
+            .start();
     try (ZooKeeper client = new ZooKeeper(ensemble.connectString(), TIMEOUT_MILLIS, event -> {})) {
       assertThatThrownBy(() -> client.exists("/", false))
           .isInstanceOf(KeeperException.ConnectionLossException.class);

@@ -168,6 +168,10 @@ final class ZooCfgSecurity {
       cfg.give("auth.required", "on", "sessionRequireClientSASLAuth");
       cfg.give("auth.required.schemes", "sasl", "sessionRequireClientSASLAuth");
     }
+    if ("on".equals(cfg.given("auth.required"))) {
+      // ZooKeeper's applications create their own znodes below the root.
+      cfg.give("auth.open.root", "on", "enforce.auth.enabled");
+    }
     for (String name : cfg.names()) {
       if (name.equals("superUser") || name.startsWith("superUser.")) {
         addAdmin("sasl:", name);

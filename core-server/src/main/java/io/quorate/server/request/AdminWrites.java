@@ -1,0 +1,68 @@
+package io.quorate.server.request;
+
+import io.quorate.data.Acl;
+import io.quorate.data.Identity;
+import io.quorate.data.WriteOp;
+import io.quorate.server.config.AuthConfig;
+import io.quorate.server.config.ServerList;
+import io.quorate.server.statemachine.Caller;
+import io.quorate.server.tree.TreeLimits;
+import java.util.List;
+
+/**
+ * The writes that administer the ensemble. The znodes below {@code /zookeeper} are open to everyone
+ * as in ZooKeeper, and no quota limits them. A server with authentication therefore reserves them
+ * for admins, whatever their access control lists say.
+ */
+final class AdminWrites {
+  private static final String QUOTAS = "/zookeeper/quota/";
+
+  private final AuthConfig auth;
+
+  AdminWrites(AuthConfig auth) {
+    this.auth = auth;
+  }
+
+  /** Returns the index of the first operation that is reserved for others; -1 if there is none. */
+  int firstForbidden(List<Identity> identities, WriteOp write) {
+    List<WriteOp> ops = write.ops();
+    for (int i = 0; i < ops.size(); i++) {
+      WriteOp op = ops.get(i);
+      if (TreeLimits.isSystem(op.path())
+          && changes(op)
+          && !setsMembers(op) // its list is read-only, unless an admin has changed that
+          && auth.isConfigured()
+          && !administers(identities, op)) {
+        return i;
+      }
+    }
+    return -1;
+  }
+
+  /**
+   * Whether a write only changes members, quotas or access, and its client is in charge of them.
+   */
+  boolean isAdministration(List<Identity> identities, WriteOp write) {
+    return write.ops().stream().allMatch(op -> administers(identities, op));
+  }
+
+  private boolean administers(List<Identity> identities, WriteOp op) {
+    boolean setsQuota = op.path().startsWith(QUOTAS);
+    if (identities.contains(Authenticator.SUPER)) {
+      return TreeLimits.isSystem(op.path()) || op instanceof WriteOp.SetAcl;
+    }
+    if (identities.contains(Caller.OPERATOR)) {
+      return setsQuota;
+    }
+    return (setsMembers(op) || (setsQuota && !auth.isConfigured()))
+        && auth.trustsLocally(identities);
+  }
+
+  private static boolean changes(WriteOp op) {
+    return (op.kind().permission() & ~Acl.READ) != 0;
+  }
+
+  private static boolean setsMembers(WriteOp op) {
+    return op instanceof WriteOp.SetData && op.path().equals(ServerList.PATH);
+  }
+}
