@@ -51,6 +51,17 @@ public enum FourLetterWord {
     return name().toLowerCase(Locale.ROOT);
   }
 
+  /** Returns the role that the word needs; see {@link ServerConfig#grants}. */
+  public UserRole role() {
+    return switch (this) {
+      // Probes and read-only clients send these, which show no more than /live and /ready.
+      case RUOK, ISRO -> UserRole.NONE;
+      case CONF, CONS, DIRS, ENVI, GTMK, HASH, MNTR, SRVR, STAT, WCHS -> UserRole.VIEWER;
+      // These show paths regardless of their access control lists, or change the server.
+      case DUMP, WCHC, WCHP, CRST, SRST, STMK -> UserRole.OPERATOR;
+    };
+  }
+
   /** Returns the word with these letters; null if there is none. */
   public static @Nullable FourLetterWord of(String text) {
     for (FourLetterWord word : values()) {

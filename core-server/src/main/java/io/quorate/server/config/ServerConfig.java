@@ -110,9 +110,14 @@ public record ServerConfig(
     return ensemble.secret() != null || tls.peerMode() == Need.REQUIRED;
   }
 
-  /** Returns whether the client port shows the status of this server to a client. */
-  public boolean showsStatusTo(List<Identity> identities) {
-    return tls.insecure() || auth.roleOf(identities).includes(UserRole.VIEWER);
+  /**
+   * Returns whether a client may ask for the status or a four-letter word that needs this role.
+   * Every client may with {@code insecure = yes}, and so may a local one if no roles are set.
+   */
+  public boolean grants(UserRole role, List<Identity> identities) {
+    return tls.insecure()
+        || auth.trustsLocally(identities)
+        || auth.roleOf(identities).includes(role);
   }
 
   /** Returns the ports that accept plain text from other machines: client, peer and admin. */

@@ -12,7 +12,7 @@ public record ZooKeeperConfig(
             value = "isro, srvr",
             doc =
                 "Four-letter words that the client port answers. Monitoring tools need mntr,"
-                    + " ruok, srvr and stat. All but isro and ruok need the role viewer, unless"
+                    + " ruok, srvr and stat. All but isro and ruok need a role, unless"
                     + " insecure = yes.")
         Set<FourLetterWord> words,
     @Setting(
@@ -56,8 +56,7 @@ public record ZooKeeperConfig(
             name = "zookeeper.sasl.jaas",
             doc =
                 "JAAS file that turns SASL on: Kerberos with a Krb5LoginModule, otherwise"
-                    + " DIGEST-MD5 with the options user_NAME. Changes take effect at the next"
-                    + " login.")
+                    + " DIGEST-MD5 with the options user_NAME. Changes take effect within seconds.")
         @Nullable Path jaas,
     @Setting(name = "zookeeper.sasl.section", value = "Server", doc = "Section of the JAAS file.")
         String jaasSection,

@@ -9,6 +9,7 @@ import io.quorate.server.base.NodeClock;
 import io.quorate.server.base.RandomSource;
 import io.quorate.server.config.ClientConfig;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.config.UserRole;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Caller;
 import io.quorate.server.statemachine.Command;
@@ -231,7 +232,7 @@ public final class RequestRouter {
   }
 
   private void status(ClientState connection, ClientMessage.StatusQuery query) {
-    if (config.showsStatusTo(connection.identities())) {
+    if (config.grants(UserRole.VIEWER, connection.identities())) {
       if (query.serverId().orElse(config.serverId()) == config.serverId()) {
         connections.send(connection, server.status().toMessage(query.xid(), clock));
       } else {

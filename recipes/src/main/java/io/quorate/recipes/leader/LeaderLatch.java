@@ -215,11 +215,17 @@ public final class LeaderLatch implements AutoCloseable {
   /**
    * Waits until this process leads; {@code onElected} may not have run yet.
    *
-   * @throws WaitTimeoutException if another one led all the time; says which
+   * @throws WaitTimeoutException if another one led all the time, or a {@link #problem} lasted;
+   *     says which
    * @throws UnavailableException if no server answered in time
    */
   public Term await(Duration timeout) throws InterruptedException {
-    return Waits.untilReady(client, this + " to lead", timeout, this::awaitAsync, this::whoLeads);
+    return Waits.untilReady(
+        client,
+        this + " to lead",
+        timeout,
+        this::awaitAsync,
+        () -> problem().map(Throwable::getMessage).orElseGet(this::whoLeads));
   }
 
   /** As {@link #await}, without waiting. Ending the future changes nothing else. */

@@ -1,5 +1,6 @@
 package io.quorate.server.cli;
 
+import io.quorate.client.NoAuthException;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
@@ -77,18 +78,24 @@ final class ServiceCommand {
           @Nullable String name,
       @Mixin Display display)
       throws InterruptedException {
-    display.show(
-        quorate.context(), () -> read(name == null ? quorate.recipes().services() : List.of(name)));
+    display.show(quorate.context(), () -> read(name));
   }
 
-  private Services read(List<String> names) throws InterruptedException {
+  private Services read(@Nullable String only) throws InterruptedException {
     List<Endpoint> instances = new ArrayList<>();
     List<String> problems = new ArrayList<>();
-    for (String name : names) {
+    for (String name : only == null ? quorate.recipes().services() : List.of(only)) {
       try (Discovery service = quorate.recipes().discover(name).start()) {
+        // The recipe would wait for a missing permission until the timeout.
+        quorate.recipes().client().exists(service.path());
         service.await(quorate.client.timeout);
         service.instances().list().forEach(each -> instances.add(Endpoint.of(name, each)));
         service.problem().ifPresent(problem -> problems.add(String.valueOf(problem.getMessage())));
+      } catch (NoAuthException e) {
+        if (only != null) {
+          throw e;
+        }
+        problems.add(String.valueOf(e.getMessage()));
       } catch (WaitTimeoutException e) {
         problems.add(String.valueOf(e.getMessage()));
       }

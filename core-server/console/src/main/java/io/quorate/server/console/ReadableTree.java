@@ -74,7 +74,11 @@ record ReadableTree(StateView state, User user, Budget budget) implements AutoCl
       boolean descends;
       if (ZnodePath.isInSubtree(path, root)) {
         FoundZnode znode = cursor.znode();
-        descends = user.may(Acl.READ, znode.acl()) && visitor.test(path, znode);
+        // A closed root must not hide the subtrees that the user may read.
+        descends =
+            user.may(Acl.READ, znode.acl())
+                ? visitor.test(path, znode)
+                : path.equals(ZnodePath.ROOT);
       } else {
         descends = ZnodePath.isInSubtree(root, path);
       }

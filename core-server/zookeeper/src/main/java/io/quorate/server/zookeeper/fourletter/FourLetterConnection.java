@@ -18,6 +18,7 @@ import io.quorate.server.transport.client.PortMeters;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.ScheduledFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -99,21 +100,17 @@ public final class FourLetterConnection extends ByteToMessageDecoder {
     long argument = hasArgument ? in.getLong(start + WORD_BYTES) : 0;
     if (!allowed) {
       send(channel, Answers.notAllowed(word));
-    } else if (!isProbe(word)
-        && !port.security().config().showsStatusTo(Remote.identities(channel))) {
+    } else if (!port.security().config().grants(word.role(), Remote.identities(channel))) {
+      String role = word.role().name().toLowerCase(Locale.ROOT);
       send(
-          channel, Answer.of(word.text() + " is not executed because it needs the role viewer.\n"));
+          channel,
+          Answer.of(word.text() + " is not executed because it needs the role " + role + ".\n"));
     } else if (Answers.isSlow(word)) {
       // The event loop must not wait for a disk.
       elsewhere(channel, word);
     } else {
       send(channel, answers.of(word, argument));
     }
-  }
-
-  /** Probes and read-only clients send these words, which show no more than /live and /ready. */
-  private static boolean isProbe(FourLetterWord word) {
-    return word == FourLetterWord.RUOK || word == FourLetterWord.ISRO;
   }
 
   private void elsewhere(Channel channel, FourLetterWord word) {
