@@ -89,7 +89,7 @@ public abstract class QuorateClient implements AutoCloseable {
   // ---- writes
   // -------------------------------------------------------------------------------------
 
-  /** Creates a persistent znode. Its parent must exist. */
+  /** Creates a persistent znode. Its parent must exist, and passes its access control list on. */
   public final Created create(String path, byte @Nullable [] data) throws InterruptedException {
     return create(path, data, CreateMode.PERSISTENT);
   }
@@ -196,7 +196,7 @@ public abstract class QuorateClient implements AutoCloseable {
    * Sets or renews the expiry of a znode. The ensemble deletes the znode after this time, as soon
    * as it has no children.
    *
-   * <p>The clock of the leader measures the time. Needs the permission WRITE. The version stays the
+   * <p>The clock of the leader measures the time. Needs the permission WRITE, and for a new or earlier expiry also DELETE on the parent. The version stays the
    * same, and no watch reports the new expiry.
    *
    * @param after 1 ms to 2^40 - 1 ms, in whole milliseconds

@@ -79,6 +79,7 @@ class ServerConfigTest {
         zookeeper.enforce.quota = off
         zookeeper.client.addresses = 1@n1:2181, 2@n2:2181, 3@n3:2181
         zookeeper.reconfig = on
+        zookeeper.skip.acl = off
         zookeeper.sasl.section = Zoo
         zookeeper.sasl.allow.failed = off
         zookeeper.kerberos.remove.host = on

@@ -196,7 +196,7 @@ final class TenantCommand {
   }
 
   private QuorateClient connectAsAdmin() throws InterruptedException {
-    QuorateClient client = quorate.client.connect();
+    QuorateClient client = quorate.client.connectAtRoot();
     List<Identity> identities = client.whoAmI();
     if (!Access.allows(Acl.CLOSED, Acl.ADMIN, identities)) {
       throw new CommandFailure(

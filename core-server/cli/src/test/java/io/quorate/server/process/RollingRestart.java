@@ -254,14 +254,15 @@ public final class RollingRestart implements AutoCloseable {
             new Step("previous", Signal.TERM, previous),
             new Step("upgrade", Signal.TERM, THIS_BUILD),
             new Step("SIGTERM", Signal.TERM, THIS_BUILD),
-            new Step("kill -9", Signal.KILL, THIS_BUILD),
-            new Step("rollback", Signal.TERM, previous));
+            new Step("kill -9", Signal.KILL, THIS_BUILD));
     Path directory = Files.createTempDirectory("quorate-rolling-restart");
     System.out.println("logs and data in " + directory);
     Map<String, Result> results = new LinkedHashMap<>();
-    try (RollingRestart ensemble = new RollingRestart(directory, previous, previous, previous)) {
-      for (int round = 1; round <= rounds; round++) {
-        System.out.println("round " + round + " of " + rounds);
+    for (int round = 1; round <= rounds; round++) {
+      System.out.println("round " + round + " of " + rounds);
+      // A finished upgrade cannot be rolled back, so each round has a new ensemble.
+      Path own = Files.createDirectory(directory.resolve("round-" + round));
+      try (RollingRestart ensemble = new RollingRestart(own, previous, previous, previous)) {
         for (Step step : steps) {
           ensemble.startLoad();
           ensemble.roll(step.signal(), step.classPath());

@@ -59,9 +59,26 @@ class RollingRestartTest {
     try (RollingRestart ensemble = new RollingRestart(directory, previous, previous, previous)) {
       ensemble.startLoad();
 
-      change(ensemble, CURRENT);
-      assertThat(run(distribution, ensemble.servers, "create", "/upgraded", "kept")).isNotEmpty();
-      change(ensemble, previous);
+      ServerProcesses servers = ensemble.servers;
+      int last = servers.leader();
+      int first = RollingRestart.after(last);
+      int second = RollingRestart.after(first);
+
+      // Each release leads the other one, and sends it a snapshot.
+      restart(ensemble, first, CURRENT);
+      replace(ensemble, second, CURRENT);
+      replace(ensemble, last, previous);
+      assertThat(run(distribution, servers, "create", "/upgraded", "kept")).isNotEmpty();
+
+      // The version has not risen, because one server still runs the previous release.
+      restart(ensemble, first, previous);
+      restart(ensemble, second, previous);
+      assertThat(run(distribution, servers, "get", "/upgraded")).startsWith("kept");
+
+      ensemble.roll(Signal.TERM, CURRENT);
+      ServerProcesses.await(
+          "the new version of the state machine",
+          () -> ensemble.log(servers.leader()).contains("all servers know version"));
 
       assertThat(ensemble.finishLoad()).matches(RollingRestart.Result::isClean);
       assertThat(run(distribution, ensemble.servers, "get", "/upgraded")).startsWith("kept");
@@ -88,31 +105,26 @@ class RollingRestartTest {
     }
   }
 
-  /**
-   * Replaces the build of each server. The leader comes last, so it leads the other version. One
-   * follower loses its data, and needs a snapshot and a membership entry from that leader.
-   */
-  private static void change(RollingRestart ensemble, String to)
+  private static void restart(RollingRestart ensemble, int id, String build)
+      throws IOException, InterruptedException {
+    ensemble.stop(id, Signal.TERM);
+    ensemble.start(id, build);
+  }
+
+  /** Restarts a server without its data, so that it needs a snapshot and a membership entry. */
+  private static void replace(RollingRestart ensemble, int id, String build)
       throws IOException, InterruptedException {
     ServerProcesses servers = ensemble.servers;
-    int leader = servers.leader();
-    int wiped = RollingRestart.after(leader);
-    int kept = RollingRestart.after(wiped);
-    ensemble.stop(kept, Signal.TERM);
-    ensemble.start(kept, to);
-
-    ensemble.stop(wiped, Signal.TERM);
-    Path data = servers.dataDirectory(wiped);
+    ensemble.stop(id, Signal.TERM);
+    Path data = servers.dataDirectory(id);
     Files.move(data, Files.createTempDirectory(data.getParent(), "lost").resolve("data"));
+    int leader = servers.leader();
     ServerProcesses.await(
         "a shortened log", () -> ensemble.log(leader).contains("old log deleted"));
     int logLength = servers.log(leader).length();
-    ensemble.start(wiped, to);
+    ensemble.start(id, build);
     assertThat(servers.log(leader).substring(logLength))
-        .contains("synchronizes server " + wiped + " by SNAP");
-
-    ensemble.stop(leader, Signal.TERM);
-    ensemble.start(leader, to);
+        .contains("synchronizes server " + id + " by SNAP");
   }
 
   /** Runs the command line, and thus the client, of a distribution. Returns its output. */
