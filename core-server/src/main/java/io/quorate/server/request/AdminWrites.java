@@ -17,6 +17,9 @@ import java.util.List;
 final class AdminWrites {
   private static final String QUOTAS = "/zookeeper/quota/";
 
+  /** More than the text of any quota. */
+  private static final int QUOTA_BYTES_MAX = 256;
+
   private final AuthConfig auth;
 
   AdminWrites(AuthConfig auth) {
@@ -32,7 +35,8 @@ final class AdminWrites {
           && changes(op)
           && !setsMembers(op) // its list is read-only, unless an admin has changed that
           && auth.isConfigured()
-          && !administers(identities, op)) {
+          && !administers(identities, op)
+ && !setsQuotaAsOperator(identities, op)) {
         return i;
       }
     }
@@ -47,15 +51,16 @@ final class AdminWrites {
   }
 
   private boolean administers(List<Identity> identities, WriteOp op) {
-    boolean setsQuota = op.path().startsWith(QUOTAS);
-    if (identities.contains(Authenticator.SUPER)) {
-      return TreeLimits.isSystem(op.path()) || op instanceof WriteOp.SetAcl;
-    }
-    if (identities.contains(Caller.OPERATOR)) {
-      return setsQuota;
-    }
-    return (setsMembers(op) || (setsQuota && !auth.isConfigured()))
-        && auth.trustsLocally(identities);
+    return identities.contains(Authenticator.SUPER)
+        ? TreeLimits.isSystem(op.path()) || op instanceof WriteOp.SetAcl
+        : setsMembers(op) && auth.trustsLocally(identities);
+  }
+
+  private static boolean setsQuotaAsOperator(List<Identity> identities, WriteOp op) {
+    byte[] data = op.data();
+    return identities.contains(Caller.OPERATOR)
+        && op.path().startsWith(QUOTAS)
+        && (data == null || data.length <= QUOTA_BYTES_MAX);
   }
 
   private static boolean changes(WriteOp op) {

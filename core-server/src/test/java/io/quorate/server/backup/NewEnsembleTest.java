@@ -1,5 +1,6 @@
 package io.quorate.server.backup;
 
+import io.quorate.server.statemachine.StateMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,6 +21,15 @@ class NewEnsembleTest {
     long first = epoch(500, Zxid.NONE, SAVED.plusSeconds(600));
     assertThat(first).isGreaterThan(500 + 100_000_000);
     assertThat(epoch(3, Zxid.NONE, SAVED.plusSeconds(660))).isGreaterThan(first + 59);
+  }
+
+  @Test
+  void stateOfThePreviousRelease_beginsWithTheNewestRules() {
+    StateMachine state = new StateMachine();
+
+    NewEnsemble.begin(state, 7);
+
+    assertThat(state.version()).isEqualTo(StateMachine.VERSION);
   }
 
   @Test

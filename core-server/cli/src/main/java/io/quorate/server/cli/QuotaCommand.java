@@ -43,7 +43,7 @@ final class QuotaCommand {
       name = "ls",
       description = {
         "Prints limits and usage of one subtree or of all subtrees with limits.",
-        "- means no limit. The exit code is 1 if PATH has no limits."
+        "- means no limit, or a usage that you may not read. The exit code is 1 if PATH has no limits."
       })
   void ls(
       @Parameters(paramLabel = "PATH", arity = "0..1", description = "Default: all")
@@ -128,7 +128,7 @@ final class QuotaCommand {
               limit("--bytes", bytes, before.bytes()),
               limit("--count-hard", countHard, before.countHard()),
               limit("--bytes-hard", bytesHard, before.bytesHard()));
-      if (client.exists(resolve(path)).isEmpty()) {
+      if (!exists(client, resolve(path))) {
         throw missing(client, path);
       }
       try {
@@ -214,13 +214,22 @@ final class QuotaCommand {
   static QuotaLimits read(QuorateClient client, String znode) throws InterruptedException {
     try {
       return QuotaLimits.parse(client.get(znode).data());
-    } catch (NoNodeException e) {
+    } catch (NoNodeException | NoAuthException e) { // the usage needs READ on the subtree
       return QuotaLimits.parse(null);
     }
   }
 
+  /** An operator can limit a subtree that it cannot read. */
+  private static boolean exists(QuorateClient client, String path) throws InterruptedException {
+    try {
+      return client.exists(path).isPresent();
+    } catch (NoAuthException e) {
+      return true;
+    }
+  }
+
   private CommandFailure missing(QuorateClient client, String path) throws InterruptedException {
-    boolean exists = client.exists(resolve(path)).isPresent();
+    boolean exists = exists(client, resolve(path));
     return new CommandFailure(
         ExitCodes.FAILED, "znode " + path + (exists ? " has no quota" : " does not exist"));
   }

@@ -98,7 +98,7 @@ class TenantTest {
   @BeforeAll
   void start(@TempDir Path directory) throws IOException {
     List<String> users =
-        Stream.of("admin", "ann", "bob", "reader")
+        Stream.of("admin", "operator", "ann", "bob", "reader")
             .map(name -> Users.tokenLine(name, name))
             .toList();
     ensemble =
@@ -107,6 +107,7 @@ class TenantTest {
             .setting("auth.users.file", Files.write(directory.resolve("users"), users).toString())
             .setting("auth.required", "on")
             .setting("auth.admins", "user:admin")
+            .setting("auth.operators", "user:operator")
             .start();
     admin = client("admin", "/");
   }
@@ -271,6 +272,9 @@ class TenantTest {
     assertThat(run("admin", "tenant list").out())
         .containsPattern("billing +2 +3 +5 +1024 +user:ann");
     assertThat(run("admin", "tenant list --json").out()).contains("\"owners\":[\"user:ann\"]");
+
+    assertThat(run("operator", "quota set /billing --count-hard 4").exitCode()).isZero();
+    assertThat(run("operator", "quota ls").out()).containsPattern("4 +- +1024 +- +- +/billing");
 
     assertThat(run("admin", "tenant remove billing").err()).contains("Use --recursive");
     assertThat(run("admin", "tenant remove billing --recursive").exitCode()).isZero();
