@@ -196,8 +196,9 @@ public abstract class QuorateClient implements AutoCloseable {
    * Sets or renews the expiry of a znode. The ensemble deletes the znode after this time, as soon
    * as it has no children.
    *
-   * <p>The clock of the leader measures the time. Needs the permission WRITE, and for a new or earlier expiry also DELETE on the parent. The version stays the
-   * same, and no watch reports the new expiry.
+   * <p>The clock of the leader measures the time. Needs the permission WRITE, and for a new or
+   * earlier expiry also DELETE on the parent. The version stays the same, and no watch reports the
+   * new expiry.
    *
    * @param after 1 ms to 2^40 - 1 ms, in whole milliseconds
    */

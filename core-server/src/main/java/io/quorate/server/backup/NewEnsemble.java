@@ -98,7 +98,8 @@ public final class NewEnsemble {
           state.logTimeMillis(),
           new Command.ExpireSession(session.id(), session.attachZxid()));
     }
-    if (state.version() < StateMachine.VERSION) { // no client of the new ensemble sees the old rules
+    if (state.version()
+        < StateMachine.VERSION) { // no client of the new ensemble sees the old rules
       state.apply(++zxid, state.logTimeMillis(), new Command.RaiseVersion(StateMachine.VERSION));
     }
   }

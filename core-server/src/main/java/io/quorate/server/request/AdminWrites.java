@@ -36,7 +36,7 @@ final class AdminWrites {
           && !setsMembers(op) // its list is read-only, unless an admin has changed that
           && auth.isConfigured()
           && !administers(identities, op)
- && !setsQuotaAsOperator(identities, op)) {
+          && !setsQuotaAsOperator(identities, op)) {
         return i;
       }
     }

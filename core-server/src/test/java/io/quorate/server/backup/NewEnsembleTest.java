@@ -1,10 +1,10 @@
 package io.quorate.server.backup;
 
-import io.quorate.server.statemachine.StateMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.data.Zxid;
+import io.quorate.server.statemachine.StateMachine;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 

@@ -179,7 +179,8 @@ class TenantRulesTest {
     addTenant(open("admin"), "countHardLimit=10");
     assertThat(write(open("operator"), TestClient.set(LIMITS, "countHardLimit=9"))).isNull();
     assertThat(write(open("operator"), create("/zookeeper/x", ""))).isEqualTo(ErrorCode.NO_AUTH);
-    assertThat(write(open("operator"), create(QUOTA + "/x", "x".repeat(1_000)))).isEqualTo(ErrorCode.NO_AUTH);
+    assertThat(write(open("operator"), create(QUOTA + "/x", "x".repeat(1_000))))
+        .isEqualTo(ErrorCode.NO_AUTH);
 
     ensemble = new TestEnsemble(1);
     assertThat(write(open("ann"), create(QUOTA, ""), create(LIMITS, "count=5"))).isNull();

@@ -43,7 +43,8 @@ final class QuotaCommand {
       name = "ls",
       description = {
         "Prints limits and usage of one subtree or of all subtrees with limits.",
-        "- means no limit, or a usage that you may not read. The exit code is 1 if PATH has no limits."
+        "- means no limit, or a usage that you may not read. The exit code is 1 if PATH has no"
+            + " limits."
       })
   void ls(
       @Parameters(paramLabel = "PATH", arity = "0..1", description = "Default: all")

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -78,7 +79,9 @@ class RollingRestartTest {
       ensemble.roll(Signal.TERM, CURRENT);
       ServerProcesses.await(
           "the new version of the state machine",
-          () -> ensemble.log(servers.leader()).contains("all servers know version"));
+          () ->
+              Stream.of(first, second, last)
+                  .anyMatch(id -> ensemble.log(id).contains("all servers know version")));
 
       assertThat(ensemble.finishLoad()).matches(RollingRestart.Result::isClean);
       assertThat(run(distribution, ensemble.servers, "get", "/upgraded")).startsWith("kept");

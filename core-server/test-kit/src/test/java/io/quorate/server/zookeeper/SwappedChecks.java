@@ -24,10 +24,11 @@ enum SwappedChecks {
       """),
   LIST_AFTER_PARENT(
       """
-          List<Acl> acl = aclToStore(context, op.acl());
+          List<Acl> own = op.inheritsAcl() ? null : aclToStore(context, op.acl());
       """,
       """
           String parent = slash == 0 ? ZnodePath.ROOT : given.substring(0, slash);
+          unless(!isCallersAlready(context, op), ErrorCode.NODE_EXISTS);
           FoundZnode parentFound = context.require(parent, op);
       """);
 
