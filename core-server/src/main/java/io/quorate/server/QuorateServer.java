@@ -30,6 +30,7 @@ import io.quorate.server.storage.file.RealDisk;
 import io.quorate.server.storage.file.StorageOptions;
 import io.quorate.server.transport.EventLoops;
 import io.quorate.server.transport.client.ClientListener;
+import io.quorate.server.transport.client.Monitors;
 import io.quorate.server.transport.client.PortMeters;
 import io.quorate.server.transport.client.ServerInfo;
 import io.quorate.server.transport.peer.NettyPeerTransport;
@@ -76,6 +77,7 @@ public final class QuorateServer implements AutoCloseable {
   private final LogArchive archive;
   private final Security security;
   private final @Nullable AdminServer admin;
+  private final @Nullable AdminServer metricsPort;
   private volatile @Nullable WebConsole console;
 
   /** The sockets of a server, all bound. */
@@ -92,7 +94,11 @@ public final class QuorateServer implements AutoCloseable {
    * @param opened closed in reverse order
    */
   private record Running(
-      Sockets sockets, NodeRunner node, PeerInquiries inquiries, List<AutoCloseable> opened) {
+      Sockets sockets,
+      NodeRunner node,
+      PeerInquiries inquiries,
+      Monitors monitors,
+      List<AutoCloseable> opened) {
     void close() {
       closeReversed(opened);
     }
@@ -122,6 +128,7 @@ public final class QuorateServer implements AutoCloseable {
       if (admin != null) {
         lasting.add(admin);
       }
+      metricsPort = config.zooKeeper().metricsPort() < 0 ? null : bindMetricsPort(lasting);
       synchronized (lifecycle) {
         running = open(this.config, null);
       }
@@ -132,8 +139,12 @@ public final class QuorateServer implements AutoCloseable {
       }
     }
     security.reportProblemsTo(problems -> post(node -> node.setFileProblems(problems)));
+    LiveBackups backups = new LiveBackups(() -> running.node(), recorder);
     if (admin != null) {
-      admin.start(pages(), new LiveBackups(() -> running.node(), recorder));
+      admin.start(pages().behind(path -> running.monitors().atAdminPort(path)), backups);
+    }
+    if (metricsPort != null) {
+      metricsPort.start(pages().behind(path -> running.monitors().atMetricsPort(path)), backups);
     }
     LOG.info(
         "started; server={} version={} clients={} peers={} admin={} data={} servers={}",
@@ -203,6 +214,18 @@ public final class QuorateServer implements AutoCloseable {
     }
   }
 
+  private AdminServer bindMetricsPort(List<AutoCloseable> opened) {
+    AdminServer server =
+        new AdminServer(
+            AdminServer.Options.of(
+                config.zooKeeper().metricsBind(), config.zooKeeper().metricsPort()),
+            security,
+            "quorate-" + config.serverId() + "-metrics");
+    opened.add(server);
+    server.bind("metrics port", " (zookeeper.metrics.port; in a zoo.cfg metricsProvider.httpPort)");
+    return server;
+  }
+
   private AdminPages pages() {
     Supplier<String> scrape =
         options.meters() instanceof PrometheusMeterRegistry prometheus ? prometheus::scrape : null;
@@ -250,15 +273,19 @@ public final class QuorateServer implements AutoCloseable {
               StatusRelay.responder(
                   () -> node.status().toMessage(0, options.clock()), this::answerPeer));
       sockets.peers().start(inquiries);
-      sockets
-          .clients()
-          .start(
-              node, new StatusRelay(inquiries), options.protocol().apply(info), options.faults());
+      Monitors monitors =
+          sockets
+              .clients()
+              .start(
+                  node,
+                  new StatusRelay(inquiries),
+                  options.protocol().apply(info),
+                  options.faults());
       if (at.storage().diskReserveBytes() > 0) {
         patient.waitForRoom(node::waitsForRoom);
       }
       started = true;
-      return new Running(sockets, node, inquiries, opened);
+      return new Running(sockets, node, inquiries, monitors, opened);
     } finally {
       if (!started) {
         closeReversed(opened);
@@ -292,7 +319,8 @@ public final class QuorateServer implements AutoCloseable {
         atSamePort(sockets),
         release(),
         () -> RealDisk.logBytes(config.dataDir()),
-        () -> RealDisk.snapshotBytes(config.dataDir()));
+        () -> RealDisk.snapshotBytes(config.dataDir()),
+        options.meters());
   }
 
   /** Returns the version of this program; "unreleased" if it does not run from a jar. */
@@ -511,6 +539,9 @@ public final class QuorateServer implements AutoCloseable {
         closed = true;
         if (admin != null) {
           admin.close();
+        }
+        if (metricsPort != null) {
+          metricsPort.close();
         }
         if (console != null) {
           console.close();

@@ -14,6 +14,7 @@ import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
@@ -53,6 +54,9 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private final Security security;
   private boolean answered;
 
+  /** The requested page, if it belongs to another system. */
+  private @Nullable MonitorPage monitorPage;
+
   AdminHandler(
       AdminPages pages, BackupPage backups, @Nullable WebConsole console, Security security) {
     this.console = console;
@@ -73,14 +77,21 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       answer(context, new Page(code, AdminPages.TEXT, "expected an HTTP request\n"));
       return;
     }
-    if (security.adminTls().mode() == Need.REQUIRED && !TlsHandshake.isUsedBy(context.channel())) {
+    String path = request.uri().split("\\?", 2)[0];
+    monitorPage = pages.monitorPage(path);
+    boolean acceptsPlainText = monitorPage != null && monitorPage.acceptsPlainText();
+    if (security.adminTls().mode() == Need.REQUIRED
+        && !acceptsPlainText
+        && !TlsHandshake.isUsedBy(context.channel())) {
       answer(context, new Page(400, AdminPages.TEXT, "this port requires TLS: use https://\n"));
       return;
     }
-    String path = request.uri().split("\\?", 2)[0];
+
     String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION);
     HttpMethod method = request.method();
-    if (console != null && (path.equals("/") || path.startsWith("/console/"))) {
+    if (monitorPage == null
+        && console != null
+        && (path.equals("/") || path.startsWith("/console/"))) {
       askConsole(context, console, request, authorization);
     } else if (method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD)) {
       authorize(context, path, authorization);
@@ -134,9 +145,8 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private void authorize(
       ChannelHandlerContext context, String path, @Nullable String authorization) {
     List<Identity> identities = Remote.identities(context.channel());
-    UserRole role = AdminPages.roleFor(path);
     boolean certified = !Remote.certified(context.channel()).isEmpty();
-    if (has(role, identities) || (authorization == null && certified)) {
+    if (admits(path, identities) || (authorization == null && certified)) {
       serve(context, path, identities);
       return;
     }
@@ -171,13 +181,15 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   }
 
   private void serve(ChannelHandlerContext context, String path, List<Identity> identities) {
-    UserRole role = AdminPages.roleFor(path);
+    UserRole role = monitorPage == null ? AdminPages.roleFor(path) : monitorPage.role();
     boolean isBackup = path.equals(BackupPage.PATH);
-    if (!has(role, identities)) {
+    if (!admits(path, identities)) {
       if (isBackup) {
         backups.denied(identities);
       }
       answer(context, forbidden(role, identities));
+    } else if (monitorPage != null) {
+      monitorPage.send(context.channel());
     } else if (isBackup) {
       backups.send(context.channel(), identities);
     } else {
@@ -185,8 +197,10 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
   }
 
-  private boolean has(UserRole role, List<Identity> identities) {
-    return security.config().auth().roleOf(identities).includes(role);
+  private boolean admits(String path, List<Identity> identities) {
+    return monitorPage != null
+        ? monitorPage.admits(identities)
+        : security.config().auth().roleOf(identities).includes(AdminPages.roleFor(path));
   }
 
   private static byte[] decodeBase64(String text) {
@@ -220,6 +234,16 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     answer(context.channel(), page);
   }
 
+  static void setHeaders(HttpResponse response, String contentType) {
+    response
+        .headers()
+        .set(HttpHeaderNames.CONTENT_TYPE, contentType)
+        .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
+        .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, CONTENT_SECURITY_POLICY)
+        .set("x-content-type-options", "nosniff")
+        .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+  }
+
   /** Sends a page and closes the connection. Any thread. */
   static void answer(Channel channel, Page page) {
     byte[] body = page.body();
@@ -228,14 +252,8 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             HttpVersion.HTTP_1_1,
             HttpResponseStatus.valueOf(page.httpStatus()),
             Unpooled.wrappedBuffer(body));
-    response
-        .headers()
-        .set(HttpHeaderNames.CONTENT_TYPE, page.contentType())
-        .setInt(HttpHeaderNames.CONTENT_LENGTH, body.length)
-        .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
-        .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, CONTENT_SECURITY_POLICY)
-        .set("x-content-type-options", "nosniff")
-        .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+    setHeaders(response, page.contentType());
+    response.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, body.length);
     if (page.httpStatus() == HttpResponseStatus.METHOD_NOT_ALLOWED.code()) {
       response.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD");
     }

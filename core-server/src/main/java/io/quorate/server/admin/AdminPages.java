@@ -3,17 +3,18 @@ package io.quorate.server.admin;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.UserRole;
 import io.quorate.server.status.NodeStatus;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The pages {@code /live}, {@code /ready}, {@code /metrics} and {@code /status}. Thread-safe. */
 public final class AdminPages {
-  static final String TEXT = "text/plain; charset=utf-8";
-  static final String JSON = "application/json";
+  public static final String TEXT = "text/plain; charset=utf-8";
+  public static final String JSON = "application/json";
 
   /** Text format of Prometheus. */
-  static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
+  public static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
 
   private static final int OK = 200;
   private static final int NOT_FOUND = 404;
@@ -23,6 +24,7 @@ public final class AdminPages {
   private final LongSupplier logBusyNanos;
   private final NodeClock clock;
   private final @Nullable Supplier<String> metrics;
+  private final Function<String, @Nullable MonitorPage> monitors;
 
   /**
    * @param status newest status of the node; must not wait for the node
@@ -34,10 +36,33 @@ public final class AdminPages {
       LongSupplier logBusyNanos,
       NodeClock clock,
       @Nullable Supplier<String> metrics) {
+    this(status, logBusyNanos, clock, metrics, path -> null);
+  }
+
+  private AdminPages(
+      Supplier<NodeStatus> status,
+      LongSupplier logBusyNanos,
+      NodeClock clock,
+      @Nullable Supplier<String> metrics,
+      Function<String, @Nullable MonitorPage> monitors) {
+    this.monitors = monitors;
     this.status = status;
     this.logBusyNanos = logBusyNanos;
     this.clock = clock;
     this.metrics = metrics;
+  }
+
+  /**
+   * Returns these pages behind those of another system.
+   *
+   * @param others returns the page for a path; null leaves the path to this server's own pages
+   */
+  public AdminPages behind(Function<String, @Nullable MonitorPage> others) {
+    return new AdminPages(status, logBusyNanos, clock, metrics, others);
+  }
+
+  @Nullable MonitorPage monitorPage(String path) {
+    return monitors.apply(path);
   }
 
   /** Returns the role that a path needs. A new page is protected unless this method opens it. */

@@ -86,6 +86,11 @@ public final class AdminServer implements AutoCloseable {
    * @throws UncheckedIOException if the port cannot be opened; the message contains the port
    */
   public void bind() {
+    bind("admin port", " (admin.port = off does without; in a zoo.cfg admin.enableServer=false)");
+  }
+
+  /** Opens the port like {@link #bind()}, with another name and advice in the message. */
+  public void bind(String name, String advice) {
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(loops.group())
@@ -98,13 +103,7 @@ public final class AdminServer implements AutoCloseable {
                     accept(channel);
                   }
                 });
-    listener =
-        ListeningPort.open(
-            bootstrap,
-            "admin port",
-            options.bind(),
-            options.port(),
-            " (admin.port = off does without; in a zoo.cfg admin.enableServer=false)");
+    listener = ListeningPort.open(bootstrap, name, options.bind(), options.port(), advice);
   }
 
   /** Where the port listens. Illegal before {@link #bind}. */

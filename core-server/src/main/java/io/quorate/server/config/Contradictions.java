@@ -220,6 +220,29 @@ final class Contradictions {
         "admin.port",
         "client.port",
         "peer.port");
+    ZooKeeperConfig zooKeeper = config.zooKeeper();
+    int metrics = zooKeeper.metricsPort();
+    refuse(
+        metrics > 0 && (metrics == client || metrics == peer || metrics == admin),
+        "another port than client.port, peer.port and admin.port",
+        "zookeeper.metrics.port",
+        "client.port",
+        "peer.port",
+        "admin.port");
+    refuse(
+        metrics >= 0
+            && !HostPort.isLoopback(zooKeeper.metricsBind())
+            && config.tls().adminMode() != Need.REQUIRED
+            && !config.tls().insecure(),
+        "loopback, unless admin.tls is required (set tls.certificate) or insecure = yes",
+        "zookeeper.metrics.bind",
+        "admin.tls",
+        "insecure");
+    String path = zooKeeper.commandsPath();
+    refuse(
+        path != null && (!path.matches("/[\\w./~-]+") || path.endsWith("/")),
+        "a path such as /commands",
+        "zookeeper.commands.path");
   }
 
   private void findInTimes() {

@@ -16,6 +16,27 @@ public record ZooKeeperConfig(
                     + " insecure = yes.")
         Set<FourLetterWord> words,
     @Setting(
+            name = "zookeeper.commands.path",
+            doc =
+                "Path at which the admin port serves the commands of ZooKeeper's AdminServer, such"
+                    + " as /commands. They need the same role as the four-letter words, but"
+                    + " zookeeper.words does not limit them.")
+        @Nullable String commandsPath,
+    @Setting(
+            name = "zookeeper.metrics.bind",
+            value = "127.0.0.1",
+            doc = "Address of zookeeper.metrics.port.")
+        String metricsBind,
+    @Setting(
+            name = "zookeeper.metrics.port",
+            value = "off",
+            min = "off",
+            max = "65535",
+            doc =
+                "Port that serves /metrics with ZooKeeper's names. It follows admin.tls and needs"
+                    + " the role viewer, unless insecure = yes.")
+        int metricsPort,
+    @Setting(
             name = "zookeeper.read.only",
             value = "off",
             doc =

@@ -40,6 +40,7 @@ public final class NodeMeters implements NodeObserver {
   private final Timer turn;
   private final Timer turnCpu;
   private final Timer apply;
+  private final Timer election;
   private final DistributionSummary turnEvents;
   private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
 
@@ -67,6 +68,12 @@ public final class NodeMeters implements NodeObserver {
   /** Whether this server is a candidate in an election that has no result yet. */
   private boolean candidate;
 
+  /** Whether this server serves with a leader. */
+  private volatile boolean hasLeader;
+
+  /** When {@link #hasLeader} has changed. */
+  private volatile long leaderChangedNanos;
+
   private int lastLeader = Member.NOBODY;
   private ReplicaStatus.Role lastRole = ReplicaStatus.Role.UNFOUNDED;
 
@@ -93,6 +100,15 @@ public final class NodeMeters implements NodeObserver {
         meters.summary(
             "quorate.server.turn.events",
             "Calls of the node in a turn: messages, completed storage work and ticks.");
+    leaderChangedNanos = clock.monotonicNanos();
+    election =
+        meters.timer(
+            "quorate.server.election",
+            "Time from the start, or from the loss of a leader, until this server had a leader.");
+    meters.time(
+        "quorate.server.leader.age",
+        "Time since this server found its leader or began to lead; 0 without a leader.",
+        () -> hasLeader ? clock.monotonicNanos() - leaderChangedNanos : 0);
     roleChanges = meters.counter("quorate.server.role.changes", "Changes of role, epoch or phase.");
     leaderChanges =
         meters.counter(
@@ -321,6 +337,14 @@ public final class NodeMeters implements NodeObserver {
   @Override
   public void roleChanged(ReplicaStatus now, String cause) {
     roleChanges.increment();
+    if (now.serving() != hasLeader) {
+      long nanos = clock.monotonicNanos();
+      if (now.serving()) {
+        election.record(nanos - leaderChangedNanos, TimeUnit.NANOSECONDS);
+      }
+      leaderChangedNanos = nanos;
+      hasLeader = now.serving();
+    }
     if (now.leaderId() != Member.NOBODY && now.leaderId() != lastLeader) {
       lastLeader = now.leaderId();
       leaderChanges.increment();

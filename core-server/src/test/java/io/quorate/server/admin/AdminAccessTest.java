@@ -12,6 +12,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.quorate.data.Identity;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.node.RealClock;
@@ -27,6 +28,7 @@ import java.net.SocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +45,21 @@ class AdminAccessTest {
   @AfterEach
   void close() {
     loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+  }
+
+  /** Returns a page of another system that admits one identity. */
+  private static MonitorPage pageOf(String identity) {
+    return new MonitorPage() {
+      @Override
+      public boolean admits(List<Identity> client) {
+        return client.stream().anyMatch(each -> each.toString().equals(identity));
+      }
+
+      @Override
+      public void send(Channel channel) {
+        AdminHandler.answer(channel, new Page(200, AdminPages.TEXT, ""));
+      }
+    };
   }
 
   private String get(String path, String header) throws IOException {
@@ -67,10 +84,12 @@ class AdminAccessTest {
     NodeClock clock = new RealClock();
     AdminPages pages =
         new AdminPages(
-            () -> Pictures.serving().at(clock.monotonicNanos()).build(),
-            () -> 0,
-            clock,
-            () -> "a_total 1.0\n");
+                () -> Pictures.serving().at(clock.monotonicNanos()).build(),
+                () -> 0,
+                clock,
+                () -> "a_total 1.0\n")
+            .behind(
+                Map.of("/other", pageOf("user:prometheus"), "/probe", pageOf("ip:10.0.0.7"))::get);
     BackupPage backups = new BackupPage(new FixedBackups(), new PendingConnections(1, any -> {}));
     ChannelFactory<Channel> remote =
         () -> {
@@ -116,6 +135,11 @@ class AdminAccessTest {
     "/status, Authorization: Basic YW5uOnNlY3JldA==, 200", // ann:secret
     "/status, Authorization: Basic YW5uOg==, 401",
     "/status, Authorization: Basic !, 401",
+    "/probe, Host: x, 200",
+    "/other, Host: x, 401",
+    "/other, X-Forwarded-For: 127.0.0.1, 401",
+    "/other, Authorization: Bearer no-role, 403",
+    "/other, Authorization: Bearer right, 200",
     "/backup, Host: x, 401",
     "/backup, Authorization: Bearer right, 403",
     "/backup?x, Authorization: Bearer right, 403",

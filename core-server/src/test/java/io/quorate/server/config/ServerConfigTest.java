@@ -75,6 +75,9 @@ class ServerConfigTest {
         sweep.containers.unused = 1h
         sweep.batch.max = 10
         zookeeper.words = mntr, ruok
+        zookeeper.commands.path = /commands
+        zookeeper.metrics.bind = 10.0.0.3
+        zookeeper.metrics.port = 7000
         zookeeper.read.only = on
         zookeeper.enforce.quota = off
         zookeeper.client.addresses = 1@n1:2181, 2@n2:2181, 3@n3:2181

@@ -1,5 +1,6 @@
 package io.quorate.server.cli;
 
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
@@ -26,11 +27,15 @@ import io.quorate.server.zookeeper.config.ZooCfg;
 import io.quorate.server.zookeeper.migration.ZooKeeperData;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -176,9 +181,26 @@ final class ServerCommand implements Callable<Integer> {
     new ProcessorMetrics().bindTo(registry);
     new UptimeMetrics().bindTo(registry);
     new FileDescriptorMetrics().bindTo(registry);
+    Gauge.builder("process.resident.memory", ServerCommand::residentBytes)
+        .description("Memory of this process that is not swapped out; NaN except on Linux.")
+        .baseUnit("bytes")
+        .register(registry);
     JvmGcMetrics garbage = new JvmGcMetrics(); // listens until the process ends
     garbage.bindTo(registry);
     return registry;
+  }
+
+  private static double residentBytes() {
+    try (Stream<String> lines =
+        Files.lines(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1)) {
+      return lines
+          .filter(line -> line.startsWith("VmRSS:"))
+          .mapToDouble(line -> 1024.0 * Long.parseLong(line.replaceAll("\\D", "")))
+          .findFirst()
+          .orElse(Double.NaN);
+    } catch (IOException | UncheckedIOException e) {
+      return Double.NaN;
+    }
   }
 
   private QuorateServer start(ServerConfig settings) {

@@ -72,6 +72,7 @@ class SuccessionTest {
               dataDir=%s
               clientPort=%d
               clientPortAddress=127.0.0.1
+              admin.serverAddress=127.0.0.1
               server.1=%s:%d:3888
               server.2=%s:%d:3888
               server.1000=%s:%d:3888
@@ -202,6 +203,7 @@ class SuccessionTest {
             dataDir=%s
             clientPort=%d
             clientPortAddress=127.0.0.1
+            admin.serverAddress=127.0.0.1
             """
                 .formatted(dataDir, ports.get(id + 5)));
     for (int i = 0; i < 3; i++) {

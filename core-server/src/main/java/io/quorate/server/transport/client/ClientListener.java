@@ -112,15 +112,16 @@ public final class ClientListener implements AutoCloseable {
    * @param inbox the node
    * @param other serves the connections that are not native
    * @param faults told when a connection cannot continue because of an error of the JVM
+   * @return the HTTP pages of the other protocol
    */
-  public void start(
+  public Monitors start(
       ClientInbox inbox, MemberStatuses members, ClientProtocol other, FaultHandler faults) {
     Invariant.check(!listeners.isEmpty(), "bind() comes before start()");
     security.follow(other.files());
-    detector =
-        new ProtocolDetector(
-            new ClientPort(inbox, security, meters, faults).relaying(members), other);
+    ClientPort port = new ClientPort(inbox, security, meters, faults).relaying(members);
+    detector = new ProtocolDetector(port, other);
     listeners.forEach(listener -> listener.config().setAutoRead(true));
+    return other.monitors(port, listeners.get(0).eventLoop());
   }
 
   private void accept(SocketChannel channel, Need tls) {

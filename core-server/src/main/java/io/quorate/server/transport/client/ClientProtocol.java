@@ -2,6 +2,7 @@ package io.quorate.server.transport.client;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.EventLoop;
 import io.quorate.tls.Reloadable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,5 +20,14 @@ public interface ClientProtocol {
   /** Returns the files with which this protocol verifies logins, for the server to reload. */
   default List<Reloadable<?>> files() {
     return List.of();
+  }
+
+  /**
+   * Creates the pages for the monitors of this system.
+   *
+   * @param loop the event loop of the port, on which the node can be asked
+   */
+  default Monitors monitors(ClientPort port, EventLoop loop) {
+    return Monitors.NONE;
   }
 }

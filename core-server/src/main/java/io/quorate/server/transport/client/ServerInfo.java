@@ -1,5 +1,6 @@
 package io.quorate.server.transport.client;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.server.config.ServerConfig;
 import java.util.function.LongSupplier;
 
@@ -10,6 +11,11 @@ import java.util.function.LongSupplier;
  * @param release version of this program
  * @param logBytes size of the log; reads the disk, so it must not be called on the event loop
  * @param snapshotBytes size of the snapshots; reads the disk as well
+ * @param meters contains the meters of this server, with its id as the tag {@code server}
  */
 public record ServerInfo(
-    ServerConfig config, String release, LongSupplier logBytes, LongSupplier snapshotBytes) {}
+    ServerConfig config,
+    String release,
+    LongSupplier logBytes,
+    LongSupplier snapshotBytes,
+    MeterRegistry meters) {}

@@ -2,13 +2,16 @@ package io.quorate.server.zookeeper;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.EventLoop;
 import io.quorate.server.config.ZooKeeperConfig;
 import io.quorate.server.transport.client.Admission;
 import io.quorate.server.transport.client.ClientPort;
 import io.quorate.server.transport.client.ClientProtocol;
+import io.quorate.server.transport.client.Monitors;
 import io.quorate.server.transport.client.ServerInfo;
 import io.quorate.server.zookeeper.fourletter.Answers;
 import io.quorate.server.zookeeper.fourletter.FourLetterConnection;
+import io.quorate.server.zookeeper.fourletter.HttpMonitors;
 import io.quorate.tls.Reloadable;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves ZooKeeper's clients and the tools that ask with four-letter words. */
 public final class ZooKeeperProtocol implements ClientProtocol {
+  private final ServerInfo info;
   private final Answers answers;
 
   /** Null without SASL. */
@@ -28,7 +32,13 @@ public final class ZooKeeperProtocol implements ClientProtocol {
     ZooKeeperConfig config = info.config().zooKeeper();
     Path file = config.jaas();
     jaas = file == null ? null : Jaas.follow(file, config);
+    this.info = info;
     answers = new Answers(info);
+  }
+
+  @Override
+  public Monitors monitors(ClientPort port, EventLoop loop) {
+    return new HttpMonitors(info, answers, port, loop);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.quorate.server.fuzz;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.server.codec.CommandTarget;
 import io.quorate.server.codec.NativeMessageTarget;
 import io.quorate.server.codec.PeerMessageTarget;
@@ -25,7 +26,12 @@ final class FuzzTargets {
 
   private static ClientProtocol zooKeeper() {
     return new ZooKeeperProtocol(
-        new ServerInfo(ServerConfig.of("zookeeper.words", "*"), "test", () -> 0, () -> 0));
+        new ServerInfo(
+            ServerConfig.of("zookeeper.words", "*"),
+            "test",
+            () -> 0,
+            () -> 0,
+            new SimpleMeterRegistry()));
   }
 
   static List<FuzzTarget> all() {

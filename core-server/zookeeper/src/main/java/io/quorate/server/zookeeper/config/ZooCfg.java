@@ -27,6 +27,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
@@ -201,7 +202,12 @@ public final class ZooCfg {
             ? null
             : new DynamicConfigFile(Path.of(dynamic), config.serverId(), former.servers());
     return new Translated(
-        config, notes, dataDir, dataLogDir, given.containsKey("admin.port"), dynamicFile);
+        config,
+        notes,
+        dataDir,
+        dataLogDir,
+        take("admin.serverPort") != null || cfg.get(OURS + "admin.port") != null,
+        dynamicFile);
   }
 
   // --- finding and giving ------------------------------------------------------------------------
@@ -441,12 +447,36 @@ public final class ZooCfg {
       wrong("clientPort", "a port for clients, here or in the line of this server", "none");
     }
     give("client.bind", host == null ? ALL_ADDRESSES : host, "clientPortAddress");
+    readAdminServer();
+    readMetricsProvider();
+  }
+
+  /** Probes come from other machines, and many of them rely on ZooKeeper's defaults. */
+  private void readAdminServer() {
+    giveOr("admin.serverPort", "admin.port", "8080");
     if ("false".equalsIgnoreCase(take("admin.enableServer"))) {
       give("admin.port", "off", "admin.enableServer");
-    } else {
-      map("admin.serverPort", "admin.port", value -> value);
     }
-    map("admin.serverAddress", "admin.bind", value -> value);
+    // A port that only Quorate's setting names keeps Quorate's default address.
+    boolean isOurs = cfg.get(OURS + "admin.port") != null && take("admin.serverPort") == null;
+    giveOr("admin.serverAddress", "admin.bind", isOurs ? LOOPBACK : ALL_ADDRESSES);
+    String path = Objects.requireNonNullElse(take("admin.commandURL"), "/commands");
+    give("zookeeper.commands.path", path.replaceFirst("(?<=.)/$", ""), "admin.commandURL");
+  }
+
+  private void readMetricsProvider() {
+    String provider = take("metricsProvider.className");
+    boolean isPrometheus = provider != null && provider.endsWith(".PrometheusMetricsProvider");
+    if (isPrometheus || (provider == null && take("metricsProvider.httpPort") != null)) {
+      giveOr("metricsProvider.httpPort", "zookeeper.metrics.port", "7000");
+      giveOr("metricsProvider.httpHost", "zookeeper.metrics.bind", ALL_ADDRESSES);
+    } else if (provider != null) {
+      note("metricsProvider.className", "is not used: only PrometheusMetricsProvider opens a port");
+    }
+  }
+
+  private void giveOr(String name, String setting, String otherwise) {
+    give(setting, Objects.requireNonNullElse(take(name), otherwise), name);
   }
 
   /**

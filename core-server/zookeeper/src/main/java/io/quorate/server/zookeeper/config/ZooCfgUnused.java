@@ -156,12 +156,13 @@ final class ZooCfgUnused {
           unused("the metric quorate.server.log.sync shows how slow the disk is", "fsync."),
           // Operations.
           unused(
-              "the admin port serves /live, /ready, /metrics and /status; see docs/security.md",
+              "the admin port serves only commands that read; see"
+                  + " docs/operations/migrate-from-zookeeper.md",
               "admin.",
               "IPAuthenticationProvider.usexforwardedfor"),
+          unused("the metrics of the JVM are always exported", "metricsProvider.exportJvmInfo"),
           unused(
-              "metrics for Prometheus are at /metrics on the admin port; their names differ from"
-                  + " ZooKeeper's",
+              "docs/operations/metrics.md lists the metrics and their settings",
               "metricsProvider.",
               "pathStats."),
           unused("there is no JMX", "jmx."),

@@ -10,6 +10,9 @@ interface Answer {
   /** Connections, sessions or paths per page. A page takes well below a millisecond. */
   int PAGE = 200;
 
+  /** A page with paths ends after about so many characters, because a path can be long. */
+  int PAGE_CHARS = 1 << 14;
+
   /** Appends the next page to the text. Returns whether there is another one. */
   boolean next(ServerView server, StringBuilder text);
 

@@ -11,12 +11,11 @@ public final class Answers {
   /** The initial value in ZooKeeper. It has no effect here. */
   private static final long TRACE_MASK = 306;
 
-  private static final String NOT_SERVING =
-      "This ZooKeeper instance is not currently serving requests\n";
+  static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
 
   private final ServerInfo info;
-  private final ServerTexts texts;
-  private long traceMask = TRACE_MASK;
+  final ServerTexts texts;
+  private volatile long traceMask = TRACE_MASK;
 
   public Answers(ServerInfo info) {
     this.info = info;
@@ -32,6 +31,10 @@ public final class Answers {
   boolean isAllowed(FourLetterWord word) {
     ZooKeeperConfig config = info.config().zooKeeper();
     return config.words().contains(word) || (word == FourLetterWord.ISRO && config.readOnlyMode());
+  }
+
+  long traceMask() {
+    return traceMask;
   }
 
   /** Returns whether {@link #of} may take long, because it needs the disk or the system. */
@@ -50,7 +53,7 @@ public final class Answers {
     return switch (word) {
       case RUOK -> Answer.of("imok");
       case ISRO -> Answer.of((server, text) -> text.append(isro(server)));
-      case ENVI -> Answer.of(SetupTexts.envi(info));
+      case ENVI -> Answer.of("Environment:\n" + SetupTexts.lines(SetupTexts.environment(info)));
       case GTMK -> Answer.of(String.valueOf(traceMask));
       case STMK -> {
         traceMask = argument;
@@ -59,7 +62,7 @@ public final class Answers {
       case CONF ->
           whileServing(
               Answer.inTurn(
-                  Answer.of(SetupTexts.conf(info)),
+                  Answer.of(SetupTexts.lines(SetupTexts.settings(info))),
                   Answer.of((server, text) -> SetupTexts.membership(info, server, text))));
       case DIRS -> whileServing(Answer.of(SetupTexts.dirs(info)));
       case CONS ->
@@ -77,8 +80,8 @@ public final class Answers {
       case DUMP -> whileServing(DumpText.dump());
       case HASH -> whileServing(Answer.of(Answers::hash));
       case WCHS -> whileServing(Answer.of(WatchTexts::summary));
-      case WCHP -> whileServing(Answer.of(WatchTexts::byPath));
-      case WCHC -> whileServing(new WatchTexts.ByConnection());
+      case WCHP -> whileServing(WatchTexts.byPath());
+      case WCHC -> whileServing(WatchTexts.byConnection());
       case CRST ->
           whileServing(
               Answer.of(
@@ -100,7 +103,7 @@ public final class Answers {
   private static Answer whileServing(Answer answer) {
     return (server, text) -> {
       if (server.service() == ServerView.Service.NONE) {
-        text.append(NOT_SERVING);
+        text.append(NOT_SERVING).append('\n');
         return false;
       }
       return answer.next(server, text);

@@ -71,6 +71,11 @@ final class ConnectionTexts implements Answer {
     text.append(")\n");
   }
 
+  static String lastOperation(Traffic traffic) {
+    Class<?> operation = traffic.lastOperation();
+    return operation == null ? "NA" : OPERATIONS.getOrDefault(operation, "NA");
+  }
+
   private static void traffic(ConnectionInfo connection, StringBuilder text) {
     Traffic traffic = connection.traffic();
     text.append(' ').append(connection.remoteAddress()).append("[1](queued=");
@@ -82,9 +87,7 @@ final class ConnectionTexts implements Answer {
     Traffic traffic = connection.traffic();
     Latency latency = new Latency(traffic);
     text.append(",sid=0x").append(Long.toHexString(connection.sessionId()));
-    Class<?> operation = traffic.lastOperation();
-    text.append(",lop=")
-        .append(operation == null ? "NA" : OPERATIONS.getOrDefault(operation, "NA"));
+    text.append(",lop=").append(lastOperation(traffic));
     text.append(",est=").append(connection.sinceMillis());
     text.append(",to=").append(connection.timeoutMillis());
     text.append(",lzxid=0x").append(Long.toHexString(traffic.lastZxid()));

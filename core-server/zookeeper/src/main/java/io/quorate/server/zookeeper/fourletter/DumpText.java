@@ -4,14 +4,13 @@ import io.quorate.data.OpResult;
 import io.quorate.server.request.ServerView;
 import io.quorate.server.session.SessionInfo;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /**
  * Writes the answer to {@code dump}: the sessions of the ensemble, their ephemeral znodes, and the
  * connections of this server.
  */
 final class DumpText {
-  /** Approximate maximum length of a page with several sessions. */
-  private static final int PAGE_CHARS = 1 << 14;
 
   private DumpText() {}
 
@@ -22,13 +21,15 @@ final class DumpText {
                 text.append("SessionTracker dump:\nGlobal Sessions(")
                     .append(server.status().sessions())
                     .append("):\n")),
-        new Sessions(),
+        new Sessions(
+            (session, text) ->
+                text.append("0x%x\t%dms\n".formatted(session.id(), session.timeoutMillis()))),
         Answer.of(
             (server, text) ->
                 text.append("ephemeral nodes dump:\nSessions with Ephemerals (")
                     .append(server.state().ephemeralOwners())
                     .append("):\n")),
-        new Ephemerals(),
+        new Ephemerals(Groups.inLines(":")),
         Answer.of(
             (server, text) ->
                 text.append("Connections dump:\nConnections Sets (1)/(")
@@ -37,26 +38,37 @@ final class DumpText {
         new ConnectionTexts(ConnectionTexts::dump));
   }
 
-  private static final class Sessions implements Answer {
+  /** Lists the sessions of the ensemble. */
+  static final class Sessions implements Answer {
+    private final BiConsumer<SessionInfo, StringBuilder> format;
     private long lastId;
+
+    Sessions(BiConsumer<SessionInfo, StringBuilder> format) {
+      this.format = format;
+    }
 
     @Override
     public boolean next(ServerView server, StringBuilder text) {
       List<SessionInfo> page = server.state().sessionsAfter(lastId, PAGE);
       for (SessionInfo session : page) {
         lastId = session.id();
-        text.append("0x").append(Long.toHexString(lastId));
-        text.append('\t').append(session.timeoutMillis()).append("ms\n");
+        format.accept(session, text);
       }
       return page.size() == PAGE;
     }
   }
 
-  private static final class Ephemerals implements Answer {
+  /** Lists the ephemeral znodes of each session. */
+  static final class Ephemerals implements Answer {
+    private final Groups format;
     private long lastId;
 
     /** The last written path of session {@link #lastId}; empty if the session is complete. */
     private String lastPath = "";
+
+    Ephemerals(Groups format) {
+      this.format = format;
+    }
 
     @Override
     public boolean next(ServerView server, StringBuilder text) {
@@ -68,7 +80,7 @@ final class DumpText {
       for (SessionInfo session : page) {
         lastId = session.id();
         if (!server.state().ephemeralsAfter(lastId, "", 1).paths().isEmpty()) {
-          text.append("0x").append(Long.toHexString(lastId)).append(":\n");
+          format.begin(lastId, text);
           paths(server, text);
           if (!lastPath.isEmpty() || text.length() > PAGE_CHARS) {
             return true;
@@ -81,7 +93,11 @@ final class DumpText {
     private void paths(ServerView server, StringBuilder text) {
       OpResult.Paths page = server.state().ephemeralsAfter(lastId, lastPath, PAGE);
       for (String path : page.paths()) {
-        text.append('\t').append(path).append('\n');
+        format.add(path, text);
+        if (text.length() > PAGE_CHARS) {
+          lastPath = path;
+          return;
+        }
       }
       lastPath = page.more() ? page.paths().get(page.paths().size() - 1) : "";
     }

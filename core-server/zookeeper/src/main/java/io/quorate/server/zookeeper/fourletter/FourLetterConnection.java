@@ -9,7 +9,6 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.quorate.server.config.FourLetterWord;
-import io.quorate.server.request.ServerView;
 import io.quorate.server.security.Remote;
 import io.quorate.server.threads.Threads;
 import io.quorate.server.transport.Unwatched;
@@ -25,13 +24,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection that sends a four-letter word. It creates a page of the answer after the previous
- * one was sent, so a slow client needs the memory of one page. The whole exchange has a deadline.
- * Bytes after the word, such as a line end, are ignored.
+ * A connection that sends a four-letter word. The whole exchange has a deadline. Bytes after the
+ * word, such as a line end, are ignored.
  *
  * <p>A client can close its side after the word, like {@code nc -N}, and still read the answer.
  *
- * <p>Confined to the event loop, except for answers that need the disk.
+ * <p>Confined to the event loop.
  */
 public final class FourLetterConnection extends ByteToMessageDecoder {
   private static final Logger LOG = LoggerFactory.getLogger(FourLetterConnection.class);
@@ -98,70 +96,24 @@ public final class FourLetterConnection extends ByteToMessageDecoder {
     }
     asked = true;
     long argument = hasArgument ? in.getLong(start + WORD_BYTES) : 0;
+    AnswerWriter writer =
+        new AnswerWriter(
+            port,
+            channel.eventLoop(),
+            channel,
+            (page, last) -> channel.writeAndFlush(ByteBufUtil.writeUtf8(channel.alloc(), page)),
+            () -> finish(channel));
     if (!allowed) {
-      send(channel, Answers.notAllowed(word));
+      writer.send(Answers.notAllowed(word));
     } else if (!port.security().config().grants(word.role(), Remote.identities(channel))) {
       String role = word.role().name().toLowerCase(Locale.ROOT);
-      send(
-          channel,
+      writer.send(
           Answer.of(word.text() + " is not executed because it needs the role " + role + ".\n"));
     } else if (Answers.isSlow(word)) {
-      // The event loop must not wait for a disk.
-      elsewhere(channel, word);
+      writer.sendSlow(() -> answers.of(word, argument));
     } else {
-      send(channel, answers.of(word, argument));
+      writer.send(answers.of(word, argument));
     }
-  }
-
-  private void elsewhere(Channel channel, FourLetterWord word) {
-    port.fileReader()
-        .execute(
-            () -> {
-              try {
-                Answer answer = answers.of(word, 0);
-                channel.eventLoop().execute(() -> send(channel, answer));
-              } catch (RuntimeException e) {
-                LOG.warn("client {}: closed, {} failed", channel.remoteAddress(), word.text(), e);
-                Unwatched.close(channel);
-              }
-            });
-  }
-
-  /** Lets the node create the next page, and then writes it. */
-  private void send(Channel channel, Answer answer) {
-    port.inbox()
-        .ask(
-            server -> {
-              if (channel.isActive()) {
-                page(server, channel, answer);
-              }
-            });
-  }
-
-  private void page(ServerView server, Channel channel, Answer answer) {
-    StringBuilder text = new StringBuilder();
-    boolean more;
-    try {
-      more = answer.next(server, text);
-    } catch (RuntimeException e) {
-      // An error closes this connection and must not stop the node.
-      LOG.error("client {}: closed, because answering it failed", channel.remoteAddress(), e);
-      Unwatched.close(channel);
-      return;
-    }
-    ByteBuf page = ByteBufUtil.writeUtf8(channel.alloc(), text);
-    channel
-        .writeAndFlush(page)
-        .addListener(
-            written -> {
-              if (!written.isSuccess()) {
-                Unwatched.close(channel);
-              } else if (more) {
-                Unwatched.later(channel, () -> send(channel, answer));
-              } else {
-                finish(channel);
-              }
-            });
   }
 
   /** Does not close at once: unread input would reset the connection and could lose the answer. */

@@ -25,6 +25,10 @@ record Latency(Traffic traffic) {
 
   /** Returns the mean with up to four decimals. */
   double mean() {
-    return Math.round(traffic.latencyNanos().getAverage() / NANOS_PER_MILLI * DECIMALS) / DECIMALS;
+    return rounded(traffic.latencyNanos().getAverage() / NANOS_PER_MILLI);
+  }
+
+  static double rounded(double millis) {
+    return Math.round(millis * DECIMALS) / DECIMALS;
   }
 }

@@ -4,10 +4,10 @@ import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.request.ServerView;
 import io.quorate.server.request.Traffic;
 import io.quorate.server.transport.client.ServerInfo;
-import java.lang.management.ManagementFactory;
-import java.lang.management.OperatingSystemMXBean;
 import java.util.IntSummaryStatistics;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Writes the answers to {@code srvr} and {@code mntr}. */
 final class ServerTexts {
@@ -15,9 +15,11 @@ final class ServerTexts {
   private static final String ZOOKEEPER_VERSION = "3.9.4";
 
   private final ServerInfo info;
+  final MeterFigures meters;
 
   ServerTexts(ServerInfo info) {
     this.info = info;
+    meters = new MeterFigures(info);
   }
 
   /** Returns the version in the format that monitors parse. */
@@ -60,7 +62,7 @@ final class ServerTexts {
   }
 
   /** Returns the last, the smallest and the largest size; -1 if there was no proposal. */
-  private static List<Integer> proposalSizes(ServerView server) {
+  static List<Integer> proposalSizes(ServerView server) {
     IntSummaryStatistics sizes = server.loggedBytes();
     return sizes.getCount() == 0
         ? List.of(-1, -1, -1)
@@ -68,55 +70,58 @@ final class ServerTexts {
   }
 
   /** Returns the mode. ZooKeeper calls a server without peers standalone, not leader. */
-  private static String mode(ServerView server, ServerMessage.Status status) {
+  static String mode(ServerView server, ServerMessage.Status status) {
     if (server.service() == ServerView.Service.READ_ONLY) {
       return "read-only";
     }
     return status.peers().isEmpty() ? "standalone" : status.role();
   }
 
-  /** Counts the open files first, which can take long with many connections. */
+  /** Reads the meters and counts the open files first, which can take long. */
   Answer mntr() {
-    String files = files();
+    Map<String, Object> measured = meters.forMonitor();
     return Answer.of(
-        (server, text) -> {
-          figuresOfMonitors(server, text);
-          text.append(files);
-        });
+        (server, text) ->
+            monitor(server, measured)
+                .forEach((key, value) -> text.append("zk_" + key + "\t" + value + "\n")));
   }
 
-  private void figuresOfMonitors(ServerView server, StringBuilder text) {
+  /** Returns the figures of {@code mntr}: those of the node, and then the given ones. */
+  Map<String, Object> monitor(ServerView server, Map<String, Object> measured) {
+    Map<String, Object> figures = new LinkedHashMap<>();
     ServerMessage.Status status = server.status();
     Traffic traffic = server.traffic();
     Latency latency = new Latency(traffic);
     String mode = mode(server, status);
-    line(text, "version", version(info));
-    line(text, "server_state", mode);
+    figures.put("version", version(info));
+    figures.put("server_state", mode);
     if (server.service() == ServerView.Service.ALL && !mode.equals("standalone")) {
-      line(text, "peer_state", peerState(mode));
+      figures.put("peer_state", peerState(mode));
     }
-    line(text, "ephemerals_count", server.state().ephemeralCount());
-    line(text, "num_alive_connections", status.connections());
-    line(text, "avg_latency", latency.mean());
-    line(text, "min_latency", latency.min());
-    line(text, "max_latency", latency.max());
-    line(text, "outstanding_requests", server.waiting());
-    line(text, "znode_count", status.znodes());
-    line(text, "global_sessions", status.sessions());
-    line(text, "local_sessions", 0);
-    line(text, "packets_sent", traffic.sent());
-    line(text, "packets_received", traffic.received());
-    line(text, "watch_count", status.watches());
-    line(text, "approximate_data_size", server.state().stateBytes());
-    line(text, "uptime", status.uptimeMillis());
-    line(text, "quorum_size", voters(status));
+    figures.put("ephemerals_count", server.state().ephemeralCount());
+    figures.put("num_alive_connections", status.connections());
+    figures.put("avg_latency", latency.mean());
+    figures.put("min_latency", latency.min());
+    figures.put("max_latency", latency.max());
+    figures.put("outstanding_requests", server.waiting());
+    figures.put("znode_count", status.znodes());
+    figures.put("global_sessions", status.sessions());
+    figures.put("local_sessions", 0);
+    figures.put("packets_sent", traffic.sent());
+    figures.put("packets_received", traffic.received());
+    figures.put("watch_count", status.watches());
+    figures.put("approximate_data_size", server.state().stateBytes());
+    figures.put("uptime", status.uptimeMillis());
+    figures.put("quorum_size", voters(status));
     if (status.role().equals("leader")) {
-      peers(status.peers(), text);
+      peers(status.peers(), figures);
       List<Integer> sizes = proposalSizes(server);
-      line(text, "last_proposal_size", sizes.get(0));
-      line(text, "min_proposal_size", sizes.get(1));
-      line(text, "max_proposal_size", sizes.get(2));
+      figures.put("last_proposal_size", sizes.get(0));
+      figures.put("min_proposal_size", sizes.get(1));
+      figures.put("max_proposal_size", sizes.get(2));
     }
+    figures.putAll(measured);
+    return figures;
   }
 
   private static String peerState(String mode) {
@@ -132,31 +137,17 @@ final class ServerTexts {
     return others + (status.role().equals("observer") ? 0 : 1);
   }
 
-  private static void peers(List<ServerMessage.PeerStatus> peers, StringBuilder text) {
+  private static void peers(List<ServerMessage.PeerStatus> peers, Map<String, Object> figures) {
     long learners = peers.stream().filter(ServerMessage.PeerStatus::linkUp).count();
     long followers = peers.stream().filter(peer -> isSynced(peer, "voter")).count();
-    line(text, "learners", learners);
-    line(text, "synced_followers", followers);
-    line(text, "synced_non_voting_followers", 0);
-    line(text, "synced_observers", peers.stream().filter(p -> isSynced(p, "observer")).count());
-    line(text, "pending_syncs", peers.stream().filter(p -> p.state().equals("snapshot")).count());
+    figures.put("learners", learners);
+    figures.put("synced_followers", followers);
+    figures.put("synced_non_voting_followers", 0);
+    figures.put("synced_observers", peers.stream().filter(p -> isSynced(p, "observer")).count());
+    figures.put("pending_syncs", peers.stream().filter(p -> p.state().equals("snapshot")).count());
   }
 
-  private static boolean isSynced(ServerMessage.PeerStatus peer, String role) {
+  static boolean isSynced(ServerMessage.PeerStatus peer, String role) {
     return peer.linkUp() && peer.role().equals(role) && peer.state().equals("stream");
-  }
-
-  private static String files() {
-    StringBuilder text = new StringBuilder();
-    OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
-    if (system instanceof com.sun.management.UnixOperatingSystemMXBean unix) {
-      line(text, "open_file_descriptor_count", unix.getOpenFileDescriptorCount());
-      line(text, "max_file_descriptor_count", unix.getMaxFileDescriptorCount());
-    }
-    return text.toString();
-  }
-
-  private static void line(StringBuilder text, String key, Object value) {
-    text.append("zk_").append(key).append('\t').append(value).append('\n');
   }
 }

@@ -3,7 +3,12 @@ package io.quorate.server.zookeeper.fourletter;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.request.ServerView;
 import io.quorate.server.transport.client.ServerInfo;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** Returns the answers to {@code conf}, {@code dirs} and {@code envi}. */
 final class SetupTexts {
@@ -24,23 +29,30 @@ final class SetupTexts {
           "user.home",
           "user.dir");
 
+  /** Other system properties can contain passwords, and so can the command line. */
+  private static final Pattern HARMLESS_PROPERTY =
+      Pattern.compile(
+          "(java\\.(class|home|io|library|runtime|specification|vendor|version|vm)"
+              + "|sun\\.(arch|boot|cpu|io|jnu|management)|file|line|native|os|path"
+              + "|user\\.(country|dir|home|language|name|timezone))(\\..*)?");
+
   private SetupTexts() {}
 
   /** Returns the settings that ZooKeeper also has, with its names. */
-  static String conf(ServerInfo info) {
+  static Map<String, Object> settings(ServerInfo info) {
     ServerConfig config = info.config();
-    StringBuilder text = new StringBuilder();
-    line(text, "clientPort", config.client().port());
-    line(text, "secureClientPort", config.tls().clientPort());
-    line(text, "dataDir", config.dataDir());
-    line(text, "dataDirSize", info.snapshotBytes().getAsLong());
-    line(text, "dataLogDir", config.dataDir());
-    line(text, "dataLogSize", info.logBytes().getAsLong());
-    line(text, "maxClientCnxns", config.client().connectionsPerAddressMax());
-    line(text, "minSessionTimeout", config.client().sessionTimeoutMin().toMillis());
-    line(text, "maxSessionTimeout", config.client().sessionTimeoutMax().toMillis());
-    line(text, "serverId", config.serverId());
-    return text.toString();
+    Map<String, Object> values = new LinkedHashMap<>();
+    values.put("clientPort", config.client().port());
+    values.put("secureClientPort", config.tls().clientPort());
+    values.put("dataDir", config.dataDir());
+    values.put("dataDirSize", info.snapshotBytes().getAsLong());
+    values.put("dataLogDir", config.dataDir());
+    values.put("dataLogSize", info.logBytes().getAsLong());
+    values.put("maxClientCnxns", config.client().connectionsPerAddressMax());
+    values.put("minSessionTimeout", config.client().sessionTimeoutMin().toMillis());
+    values.put("maxSessionTimeout", config.client().sessionTimeoutMax().toMillis());
+    values.put("serverId", config.serverId());
+    return values;
   }
 
   /** Writes the end of {@code conf}, which a single server does not have. */
@@ -58,15 +70,31 @@ final class SetupTexts {
         .formatted(info.snapshotBytes().getAsLong(), info.logBytes().getAsLong());
   }
 
-  static String envi(ServerInfo info) {
-    StringBuilder text = new StringBuilder("Environment:\n");
-    line(text, "zookeeper.version", ServerTexts.version(info));
-    line(text, "host.name", info.config().self().address().host());
-    PROPERTIES.forEach(name -> line(text, name, System.getProperty(name, "<NA>")));
+  static Map<String, Object> environment(ServerInfo info) {
+    Map<String, Object> values = new LinkedHashMap<>();
+    values.put("zookeeper.version", ServerTexts.version(info));
+    values.put("host.name", info.config().self().address().host());
+    PROPERTIES.forEach(name -> values.put(name, System.getProperty(name, "<NA>")));
     Runtime runtime = Runtime.getRuntime();
-    line(text, "os.memory.free", megabytes(runtime.freeMemory()));
-    line(text, "os.memory.max", megabytes(runtime.maxMemory()));
-    line(text, "os.memory.total", megabytes(runtime.totalMemory()));
+    values.put("os.memory.free", megabytes(runtime.freeMemory()));
+    values.put("os.memory.max", megabytes(runtime.maxMemory()));
+    values.put("os.memory.total", megabytes(runtime.totalMemory()));
+    return values;
+  }
+
+  static Map<String, String> systemProperties() {
+    Map<String, String> values = new TreeMap<>();
+    for (String name : System.getProperties().stringPropertyNames()) {
+      values.put(
+          name, HARMLESS_PROPERTY.matcher(name).matches() ? System.getProperty(name, "") : "***");
+    }
+    values.keySet().removeAll(Set.of("command", "error")); // the answer has these fields
+    return values;
+  }
+
+  static String lines(Map<String, Object> values) {
+    StringBuilder text = new StringBuilder();
+    values.forEach((key, value) -> line(text, key, value));
     return text.toString();
   }
 

@@ -7,13 +7,15 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the answers to {@code wchs}, {@code wchc} and {@code wchp}. */
 final class WatchTexts {
-  /** Limit for {@code wchp}, which has one page because the watched paths change all the time. */
+  /**
+   * Limit for {@code wchp}, which copies its list at once because the watched paths change all the
+   * time.
+   */
   static final int WATCHERS_MAX = 10_000;
-
-  private static final int PATHS_PER_PAGE = 2_000;
 
   private WatchTexts() {}
 
@@ -23,38 +25,69 @@ final class WatchTexts {
     text.append("Total watches:").append(server.status().watches()).append('\n');
   }
 
-  static void byPath(ServerView server, StringBuilder text) {
-    int left = WATCHERS_MAX;
-    for (Map.Entry<String, Set<Long>> watched : server.watchers(WATCHERS_MAX).entrySet()) {
-      text.append(watched.getKey()).append('\n');
-      for (long session : watched.getValue()) {
-        text.append("\t0x").append(Long.toHexString(session)).append('\n');
-        left--;
-      }
-    }
-    if (left <= 0) {
-      text.append("(cut after ").append(WATCHERS_MAX).append(" watches)\n");
-    }
-    text.append('\n');
+  static Answer byPath() {
+    ByPath listing = new ByPath(Groups.inLines(""));
+    return Answer.inTurn(
+        listing,
+        Answer.of(
+            (server, text) ->
+                text.append(
+                    listing.isCut() ? "(cut after " + WATCHERS_MAX + " watches)\n\n" : "\n")));
   }
 
-  /** The answer to {@code wchc}. */
+  static Answer byConnection() {
+    return Answer.inTurn(new ByConnection(Groups.inLines("")), Answer.of("\n"));
+  }
+
+  /** Lists the sessions that watch each path. */
+  static final class ByPath implements Answer {
+    private final Groups format;
+    private @Nullable Iterator<Map.Entry<String, Set<Long>>> paths;
+    private int listed;
+
+    ByPath(Groups format) {
+      this.format = format;
+    }
+
+    @Override
+    public boolean next(ServerView server, StringBuilder text) {
+      if (paths == null) {
+        paths = server.watchers(WATCHERS_MAX).entrySet().iterator();
+      }
+      while (paths.hasNext() && text.length() <= PAGE_CHARS) {
+        Map.Entry<String, Set<Long>> watched = paths.next();
+        format.begin(watched.getKey(), text);
+        watched.getValue().forEach(session -> format.add(session, text));
+        listed += watched.getValue().size();
+      }
+      return paths.hasNext();
+    }
+
+    boolean isCut() {
+      return listed >= WATCHERS_MAX;
+    }
+  }
+
+  /** Lists the paths that each session watches. */
   static final class ByConnection implements Answer {
+    private final Groups format;
     private long lastId = Long.MIN_VALUE;
 
     /** The remaining paths of this connection. */
     private Iterator<String> paths = List.<String>of().iterator();
 
+    ByConnection(Groups format) {
+      this.format = format;
+    }
+
     @Override
     public boolean next(ServerView server, StringBuilder text) {
-      int left = PATHS_PER_PAGE;
-      for (int connections = 0; connections < PAGE && left > 0; connections++) {
+      for (int connections = 0; connections < PAGE && text.length() <= PAGE_CHARS; connections++) {
         if (!paths.hasNext() && !nextConnection(server, text)) {
-          text.append('\n');
           return false;
         }
-        for (; left > 0 && paths.hasNext(); left--) {
-          text.append('\t').append(paths.next()).append('\n');
+        while (paths.hasNext() && text.length() <= PAGE_CHARS) {
+          format.add(paths.next(), text);
         }
       }
       return true;
@@ -69,7 +102,7 @@ final class WatchTexts {
       lastId = next.get(0).id();
       paths = new LinkedHashSet<>(server.watches().pathsOf(lastId, Integer.MAX_VALUE)).iterator();
       if (paths.hasNext()) {
-        text.append("0x").append(Long.toHexString(next.get(0).sessionId())).append('\n');
+        format.begin(next.get(0).sessionId(), text);
       }
       return true;
     }

@@ -3,6 +3,7 @@ package io.quorate.server.zookeeper.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.server.config.AdminConfig;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ConfigParser;
 import io.quorate.server.config.EnsembleConfig;
@@ -10,6 +11,7 @@ import io.quorate.server.config.Need;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.TlsConfig;
+import io.quorate.server.config.ZooKeeperConfig;
 import io.quorate.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,7 +41,43 @@ class ZooCfgTest {
   private ServerConfig ours(String text) {
     return ConfigParser.parse(
         directory.resolve("quorate.conf"),
-        text + "zookeeper.enforce.quota = off\ninsecure = yes\n");
+        text
+            + (text.contains("admin.port") ? "" : "admin.port = 8080\n")
+            + "admin.bind = 0.0.0.0\nzookeeper.commands.path = /commands\n"
+            + "zookeeper.enforce.quota = off\ninsecure = yes\n");
+  }
+
+  /** A kubelet and Prometheus connect from other addresses, often to the default ports. */
+  @ParameterizedTest
+  @CsvSource({
+    "'', 0.0.0.0:8080 /commands 127.0.0.1:-1, false",
+    "admin.serverPort=8081, 0.0.0.0:8081 /commands 127.0.0.1:-1, true",
+    "admin.serverAddress=127.0.0.2 admin.commandURL=/zk, 127.0.0.2:8080 /zk 127.0.0.1:-1, false",
+    "admin.enableServer=false, 0.0.0.0:-1 /commands 127.0.0.1:-1, false",
+    "quorate.admin.port=9181, 127.0.0.1:9181 /commands 127.0.0.1:-1, true",
+    "metricsProvider.className=a.PrometheusMetricsProvider, 0.0.0.0:8080 /commands 0.0.0.0:7000,"
+        + " false",
+    "metricsProvider.httpPort=7001, 0.0.0.0:8080 /commands 0.0.0.0:7001, false",
+    "metricsProvider.className=a.NullMetricsProvider metricsProvider.httpPort=7001, 0.0.0.0:8080"
+        + " /commands 127.0.0.1:-1, false",
+  })
+  void httpPorts_haveTheDefaultsOfZooKeeper(String lines, String places, boolean needed)
+      throws IOException {
+    ZooCfg.Translated read =
+        read("clientPort=2181\ndataDir=" + directory + "\n" + lines.replace(' ', '\n'));
+
+    AdminConfig admin = read.config().admin();
+    ZooKeeperConfig zooKeeper = read.config().zooKeeper();
+    assertThat(
+            "%s:%d %s %s:%d"
+                .formatted(
+                    admin.bind(),
+                    admin.port(),
+                    zooKeeper.commandsPath(),
+                    zooKeeper.metricsBind(),
+                    zooKeeper.metricsPort()))
+        .isEqualTo(places);
+    assertThat(read.namesAdminPort()).isEqualTo(needed);
   }
 
   @Test
@@ -250,7 +288,7 @@ class ZooCfgTest {
 
     assertThat(config.client().port()).isEqualTo(2281);
     assertThat(config.tls().clientMode()).isEqualTo(Need.REQUIRED);
-    assertThat(config.unencryptedPorts()).isEmpty();
+    assertThat(config.unencryptedPorts()).as("as in ZooKeeper").containsExactly("admin");
   }
 
   @Test

@@ -48,6 +48,8 @@ class ZooCfgWordsTest {
             ServerConfig.of(
                     "zookeeper.words",
                     EnumSet.of(SRVR, ISRO),
+                    "zookeeper.commands.path",
+                    "/commands",
                     "zookeeper.enforce.quota",
                     "off",
                     "zookeeper.client.addresses",
