@@ -19,7 +19,7 @@ public final class TerminatingFaultHandler implements FaultHandler {
   public void fatal(String where, Throwable cause) {
     try {
       if (cause instanceof NodeHaltedException) {
-        LOG.error("{} stops: {}", where, cause.getMessage()); // the message says everything
+        LOG.error("{} stops: {}", where, cause.getMessage(), cause.getCause());
       } else {
         LOG.error("{} can't go on: the process ends", where, cause);
       }

@@ -184,6 +184,9 @@ public final class SavedState {
         if (!apply(entry, target)) {
           return true;
         }
+        if (state.appliedZxid() == target.zxid()) {
+          return true; // the next entry may be one that cannot even be decoded
+        }
         if (hasNextEntry(logsWithGap)) {
           break; // the gap is filled, and the rest of this log may never have been committed
         }
@@ -213,7 +216,7 @@ public final class SavedState {
         if (!state.supports(command)) {
           throw needsNewerRelease(entry);
         }
-        state.apply(zxid, entry.timeMillis(), command);
+        apply(zxid, entry.timeMillis(), command);
       }
     } else if (target.includes(entry.zxid(), entry.timeMillis())) {
       state.advance(entry.zxid(), entry.timeMillis());
@@ -224,7 +227,19 @@ public final class SavedState {
     return true;
   }
 
-  private static List<Command> decode(LogEntry entry) {
+  private void apply(long zxid, long timeMillis, Command command) {
+    long before = state.appliedZxid();
+    try {
+      state.apply(zxid, timeMillis, command);
+    } catch (RuntimeException e) { // thread top: the command ends with the cause
+      throw new BackupException(
+          "The log entry %s cannot be applied: %s. To stop before it, add --at %s."
+              .formatted(Zxid.format(zxid), e, Zxid.format(before)),
+          e);
+    }
+  }
+
+  private List<Command> decode(LogEntry entry) {
     try {
       return CommandCodec.decode(entry.payload());
     } catch (IllegalArgumentException e) {
@@ -232,10 +247,11 @@ public final class SavedState {
     }
   }
 
-  private static BackupException needsNewerRelease(LogEntry entry) {
+  private BackupException needsNewerRelease(LogEntry entry) {
     return new BackupException(
-        "This release of Quorate cannot apply entry %s. Use the release that the servers ran."
-            .formatted(Zxid.format(entry.zxid())));
+        ("This release of Quorate cannot apply entry %s. Use the release that the servers ran, or"
+                + " add --at %s to stop before it.")
+            .formatted(Zxid.format(entry.zxid()), Zxid.format(state.appliedZxid())));
   }
 
   /** Whether one of the logs had entries after this state. */

@@ -39,6 +39,9 @@ public final class Survivors {
   /** Whether the files have later entries than the state. */
   private final boolean endsAtGap;
 
+  /** Whether later entries were left out on purpose. */
+  private final boolean endsAtTarget;
+
   /**
    * Loads the newest snapshot and applies all entries after it. A server does not know which of its
    * last entries were acknowledged, so all of them count.
@@ -48,23 +51,28 @@ public final class Survivors {
    * @throws BackupException if a directory is in use, has no data, or belongs to another ensemble
    */
   public Survivors(List<Path> directories, List<Path> archives) throws IOException {
+    this(directories, archives, Moment.END);
+  }
+
+  /** Loads the state at a moment, and ignores later snapshots and entries. */
+  public Survivors(List<Path> directories, List<Path> archives, Moment target) throws IOException {
     servers =
         directories.stream()
             .map(Survivors::inspect)
             .sorted(Comparator.comparingLong(Server::lastZxid).reversed())
             .toList();
     requireOneEnsemble(servers);
-    saved = newestSnapshot(servers);
+    saved = newestSnapshot(servers, target);
     // Archives come first, because their entries were certainly committed.
     List<HistoryReader> logs = saved.archivedLogs(archives);
     servers.forEach(server -> logs.add(server.history()));
-    saved.replay(logs, Moment.END);
+    endsAtTarget = saved.replay(logs, target);
     if (saved.state().appliedZxid() == Zxid.NONE) {
       throw new BackupException(
           "Expected an intact snapshot or the beginning of the log in %s, found neither."
               .formatted(directories));
     }
-    endsAtGap = saved.isContinuedIn(logs);
+    endsAtGap = !endsAtTarget && saved.isContinuedIn(logs);
   }
 
   private static Server inspect(Path directory) {
@@ -97,7 +105,7 @@ public final class Survivors {
     }
   }
 
-  private static SavedState newestSnapshot(List<Server> servers) throws IOException {
+  private static SavedState newestSnapshot(List<Server> servers, Moment target) throws IOException {
     TreeMap<Long, Path> files = new TreeMap<>();
     for (Server server : servers) {
       for (CheckReport.Snapshot snapshot : server.report().summary().snapshots()) {
@@ -106,13 +114,15 @@ public final class Survivors {
         }
       }
     }
-    if (files.isEmpty()) {
-      return new SavedState(servers.get(0).hardState().clusterId());
+    for (Path file : files.headMap(target.zxid(), true).descendingMap().values()) {
+      try (InputStream in = Files.newInputStream(file)) {
+        SavedState saved = SavedState.read(in, file.toString());
+        if (target.includes(saved.state().appliedZxid(), saved.state().logTimeMillis())) {
+          return saved;
+        }
+      }
     }
-    Path newest = files.lastEntry().getValue();
-    try (InputStream in = Files.newInputStream(newest)) {
-      return SavedState.read(in, newest.toString());
-    }
+    return new SavedState(servers.get(0).hardState().clusterId());
   }
 
   public SavedState saved() {
@@ -145,7 +155,7 @@ public final class Survivors {
   /** Returns what the state may lack, in one or two sentences for each cause. */
   public List<String> possibleLosses() {
     List<String> losses = new ArrayList<>();
-    losses.add("Writes after " + saved.position() + "." + whoMayHaveMore());
+    losses.add("Writes after " + saved.position() + "." + (endsAtTarget ? " --at leaves them out, even if they were acknowledged." : whoMayHaveMore()));
     long lastEpoch = Zxid.epoch(saved.state().appliedZxid());
     if (epoch() > lastEpoch) {
       losses.add(

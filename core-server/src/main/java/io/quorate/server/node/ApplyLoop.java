@@ -1,5 +1,6 @@
 package io.quorate.server.node;
 
+import java.util.function.Supplier;
 import io.quorate.data.Zxid;
 import io.quorate.server.codec.CommandCodec;
 import io.quorate.server.config.WatchConfig;
@@ -127,13 +128,13 @@ final class ApplyLoop {
       }
       LogEntry entry = waiting.element();
       if (commands.isEmpty() && entry.kind() == EntryKind.COMMANDS) {
-        commands.addAll(CommandCodec.decode(entry.payload()));
+        commands.addAll(orHalt(live, entry.zxid(), () -> CommandCodec.decode(entry.payload())));
         snapshots.applies(commands.size(), entry.payload().length);
       }
       Command command = commands.peek();
       long zxid = entry.zxid() - Math.max(0, commands.size() - 1);
       while (command != null
-          && live.prepare(zxid, entry.timeMillis(), command, limits.sliceWork())) {
+          && orHalt(live, zxid, () -> live.prepare(zxid, entry.timeMillis(), command, limits.sliceWork()))) {
         slices++;
         server.setApplying(true);
         if (slices >= limits.turnSlices() || now() - startNanos >= SLICE_NANOS_MAX) {
@@ -165,13 +166,27 @@ final class ApplyLoop {
 
   private void apply(StateMachine live, long zxid, long timeMillis, Command command) {
     ports.observers().forEach(each -> each.commandApplying(command, live));
-    ApplyResult result = live.apply(zxid, timeMillis, command);
+    ApplyResult result = orHalt(live, zxid, () -> live.apply(zxid, timeMillis, command));
     ports.observers().forEach(each -> each.commandApplied(zxid, timeMillis, command, result));
     duties.applied(zxid, command);
     for (String warning : live.takeQuotaWarnings()) {
       ports.observers().forEach(each -> each.notice(warning, true));
     }
     requests.applied(zxid, command, result);
+  }
+
+  /** Each restart meets the same entry again, so the message must tell the way out. */
+  private static <T> T orHalt(StateMachine live, long zxid, Supplier<T> step) {
+    long before = live.appliedZxid();
+    try {
+      return step.get();
+    } catch (RuntimeException | VirtualMachineError e) { // thread top: the node ends with the cause
+      throw new NodeHaltedException(
+          ("The log entry %s cannot be applied: %s. The state before it is %s. See \"An entry cannot"
+                  + " be applied\" in docs/operations/runbook.md.")
+              .formatted(Zxid.format(zxid), e, Zxid.format(before)),
+          e);
+    }
   }
 
   private long now() {

@@ -9,4 +9,8 @@ public final class NodeHaltedException extends RuntimeException {
   public NodeHaltedException(String message) {
     super(message);
   }
+
+  NodeHaltedException(String message, Throwable cause) {
+    super(message, cause);
+  }
 }

@@ -1,5 +1,7 @@
 package io.quorate.server.cli;
 
+import org.jspecify.annotations.Nullable;
+import io.quorate.server.backup.Moment;
 import io.quorate.server.backup.Survivors;
 import io.quorate.server.statemachine.StateMachine;
 import java.io.IOException;
@@ -33,6 +35,14 @@ final class RecoverCommand implements Callable<Integer> {
 
   @Mixin private final NewEnsembleOptions ensemble = new NewEnsembleOptions();
 
+  @Option(
+      names = "--at",
+      paramLabel = "ZXID|TIME",
+      description =
+          "Leave out all later writes, for example an entry that cannot be applied. Default: the"
+              + " end of the logs.")
+  private @Nullable String at;
+
   @Option(names = "--accept-data-loss", description = "Write the new data directory.")
   private boolean accepted;
 
@@ -43,7 +53,7 @@ final class RecoverCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     ensemble.check(accepted);
-    Survivors survivors = new Survivors(directories, ensemble.archives);
+    Survivors survivors = new Survivors(directories, ensemble.archives, at == null ? Moment.END : Moment.parse(at));
     PrintStream out = context.out();
     survivors.describe().forEach(out::println);
     out.println(survivors.saved());

@@ -3,6 +3,7 @@ package io.quorate.server.cli;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.jspecify.annotations.Nullable;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.client.Created;
 import io.quorate.client.QuorateClient;
@@ -51,12 +52,14 @@ abstract class BackupFixture {
   /** Called on the thread of a server with its id, when it has applied an entry. */
   volatile IntConsumer afterEntry = id -> {};
 
+  volatile @Nullable LogEntry lastApplied;
+
   record Applied(long timeMillis, long digest) {}
 
   private final List<Integer> ports = FreePorts.find(3 * SERVERS_MAX);
   private final Map<Integer, QuorateServer> servers = new TreeMap<>();
   private final List<QuorateClient> clients = new ArrayList<>();
-  private final List<String> faults = new CopyOnWriteArrayList<>();
+  final List<String> faults = new CopyOnWriteArrayList<>();
 
   /** The settings of the servers that start next. */
   ServerConfig settings =
@@ -105,6 +108,7 @@ abstract class BackupFixture {
           @Override
           public void applied(LogEntry entry, long digest) {
             applied.put(entry.zxid(), new Applied(entry.timeMillis(), digest));
+            lastApplied = entry;
             afterEntry.accept(id);
           }
         };

@@ -4,6 +4,11 @@ import static io.quorate.server.cli.ExitCodes.FAILED;
 import static io.quorate.server.cli.ExitCodes.OK;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Objects;
+import io.quorate.server.replication.Recovered;
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import java.nio.file.Files;
 import io.quorate.data.Zxid;
 import io.quorate.server.codec.CommandCodec;
 import io.quorate.server.replication.EntryKind;
@@ -106,6 +111,46 @@ class RecoverTest extends BackupFixture {
 
     assertThat(run(FAILED, "recover", path("old-1"), path("old-2")).out())
         .contains("state at 0x200000001");
+  }
+
+  /** Follows the section of the runbook that the message names. */
+  @Test
+  void entryThatCannotBeApplied_isNamedAndLeftOutByRecover() throws Exception {
+    startEnsemble("old", 1);
+    long token = client(1).create("/kept", null).stat().czxid();
+    closeClients();
+    long before = awaitEqualStates().appliedZxid();
+    stopAll();
+    try (RealDisk disk = RealDisk.open(directory.resolve("old-1"));
+        FileStorage storage = new FileStorage(disk, 1, new StorageOptions(1 << 16, 1), text -> {})) {
+      storage.recover();
+      LogEntry last = Objects.requireNonNull(lastApplied);
+      byte[] unknownCommand = {1, 99};
+      storage.append(
+          List.of(
+              LogEntry.following(
+                  last.chainHash(), before + 1, last.timeMillis(), EntryKind.COMMANDS, unknownCommand)));
+      storage.sync();
+    }
+
+    start("old", 1);
+    Await.until("the server to stop", () -> !faults.isEmpty());
+    String message = faults.remove(0);
+    stopAll();
+
+    String section = "An entry cannot be applied";
+    String at = Zxid.format(before);
+    assertThat(message)
+        .contains("entry " + Zxid.format(before + 1), "state before it is " + at, section);
+    assertThat(Files.readString(Path.of("../../docs/operations/runbook.md")))
+        .contains("## " + section, "quorate recover old-data --at 0x");
+    assertThat(run(FAILED, "recover", path("old-1")).err()).contains("--at " + at);
+    assertThat(run(FAILED, "recover", path("old-1"), "--at", at).out())
+        .contains("state at " + at, "--at leaves them out");
+    run(OK, "recover", path("old-1"), "--at", at, "--data-dir", path("new-1"), "--accept-data-loss");
+    startEnsemble("new", 1);
+    assertThat(client(1).exists("/kept")).isPresent();
+    assertThat(client(1).create("/new", null).stat().czxid()).isGreaterThan(token);
   }
 
   private static LogEntry session(long previousHash, long zxid, String name) {
