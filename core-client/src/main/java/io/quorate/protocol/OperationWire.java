@@ -16,6 +16,9 @@ import java.util.List;
 
 /** Converts operations and their results to protobuf messages and back. */
 final class OperationWire {
+  /** More do not fit into the log. An empty entry takes two bytes, but fifty after decoding. */
+  private static final int ACL_ENTRIES_MAX = Framing.BODY_BYTES_MAX / 12;
+
   private OperationWire() {}
 
   // --- operations --------------------------------------------------------------------------------
@@ -99,6 +102,12 @@ final class OperationWire {
   }
 
   static WriteOp fromWire(Wire.WriteOp op) throws ProtocolException {
+    List<Wire.WriteOp> ops = op.hasMulti() ? op.getMulti().getOpsList() : List.of(op);
+    int entries = 0;
+    for (Wire.WriteOp each : ops) {
+      entries += each.getCreate().getAclCount() + each.getSetAcl().getAclCount();
+    }
+    WireValues.atMost(ACL_ENTRIES_MAX, entries, "entries of access control lists");
     return fromWire(op, true);
   }
 

@@ -1,5 +1,9 @@
 package io.quorate.server.access;
 
+import java.util.ArrayList;
+import java.util.TreeSet;
+import java.util.Set;
+import java.util.Comparator;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import java.util.List;
@@ -15,6 +19,13 @@ public final class Access {
   /** As in ZooKeeper, this user matches every entry of the scheme {@code sasl}. */
   private static final Identity SASL_SUPER = new Identity(Identity.SASL, "super");
 
+  /** Orders identities. A hash set would be slow for ids that a client makes collide. */
+  static final Comparator<Identity> ORDER =
+      Comparator.comparing(Identity::id).thenComparing(Identity::scheme);
+
+  /** Up to this size, comparing each entry with each identity is fastest. */
+  private static final int FEW = 8;
+
   private Access() {}
 
   /**
@@ -22,18 +33,26 @@ public final class Access {
    * @param permission a constant of {@link Acl}, or a sum of constants of which one is enough
    */
   public static boolean allows(List<Acl> acl, int permission, List<Identity> identities) {
-    for (Acl entry : acl) {
-      if (entry.allows(permission) && entry.identity().equals(Identity.ANYONE)) {
-        return true;
-      }
-    }
     for (Identity identity : identities) {
       if (identity.scheme().equals(Identity.SUPER)) {
         return true;
       }
     }
+    Set<Identity> digests = Set.of();
+    List<Identity> others = identities;
+    if (identities.size() > FEW && acl.size() > FEW) { // a client can invent hundreds of digests
+      digests = new TreeSet<>(ORDER);
+      others = new ArrayList<>();
+      for (Identity identity : identities) {
+        (identity.scheme().equals(Identity.DIGEST) ? digests : others).add(identity);
+      }
+    }
     for (Acl entry : acl) {
-      if (entry.allows(permission) && matchesAny(entry.identity(), identities)) {
+      Identity wanted = entry.identity();
+      if (entry.allows(permission)
+          && (wanted.equals(Identity.ANYONE)
+              || (wanted.scheme().equals(Identity.DIGEST) && digests.contains(wanted))
+              || matchesAny(wanted, others))) {
         return true;
       }
     }

@@ -2,6 +2,8 @@ package io.quorate.server.access;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.TreeSet;
+import java.util.Comparator;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import java.util.ArrayList;
@@ -20,6 +22,9 @@ public final class AclRules {
 
   private static final int ENTRY_BYTES = 12;
 
+  private static final Comparator<Acl> ORDER =
+      Comparator.comparing(Acl::identity, Access.ORDER).thenComparingInt(Acl::permissions);
+
   private AclRules() {}
 
   /**
@@ -36,15 +41,23 @@ public final class AclRules {
     if (given.equals(Acl.OPEN)) {
       return Acl.OPEN;
     }
-    Set<Acl> stored = new LinkedHashSet<>();
+    List<Acl> stored = new ArrayList<>();
+    Set<Acl> seen = new TreeSet<>(ORDER);
+    Set<Integer> expandedPermissions = new TreeSet<>();
     long bytes = 0;
     for (Acl entry : given) {
+      if (isAuth(entry) && !expandedPermissions.add(entry.permissions())) {
+        continue;
+      }
       List<Acl> expanded = expanded(entry, identities);
       if (expanded.isEmpty()) {
         return null;
       }
       for (Acl one : expanded) {
-        bytes += stored.add(one) ? bytes(one) : 0;
+        if (seen.add(one)) {
+          stored.add(one);
+          bytes += bytes(one);
+        }
       }
       if (bytes > BYTES_MAX) {
         return null;
@@ -58,19 +71,24 @@ public final class AclRules {
    * starting at 1; 0 if the list is empty or too large.
    */
   public static int firstNotValid(List<Acl> given, List<Identity> identities) {
+    boolean hasCreator = !expanded(Acl.CREATOR_ALL.get(0), identities).isEmpty();
     int place = 0;
     for (Acl entry : given) {
       place++;
-      if (expanded(entry, identities).isEmpty()) {
+      if (isAuth(entry) ? !hasCreator : !isValid(entry.identity())) {
         return place;
       }
     }
     return 0;
   }
 
+  private static boolean isAuth(Acl entry) {
+    return entry.identity().scheme().equals(Identity.AUTH);
+  }
+
   /** The entries to store for a given one; none if it is not valid. */
   private static List<Acl> expanded(Acl entry, List<Identity> identities) {
-    if (!entry.identity().scheme().equals(Identity.AUTH)) {
+    if (!isAuth(entry)) {
       return isValid(entry.identity()) ? List.of(entry) : List.of();
     }
     List<Acl> expanded = new ArrayList<>();

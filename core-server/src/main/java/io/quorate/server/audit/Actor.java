@@ -2,6 +2,7 @@ package io.quorate.server.audit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.server.statemachine.WriteCost;
 import io.quorate.data.Identity;
 import io.quorate.server.base.ByteReader;
 import io.quorate.server.base.ByteWriter;
@@ -37,7 +38,7 @@ public record Actor(long sessionId, String clientName, String address, List<Stri
         if (digests++ < DIGESTS_MAX) {
           names.add(digestName(identity));
         }
-      } else if (!identity.equals(Caller.UNLIMITED)) {
+      } else if (!identity.equals(Caller.UNLIMITED) && !WriteCost.isCeiling(identity)) {
         names.add(identity.toString());
       }
     }

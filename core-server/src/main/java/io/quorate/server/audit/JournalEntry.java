@@ -42,6 +42,9 @@ public record JournalEntry(
   private static final int ACL_ENTRIES_MAX = 16;
   private static final int READERS_MAX = 16;
 
+  /** Later entries of a list are ignored, because thousands of changes may have a long one. */
+  private static final int EXAMINED_MAX = 64;
+
   /**
    * The data of a znode before and after an operation. A value is null if it was not kept.
    *
@@ -53,7 +56,8 @@ public record JournalEntry(
       readers = readersIn(readers);
     }
 
-    private static List<Acl> readersIn(List<Acl> acl) {
+    static List<Acl> readersIn(List<Acl> whole) {
+      List<Acl> acl = whole == Acl.OPEN ? whole : whole.stream().limit(EXAMINED_MAX).toList();
       if (Access.allows(acl, Acl.READ, List.of())) {
         return Acl.OPEN;
       }

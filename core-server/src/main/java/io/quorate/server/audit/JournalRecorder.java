@@ -1,5 +1,7 @@
 package io.quorate.server.audit;
 
+import java.util.Map;
+import java.util.IdentityHashMap;
 import io.quorate.data.Acl;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
@@ -192,6 +194,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
     Iterator<OldZnode> oldZnodes = applied.oldZnodes().iterator();
     // Nobody could read the data under an access control list from the middle of a transaction.
     boolean setsAcl = ops.size() > 1 && ops.stream().anyMatch(WriteOp.SetAcl.class::isInstance);
+    Map<List<Acl>, List<Acl>> readersByAcl = new IdentityHashMap<>(1);
     for (int i = 0; i < ops.size(); i++) {
       WriteOp op = ops.get(i);
       OpResult result =
@@ -207,10 +210,11 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
       JournalEntry.Change change = null;
       if (!(result instanceof OpResult.Failure) && !reads(op)) {
         OldZnode old = oldZnodes.next();
+        List<Acl> readers = readersByAcl.computeIfAbsent(old.acl(), JournalEntry.Change::readersIn);
         change =
             changesData(op) && !setsAcl
-                ? new JournalEntry.Change(old.acl(), old.data(), kept(op.data()))
-                : new JournalEntry.Change(old.acl(), null, null);
+                ? new JournalEntry.Change(readers, old.data(), kept(op.data()))
+                : new JournalEntry.Change(readers, null, null);
       }
       record(
           source,

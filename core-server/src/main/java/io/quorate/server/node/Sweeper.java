@@ -63,7 +63,7 @@ final class Sweeper {
     List<Command.Sweep.Target> targets = new ArrayList<>();
     if (nowNanos - nextDueNanos >= 0) {
       targets.addAll(state.dueAt(logMillis, config.sweepBatchMax()));
-      if (targets.size() < config.sweepBatchMax()) {
+      if (targets.size() < config.sweepBatchMax() && shortened(targets).size() == targets.size()) {
         nextDueNanos = nowNanos + config.dueInterval().toNanos();
       }
     }

@@ -123,6 +123,11 @@ final class ClientState {
     return arrivedNanos;
   }
 
+  /** Memory of the newest message. */
+  int arrivedBytes() {
+    return arrivedBytes;
+  }
+
   Phase phase() {
     return phase;
   }
@@ -226,6 +231,7 @@ final class ClientState {
   void add(PendingRequest request, long number) {
     request.arrived(arrivedNanos, arrivedBytes);
     requests.add(request);
+    traffic.addWork(request.work());
     traffic.addPendingBytes(request.bytes());
     if (request.payload() != null) {
       proposed.add(request);
@@ -246,6 +252,7 @@ final class ClientState {
 
   void removeOldest() {
     PendingRequest removed = requests.remove();
+    traffic.addWork(-removed.work());
     if (removed.payload() == null) {
       traffic.addPendingBytes(-removed.bytes());
     }

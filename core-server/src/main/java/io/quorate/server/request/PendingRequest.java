@@ -17,6 +17,7 @@ final class PendingRequest {
   private boolean indexed;
   private long arrivedNanos;
   private long bytes;
+  private long work;
   private ServerMessage.@Nullable Response answer;
 
   private PendingRequest(
@@ -50,6 +51,15 @@ final class PendingRequest {
     return bytes;
   }
 
+  /** The work that it may cause in the state machine, see {@link Resources#isBusy}. */
+  long work() {
+    return work;
+  }
+
+  void setWork(long work) {
+    this.work = work;
+  }
+
   ClientMessage message() {
     return message;
   }
@@ -57,7 +67,7 @@ final class PendingRequest {
   void arrived(long nanos, int messageBytes) {
     arrivedNanos = nanos;
     if (payload != null) {
-      bytes = payload.length;
+      bytes = Math.max(payload.length, messageBytes); // also a refused write keeps its message
     } else {
       bytes = answer == null ? messageBytes : REFUSED_BYTES;
     }

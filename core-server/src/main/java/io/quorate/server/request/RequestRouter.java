@@ -124,7 +124,7 @@ public final class RequestRouter {
     authenticator = new Authenticator(config.auth());
     guesses = new GuessLimit(secrets);
     identityLimits = new IdentityLimits(config.auth(), server, clock);
-    queue = new RequestQueue(identityLimits::holdsBack);
+    queue = new RequestQueue(client -> identityLimits.holdsBack(client) || isBusy(client));
     resumptions = new Resumptions(server, connections, watches, history, this::mayRead);
     reads = new ReadPath(configZnode, server, resources, connections, watches, resumptions);
   }
@@ -198,7 +198,12 @@ public final class RequestRouter {
 
   /** A client must not get around its rate by closing its connection while requests wait. */
   private boolean evadesLimit(ClientConnection client) {
-    return identityLimits.isOverdrawn(client) && !queue.isOpen(client);
+    return !queue.isOpen(client) && (identityLimits.isOverdrawn(client) || isBusy(client));
+  }
+
+  private boolean isBusy(ClientConnection client) {
+    ClientState connection = connections.withId(client.id());
+    return connection != null && resources.isBusy(connection);
   }
 
   private void handle(ClientState connection, RequestQueue.Request request, ClientMessage message) {
@@ -511,6 +516,9 @@ public final class RequestRouter {
         }
       }
       connection.removeOldest();
+      if (oldest.work() > 0) {
+        queue.resume(connection.client());
+      }
       reply(connection, oldest.message(), answer, oldest.arrivedNanos());
       if (oldest.message() instanceof ClientMessage.CloseSession) {
         connections.end(connection);

@@ -1,5 +1,7 @@
 package io.quorate.server.request;
 
+import io.quorate.server.codec.CommandCodec;
+import io.quorate.server.statemachine.WriteCost;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.ReadOp;
 import io.quorate.data.WriteOp;
@@ -22,6 +24,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class Resources {
   private static final int PARTS = 8;
+
+  /** The possible work of all unanswered writes. A server does it in about 100 ms. */
+  static final long WORK_IN_FLIGHT_MAX = 4L * WriteCost.WORK_MAX;
+
+  /** The ceiling has few values, so that most writes of a client have equal identities. */
+  private static final int CEILING_STEPS = 64;
 
   private final ServerState server;
   private final Connections connections;
@@ -81,7 +89,33 @@ final class Resources {
   /** For requests that wait for their answer. */
   @Nullable Shortage shortageForWaiting(ClientState connection) {
     long used = connections.traffic().pendingBytes();
-    return shortage(pendingBytesMax, pendingBytesMax, used, connection.traffic().pendingBytes());
+    long own = connection.traffic().pendingBytes();
+    boolean isWithinShare =
+        own + connection.arrivedBytes() <= pendingBytesMax / PARTS / Math.max(1, connections.count());
+    return isWithinShare ? null : shortage(pendingBytesMax, pendingBytesMax, used, own);
+  }
+
+  /** Whether there is no memory left even for a refused write that waits for its answer. */
+  boolean isFlooded() {
+    return connections.traffic().pendingBytes() > 2 * pendingBytesMax + CommandCodec.BYTES_MAX;
+  }
+
+  /**
+   * Whether the requests of a client must wait for its earlier writes. The log is applied in order,
+   * so a thousand expensive writes in flight would delay all other clients.
+   */
+  boolean isBusy(ClientState connection) {
+    return connection.traffic().hasShareOf(WORK_IN_FLIGHT_MAX);
+  }
+
+  /**
+   * Returns the size up to which the state may grow by writes that need much more memory than their
+   * size. It leaves half of the shares to the other writes.
+   */
+  long stateBytesCeiling() {
+    long step = memoryBytesMax / CEILING_STEPS;
+    long others = usedBytes() - server.state().stateBytes();
+    return Math.max(0, memoryBytesMax - 3 * memoryBytesMax / (2 * PARTS) - others / step * step);
   }
 
   private long usedBytes() {

@@ -1,5 +1,7 @@
 package io.quorate.server.request;
 
+import java.util.HashMap;
+import java.util.Map;
 import io.quorate.data.Acl;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
@@ -97,6 +99,9 @@ final class Resumptions {
     /** Events that the history does not have. */
     private final List<ServerMessage.Fired> fired = new ArrayList<>();
 
+    /** Thousands of watches may have the same path, with a large access control list. */
+    private final Map<String, Boolean> readable = new HashMap<>();
+
     Resumption(
         ClientState connection, PendingRequest pending, ClientMessage.ResumeWatches request) {
       this.connection = connection;
@@ -157,7 +162,7 @@ final class Resumptions {
       StateMachine state = server.state();
       WatchEvent.Type missed =
           missed(watch.kind(), state.read(new ReadOp.Exists(watch.path())).stat());
-      if (missed == null || !mayRead(state.read(new ReadOp.GetAcl(watch.path())))) {
+      if (missed == null || !mayRead(watch.path())) {
         register(watch);
       } else {
         fired.add(new ServerMessage.Fired(watch.watchId(), missed, watch.path()));
@@ -166,9 +171,12 @@ final class Resumptions {
     }
 
     /** Any client may hear that a znode was deleted. */
-    private boolean mayRead(OpResult found) {
-      List<Acl> acl = found instanceof OpResult.AclRead read ? read.acl() : Acl.OPEN;
-      return filter.mayRead(connection.connectionId(), acl);
+    private boolean mayRead(String path) {
+      return readable.computeIfAbsent(
+          path,
+          unused ->
+              !(server.state().read(new ReadOp.Exists(path), connection.caller())
+                  instanceof OpResult.Failure));
     }
 
     private WatchEvent.@Nullable Type missed(WatchKind kind, @Nullable ZnodeStat stat) {

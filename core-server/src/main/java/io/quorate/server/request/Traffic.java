@@ -20,6 +20,12 @@ public final class Traffic {
   private long lastReplyNanos;
   private long pendingBytes;
 
+  /** Of one connection: the possible work of its unanswered writes. */
+  private long work;
+
+  /** Of all connections: the number of those with such work. */
+  private int working;
+
   /**
    * @param all counts the same for all connections; null if this object does
    */
@@ -65,6 +71,18 @@ public final class Traffic {
     if (all != null) {
       all.addPendingBytes(difference);
     }
+  }
+
+  void addWork(long difference) {
+    if (all != null) {
+      all.working += Long.signum(work + difference) - Long.signum(work);
+    }
+    work += difference;
+  }
+
+  /** Whether this connection has used up its equal share of the work that may be in flight. */
+  boolean hasShareOf(long workMax) {
+    return all != null && work > 0 && work >= workMax / all.working;
   }
 
   /** Resets the statistics. */

@@ -1,5 +1,7 @@
 package io.quorate.server.request;
 
+import io.quorate.server.statemachine.StateMachine;
+import io.quorate.server.statemachine.WriteCost;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
 import io.quorate.data.OpResult;
@@ -27,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * apply accepts each number once.
  */
 final class WritePath {
+  /** After a larger write that finds no memory, its connection waits for the refusal. */
+  private static final int SMALL_BYTES_MAX = 4 << 10;
+
   private final ServerState server;
   private final Resources resources;
   private final Proposals proposals;
@@ -68,6 +73,14 @@ final class WritePath {
       return;
     }
     connection.confirmed(request.confirmedUpTo());
+    Shortage crowded = resources.shortageForWaiting(connection);
+    if (crowded != null && resources.isFlooded()) {
+      connections.refuse(
+          connection,
+          ErrorCode.OVERLOADED,
+          "too many requests wait for their answers: " + crowded.describe());
+      return;
+    }
     Shortage shortage = server.serves() ? resources.shortage(connection) : null;
     if (shortage != null && adminWrites.isAdministration(connection.identities(), request.op())) {
       shortage = resources.shortageForAdministration(connection);
@@ -75,7 +88,9 @@ final class WritePath {
     PendingRequest pending =
         connection.isReadOnly()
             ? PendingRequest.local(request, connection.identities())
-            : PendingRequest.proposed(request, payloadOf(connection, request, shortage));
+            : PendingRequest.proposed(request, payloadOf(connection, request, crowded, shortage));
+    boolean holdsMuch = crowded != null && connection.arrivedBytes() > SMALL_BYTES_MAX;
+    pending.setWork(holdsMuch ? Resources.WORK_IN_FLIGHT_MAX : WriteCost.workAtWorst(request.op()));
     if (connection.isReadOnly() || (shortage != null && shortage.logsNothing())) {
       // The refusal cannot be logged either, and the following reads must not wait for it.
       OpResult.Failure failure =
@@ -104,8 +119,7 @@ final class WritePath {
   }
 
   private byte[] payloadOf(
-      ClientState connection, ClientMessage.Write request, @Nullable Shortage shortage) {
-    Shortage crowded = resources.shortageForWaiting(connection);
+      ClientState connection, ClientMessage.Write request, @Nullable Shortage crowded, @Nullable Shortage shortage) {
     if (crowded != null) {
       return refused(connection, request, crowded.code(), 0, crowded.expected(), crowded.found());
     }
@@ -156,11 +170,20 @@ final class WritePath {
                     connection.attachZxid(),
                     request.number(),
                     request.confirmedUpTo(),
-                    identities,
+                    withCeiling(identities, logged),
                     logged));
     return payload != null
         ? payload
         : refused(connection, request, ErrorCode.REQUEST_TOO_LARGE, 0, 0, 0);
+  }
+
+  private List<Identity> withCeiling(List<Identity> identities, WriteOp op) {
+    if (server.state().version() < StateMachine.SECOND_VERSION || !WriteCost.mayAmplify(op)) {
+      return identities;
+    }
+    List<Identity> marked = new ArrayList<>(identities);
+    marked.add(WriteCost.ceiling(resources.stateBytesCeiling()));
+    return marked;
   }
 
   private List<Identity> identitiesOf(ClientState connection) {

@@ -18,13 +18,18 @@ import java.util.TreeSet;
 public final class EphemeralIndex {
   private static final int CHAR_BYTES_MAX = 3;
 
+  /** Approximate memory of an entry without its path, and of its changes when the session ends. */
+  private static final int ENTRY_BYTES = 256;
+
   private final Map<Long, NavigableSet<String>> pathsByOwner = new LinkedHashMap<>();
   private long total;
+  private long bytes;
 
   public void add(long owner, String path) {
     boolean added = pathsByOwner.computeIfAbsent(owner, id -> new TreeSet<>()).add(path);
     Invariant.check(added, "an ephemeral znode was added twice");
     total++;
+    bytes += bytes(path);
   }
 
   public void remove(long owner, String path) {
@@ -33,9 +38,20 @@ public final class EphemeralIndex {
         paths.contains(path) && paths.remove(path),
         "an ephemeral znode to remove is not in the index");
     total--;
+    bytes -= bytes(path);
     if (paths.isEmpty()) {
       pathsByOwner.remove(owner);
     }
+  }
+
+  /** The end of the session needs the path of the parent as well. */
+  private static long bytes(String path) {
+    return ENTRY_BYTES + (long) Character.BYTES * (path.length() + path.lastIndexOf('/'));
+  }
+
+  /** Approximate memory of the index. */
+  long bytes() {
+    return bytes;
   }
 
   private NavigableSet<String> owned(long owner) {

@@ -57,9 +57,9 @@ public final class SessionTable extends SessionsView {
     return ephemerals;
   }
 
-  /** Approximate memory of all sessions. */
+  /** Approximate memory of all sessions, with the index of their ephemeral znodes. */
   public long bytes() {
-    return answerBytes + nameBytes + SESSION_BYTES * count;
+    return answerBytes + nameBytes + SESSION_BYTES * count + ephemerals.bytes();
   }
 
   public boolean isOpen(long id) {

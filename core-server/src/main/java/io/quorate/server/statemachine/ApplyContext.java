@@ -1,5 +1,7 @@
 package io.quorate.server.statemachine;
 
+import java.util.TreeMap;
+import io.quorate.server.tree.PackedAcl;
 import io.quorate.data.Acl;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.OpResult;
@@ -32,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 final class ApplyContext {
   private static final byte[] NO_DATA = {};
 
+  /** Comparing so many bytes takes as long as copying one byte of a znode. */
+  private static final int COMPARED_PER_COPIED = 16;
+
   private final ZnodeTree tree;
   private final SessionTable sessions;
   private final LifetimeIndex lifetimes;
@@ -47,8 +52,18 @@ final class ApplyContext {
 
   private int oldBytesLeft = OldZnode.TRANSACTION_BYTES_MAX;
 
-  /** Lists in {@link #changes}, each held once: thousands of ephemerals end with their session. */
-  private final Map<List<Acl>, List<Acl>> lists = new HashMap<>(0);
+  /** The access control lists that a multi has met, each held and checked once. */
+  private final Map<PackedAcl, KnownAcl> lists = new TreeMap<>(PackedAcl::compare);
+
+  /** The last argument and result of {@link #known}. */
+  private @Nullable PackedAcl lastSeen;
+
+  private @Nullable KnownAcl lastKnown;
+
+  /** See {@link WriteCost}. */
+  private long work;
+
+  private record KnownAcl(PackedAcl acl, Map<Integer, Boolean> allows) {}
 
   private final List<String> warnings = new ArrayList<>(0);
 
@@ -107,8 +122,18 @@ final class ApplyContext {
     return warnings;
   }
 
+  /** The work of the operations so far, as far as it does not follow from their size. */
+  long work() {
+    return work;
+  }
+
+  /** See {@link StateMachine#stateBytes}. */
+  long stateBytes() {
+    return StateMachine.bytesOf(tree, sessions, lifetimes, quotas);
+  }
+
   OpResult read(ReadOp op) {
-    return Reads.answer(tree, sessions.ephemerals(), op, caller);
+    return Reads.answer(tree, sessions.ephemerals(), op, caller, this::may);
   }
 
   // --- checks ------------------------------------------------------------------------------------
@@ -125,8 +150,23 @@ final class ApplyContext {
   /** As above, and requires that the caller has the permission that the operation needs there. */
   FoundZnode require(String path, WriteOp op) {
     FoundZnode found = require(path);
-    Refusal.unless(caller.may(op.kind().permission(), found.acl()), ErrorCode.NO_AUTH);
+    Refusal.unless(may(op.kind().permission(), found.acl()), ErrorCode.NO_AUTH);
     return found;
+  }
+
+  /** Whether the caller has a permission. A multi checks each list only once. */
+  boolean may(int permission, List<Acl> acl) {
+    if (savepoint == null || !(acl instanceof PackedAcl packed)) {
+      return caller.may(permission, acl);
+    }
+    return known(packed)
+        .allows()
+        .computeIfAbsent(
+            permission,
+            wanted -> {
+              work += WriteCost.ofAcl(packed.bytes());
+              return caller.may(wanted, packed);
+            });
   }
 
   /** Refuses the operation if the growth at a path would exceed the limit of a subtree. */
@@ -165,11 +205,16 @@ final class ApplyContext {
     if (found == null && data == null) {
       return true;
     }
-    while (found == null) {
-      root = ZnodePath.parent(root);
-      found = tree.at(root);
+    if (found == null) {
+      int end = 0;
+      for (int depth = tree.sizesAlong(subtree).size() - 1; depth > 0; depth--) {
+        end = subtree.indexOf('/', end + 1);
+      }
+      root = subtree.substring(0, Math.max(1, end));
+      found = existing(root);
     }
     List<Acl> acl = found.acl();
+    work += WriteCost.ofAcl(bytes(acl));
     boolean isShared = root.lastIndexOf('/') == 0 && Access.allows(acl, Acl.ADMIN, List.of());
     boolean isHard = QuotaLimits.parse(data).isHard() || quotas.isHard(subtree);
     return caller.may(Acl.ADMIN, isShared && isHard ? List.of() : acl);
@@ -185,10 +230,12 @@ final class ApplyContext {
       byte @Nullable [] data,
       boolean ephemeral,
       ZnodeTerms terms) {
-    List<Acl> parentAcl = list(parentFound);
+    List<Acl> parentAcl = list(parentFound.acl());
     leaveLifetimes(parent, parentFound);
     long owner = ephemeral ? caller.sessionId() : 0;
-    ZnodeStat stat = tree.create(path, data, owner, terms, zxid, timeMillis);
+    ZnodeTerms packed = packed(terms);
+    List<Acl> acl = list(packed.acl());
+    ZnodeStat stat = tree.create(path, data, owner, packed, zxid, timeMillis);
     if (ephemeral) {
       sessions.ephemerals().add(owner, path);
       undoWith(() -> sessions.ephemerals().remove(owner, path));
@@ -197,8 +244,8 @@ final class ApplyContext {
       enterLifetimes(path);
     }
     updateQuota(path);
-    oldZnodes.add(new OldZnode(terms.acl(), NO_DATA));
-    changes.add(new ZnodeChange(WatchEvent.Type.NODE_CREATED, path, zxid, terms.acl()));
+    oldZnodes.add(new OldZnode(acl, NO_DATA));
+    changes.add(new ZnodeChange(WatchEvent.Type.NODE_CREATED, path, zxid, acl));
     changes.add(new ZnodeChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, parent, zxid, parentAcl));
     return stat;
   }
@@ -210,14 +257,14 @@ final class ApplyContext {
 
   /** Deletes a znode for a client's operation, and keeps its old data for the journal. */
   void delete(String path, FoundZnode found) {
-    oldZnodes.add(new OldZnode(list(found), oldData(found)));
+    oldZnodes.add(new OldZnode(found.acl(), oldData(found)));
     remove(path, found);
   }
 
   private void remove(String path, FoundZnode found) {
     Invariant.check(!TreeLimits.isBuiltIn(path), "a built-in znode can't be deleted");
     String parent = ZnodePath.parent(path);
-    List<Acl> acl = list(found);
+    List<Acl> acl = found.acl(); // keeps the record alive, but needs no new memory
     long owner = found.owner();
     leaveLifetimes(path, found);
     tree.delete(found, zxid);
@@ -226,15 +273,16 @@ final class ApplyContext {
       undoWith(() -> sessions.ephemerals().add(owner, path));
     }
     updateQuota(path);
-    List<Acl> parentAcl = list(enterLifetimes(parent));
+    List<Acl> parentAcl = list(enterLifetimes(parent).acl());
     changes.add(new ZnodeChange(WatchEvent.Type.NODE_DELETED, path, zxid, acl));
     changes.add(new ZnodeChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, parent, zxid, parentAcl));
   }
 
   /** Returns the stat after the change. */
   ZnodeStat setData(String path, byte @Nullable [] data, int dataVersion, FoundZnode found) {
-    List<Acl> acl = list(found);
+    List<Acl> acl = list(found.acl());
     oldZnodes.add(new OldZnode(acl, oldData(found)));
+    work += bytes(acl);
     boolean hasLifetime = found.hasLifetime();
     leaveLifetimes(path, found);
     ZnodeStat stat = tree.setData(found, data, dataVersion, zxid, timeMillis);
@@ -249,9 +297,10 @@ final class ApplyContext {
   /** Returns the stat after the change. Fires no watch. */
   ZnodeStat setTerms(String path, ZnodeTerms terms) {
     FoundZnode found = existing(path);
-    oldZnodes.add(new OldZnode(list(found), null));
+    oldZnodes.add(new OldZnode(list(found.acl()), null));
     leaveLifetimes(path, found);
-    ZnodeStat stat = tree.setTerms(found, terms);
+    work += found.stat().dataLength();
+    ZnodeStat stat = tree.setTerms(found, packed(terms));
     enterLifetimes(path);
     return stat;
   }
@@ -265,10 +314,41 @@ final class ApplyContext {
     return length == 0 ? NO_DATA : znode.data().data();
   }
 
-  private List<Acl> list(FoundZnode znode) {
-    List<Acl> acl = znode.acl();
-    List<Acl> known = acl == Acl.OPEN ? acl : lists.putIfAbsent(acl, acl);
-    return known == null ? acl : known;
+  /** Packs the list of terms that are about to be stored, and counts the work. */
+  private ZnodeTerms packed(ZnodeTerms terms) {
+    if (terms.acl().equals(Acl.OPEN)) {
+      return terms;
+    }
+    PackedAcl acl = PackedAcl.of(terms.acl());
+    work += acl.bytes() + (terms.acl() instanceof PackedAcl ? 0 : WriteCost.ofAcl(acl.bytes()));
+    return terms.withAcl(acl, terms.aversion());
+  }
+
+  private static int bytes(List<Acl> acl) {
+    return acl instanceof PackedAcl packed ? packed.bytes() : 0;
+  }
+
+  /**
+   * Returns a list to keep until the events are sent. A multi can replace a record thousands of
+   * times, so it must not keep the records alive.
+   */
+  private List<Acl> list(List<Acl> acl) {
+    return savepoint != null && acl instanceof PackedAcl packed ? known(packed).acl() : acl;
+  }
+
+  private KnownAcl known(PackedAcl acl) {
+    KnownAcl known = lastSeen != null && lastSeen.isSame(acl) ? lastKnown : null;
+    if (known == null) {
+      work += acl.bytes() / COMPARED_PER_COPIED;
+      known = lists.get(acl);
+    }
+    if (known == null) {
+      known = new KnownAcl(acl.copy(), new HashMap<>());
+      lists.put(known.acl(), known);
+    }
+    lastSeen = acl;
+    lastKnown = known;
+    return known;
   }
 
   private FoundZnode existing(String path) {

@@ -1,5 +1,9 @@
 package io.quorate.server.statemachine;
 
+import io.quorate.data.OpResult;
+import java.util.stream.Stream;
+import java.util.Iterator;
+import java.util.ArrayList;
 import io.quorate.server.base.Invariant;
 import java.util.Comparator;
 import java.util.List;
@@ -13,6 +17,13 @@ final class LifetimeIndex {
   private static final Comparator<Due> EARLIEST_FIRST =
       Comparator.comparingLong(Due::millis).thenComparing(Due::path);
 
+  /** Approximate memory of an entry without its path. */
+  private static final int ENTRY_BYTES = 112;
+
+  /** A search ends at this length of all its paths, because each of them needs a lookup. */
+  private static final int SEARCH_CHARS_MAX = 128 << 10;
+
+  private long bytes;
   private final TreeSet<Due> due = new TreeSet<>(EARLIEST_FIRST);
   private final TreeSet<String> containers = new TreeSet<>();
 
@@ -24,6 +35,7 @@ final class LifetimeIndex {
    * @param dueMillis log time; 0 for none
    */
   void add(String path, long dueMillis, boolean container) {
+    bytes += bytes(path, dueMillis, container);
     if (dueMillis != 0) {
       Invariant.check(due.add(new Due(dueMillis, path)), "a due time was added twice");
     }
@@ -34,6 +46,7 @@ final class LifetimeIndex {
 
   /** Removes a znode. The arguments must be those of {@link #add}. */
   void remove(String path, long dueMillis, boolean container) {
+    bytes -= bytes(path, dueMillis, container);
     if (dueMillis != 0) {
       Invariant.check(due.remove(new Due(dueMillis, path)), "a due time is not in the index");
     }
@@ -42,18 +55,35 @@ final class LifetimeIndex {
     }
   }
 
-  /** Returns the paths that are due at a time, the earliest first. */
-  List<String> dueAt(long nowMillis, int max) {
-    return due.stream()
-        .takeWhile(each -> each.millis <= nowMillis)
-        .limit(max)
-        .map(Due::path)
-        .toList();
+  private static long bytes(String path, long dueMillis, boolean container) {
+    int entries = (dueMillis != 0 ? 1 : 0) + (container ? 1 : 0);
+    return entries * (ENTRY_BYTES + (long) Character.BYTES * path.length());
   }
 
-  /** Returns the empty containers above a path, in order. */
-  List<String> containersAfter(String path, int max) {
-    return containers.tailSet(path, false).stream().limit(max).toList();
+  /** Approximate memory of the index. */
+  long bytes() {
+    return bytes;
+  }
+
+  /** Returns the first paths that are due at a time, the earliest first. */
+  OpResult.Paths dueAt(long nowMillis, int max) {
+    return page(due.stream().takeWhile(each -> each.millis <= nowMillis).map(Due::path), max);
+  }
+
+  /** Returns the first empty containers above a path, in order. */
+  OpResult.Paths containersAfter(String path, int max) {
+    return page(containers.tailSet(path, false).stream(), max);
+  }
+
+  private static OpResult.Paths page(Stream<String> all, int max) {
+    List<String> paths = new ArrayList<>();
+    Iterator<String> rest = all.iterator();
+    for (int chars = 0; paths.size() < max && chars < SEARCH_CHARS_MAX && rest.hasNext(); ) {
+      String path = rest.next();
+      paths.add(path);
+      chars += path.length();
+    }
+    return new OpResult.Paths(paths, paths.size() == max || rest.hasNext());
   }
 
   int size() {

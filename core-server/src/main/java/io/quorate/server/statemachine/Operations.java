@@ -52,6 +52,23 @@ final class Operations {
     };
   }
 
+  /**
+   * Applies the write of a client.
+   *
+   * @param stateBytesMax see {@link WriteCost#ceiling}
+   */
+  static OpResult write(ApplyContext context, WriteOp op, long stateBytesMax) {
+    if (op instanceof WriteOp.Multi multi) {
+      return multi(context, multi, stateBytesMax);
+    }
+    if (op instanceof WriteOp.Read || context.stateBytes() < stateBytesMax - AclRules.BYTES_MAX) {
+      return apply(context, op);
+    }
+    // Near the ceiling, the operation may have to be undone.
+    OpResult result = multi(context, new WriteOp.Multi(List.of(op)), stateBytesMax);
+    return result instanceof OpResult.MultiDone done ? done.results().get(0) : result;
+  }
+
   static OpResult apply(ApplyContext context, WriteOp op) {
     try {
       return switch (op.kind()) {
@@ -62,7 +79,7 @@ final class Operations {
         case CHECK_CZXID -> checkCzxid(context, (WriteOp.CheckCzxid) op);
         case SET_ACL -> setAcl(context, (WriteOp.SetAcl) op);
         case SET_EXPIRY -> setExpiry(context, (WriteOp.SetExpiry) op);
-        case MULTI -> multi(context, (WriteOp.Multi) op);
+        case MULTI -> multi(context, (WriteOp.Multi) op, Long.MAX_VALUE);
         case READ -> OpResult.Failure.of(ErrorCode.BAD_ARGUMENTS); // legal in a multi only
       };
     } catch (Refusal refusal) {
@@ -77,7 +94,10 @@ final class Operations {
    * <p>The savepoint costs a copy of each changed path. An undo log would save the copies, but
    * every operation would need an inverse.
    */
-  private static OpResult multi(ApplyContext context, WriteOp.Multi multi) {
+  private static OpResult multi(ApplyContext context, WriteOp.Multi multi, long stateBytesMax) {
+    long bytesBefore = context.stateBytes();
+    long workMax =
+        context.version() >= StateMachine.SECOND_VERSION ? WriteCost.WORK_MAX : Long.MAX_VALUE;
     List<WriteOp> ops = multi.ops();
     // Only ZooKeeper's clients send more operations, and the size of their answers is not limited.
     long bytesMax = ops.size() > DataLimits.MULTI_OPS_MAX ? Integer.MAX_VALUE : ANSWER_BYTES_MAX;
@@ -91,12 +111,19 @@ final class Operations {
       bytes += result.bytes();
       if (bytes > bytesMax) {
         result = new OpResult.Failure(ErrorCode.RESULT_TOO_LARGE, i, bytesMax, bytes);
+      } else if (context.work() > workMax && !(result instanceof OpResult.Failure)) {
+        result = new OpResult.Failure(ErrorCode.REQUEST_TOO_LARGE, i, workMax, context.work());
       }
       if (result instanceof OpResult.Failure failure) {
         context.takeBack();
         return new OpResult.Failure(failure.code(), i, failure.expected(), failure.found());
       }
       results.add(result);
+    }
+    long bytesAfter = context.stateBytes() + bytes;
+    if (bytesAfter > stateBytesMax && bytesAfter - bytesBefore > WriteCost.usualGrowth(multi)) {
+      context.takeBack();
+      return new OpResult.Failure(ErrorCode.OVERLOADED, 0, stateBytesMax, bytesAfter);
     }
     context.keep();
     return new OpResult.MultiDone(results);

@@ -1,5 +1,6 @@
 package io.quorate.server.statemachine;
 
+import io.quorate.server.tree.PathTrie;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.ZnodePath;
 import io.quorate.server.session.Refusal;
@@ -24,10 +25,16 @@ final class QuotaIndex {
   private static final String LIMITS = "/zookeeper_limits";
   private static final String STATS = "/zookeeper_stats";
 
-  private final TreeMap<String, QuotaLimits> limits = new TreeMap<>();
+  /** Approximate memory of the limits of one subtree. */
+  private static final int LIMITS_BYTES = 48;
 
-  /** Length of the longest key so far. Longer prefixes of a path need no lookup. */
-  private int longest;
+  /** The number of warnings that wait for the log. Further ones are dropped. */
+  static final int WARNINGS_MAX = 64;
+
+  private static final int WARNING_PATH_CHARS_MAX = 1 << 10;
+
+  private final PathTrie<QuotaLimits> limits = new PathTrie<>();
+  private int count;
 
   /** The subtree whose limits a znode contains; null for all other znodes. */
   static @Nullable String limitedBy(String znode) {
@@ -49,8 +56,14 @@ final class QuotaIndex {
 
   /** Sets the limits of a subtree, or removes them with null. Returns the previous limits. */
   @Nullable QuotaLimits put(String subtree, @Nullable QuotaLimits next) {
-    longest = Math.max(longest, subtree.length());
-    return next == null ? limits.remove(subtree) : limits.put(subtree, next);
+    QuotaLimits before = limits.put(subtree, next);
+    count += (next == null ? 0 : 1) - (before == null ? 0 : 1);
+    return before;
+  }
+
+  /** Approximate memory of the index. */
+  long bytes() {
+    return limits.bytes() + (long) LIMITS_BYTES * count;
   }
 
   boolean isEmpty() {
@@ -82,31 +95,25 @@ final class QuotaIndex {
     if (limits.isEmpty() || (moreZnodes <= 0 && moreBytes <= 0) || TreeLimits.isSystem(path)) {
       return;
     }
-    int end = 1;
-    while (true) {
-      String subtree = path.substring(0, end);
-      QuotaLimits found = limits.get(subtree);
+    List<@Nullable QuotaLimits> above = limits.along(path);
+    List<TreeView.Size> sizes = tree.sizesAlong(path);
+    for (int depth = 0; depth < above.size(); depth++) {
+      QuotaLimits found = above.get(depth);
       if (found != null) {
-        FoundZnode root = tree.at(subtree);
-        long znodes = root == null ? 0 : root.descendants() + 1;
-        long bytes =
-            root == null ? 0 : root.subtreeBytes() + (countsExcess ? root.subtreeExcessBytes() : 0);
+        TreeView.Size size = depth < sizes.size() ? sizes.get(depth) : new TreeView.Size(0, 0, 0);
+        long znodes = size.znodes();
+        long bytes = size.dataBytes() + (countsExcess ? size.excessBytes() : 0);
         if (enforced) {
           refuse(moreZnodes, znodes, found.countHard());
           refuse(moreBytes, bytes, found.bytesHard());
         }
-        warn(subtree, "znodes", found.count(), znodes, moreZnodes, warnings);
-        warn(subtree, "bytes", found.bytes(), bytes, moreBytes, warnings);
+        warn(path, depth, "znodes", found.count(), znodes, moreZnodes, warnings);
+        warn(path, depth, "bytes", found.bytes(), bytes, moreBytes, warnings);
         if (!enforced) {
-          warn(subtree, "znodes", found.countHard(), znodes, moreZnodes, warnings);
-          warn(subtree, "bytes", found.bytesHard(), bytes, moreBytes, warnings);
+          warn(path, depth, "znodes", found.countHard(), znodes, moreZnodes, warnings);
+          warn(path, depth, "bytes", found.bytesHard(), bytes, moreBytes, warnings);
         }
       }
-      if (end == path.length() || end >= longest) {
-        return;
-      }
-      int slash = path.indexOf('/', end + 1);
-      end = slash < 0 ? path.length() : slash;
     }
   }
 
@@ -123,8 +130,14 @@ final class QuotaIndex {
   }
 
   private static void warn(
-      String subtree, String what, long limit, long before, long more, List<String> warnings) {
-    if (exceeds(before + more, limit) && !exceeds(before, limit)) {
+      String path, int depth, String what, long limit, long before, long more, List<String> warnings) {
+    if (exceeds(before + more, limit) && !exceeds(before, limit) && warnings.size() < WARNINGS_MAX) {
+      int end = 0;
+      for (int i = 0; i < depth; i++) {
+        int slash = path.indexOf('/', end + 1);
+        end = slash < 0 ? path.length() : slash;
+      }
+      String subtree = path.substring(0, Math.max(1, Math.min(end, WARNING_PATH_CHARS_MAX)));
       warnings.add(
           "%s holds %d %s, its soft quota is %d".formatted(subtree, before + more, what, limit));
     }

@@ -2,6 +2,8 @@ package io.quorate.server.statemachine;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import java.util.regex.Pattern;
+import java.util.List;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -21,6 +23,9 @@ public record QuotaLimits(long count, long bytes, long countHard, long bytesHard
   /** The largest limit that ZooKeeper's tools can read. */
   public static final long MAX = 999_999_999_999_999_999L;
 
+  private static final List<String> NAMES =
+      List.of("count", "bytes", "countHardLimit", "byteHardLimit");
+
   /**
    * Reads ZooKeeper's text, for example {@code count=5,bytes=100=;byteHardLimit=200}. The pairs may
    * have any order. Unknown names and negative numbers are ignored.
@@ -29,8 +34,8 @@ public record QuotaLimits(long count, long bytes, long countHard, long bytesHard
     Map<String, Long> limits = new HashMap<>();
     for (String pair : new String(text == null ? new byte[0] : text, US_ASCII).split("[,;]")) {
       String[] parts = pair.split("=", 3);
-      if (parts.length > 1) {
-        limits.put(parts[0], parts[1].matches("[0-9]{1,18}") ? Long.parseLong(parts[1]) : NONE);
+      if (parts.length > 1 && NAMES.contains(parts[0])) {
+        limits.put(parts[0], isNumber(parts[1]) ? Long.parseLong(parts[1]) : NONE);
       }
     }
     return new QuotaLimits(
@@ -38,6 +43,10 @@ public record QuotaLimits(long count, long bytes, long countHard, long bytesHard
         limits.getOrDefault("bytes", NONE),
         limits.getOrDefault("countHardLimit", NONE),
         limits.getOrDefault("byteHardLimit", NONE));
+  }
+
+  private static boolean isNumber(String text) {
+    return !text.isEmpty() && text.length() <= 18 && text.chars().allMatch(c -> c >= '0' && c <= '9');
   }
 
   /**

@@ -25,6 +25,16 @@ final class Reads {
   private Reads() {}
 
   static OpResult answer(TreeView tree, EphemeralIndex ephemerals, ReadOp op, Caller caller) {
+    return answer(tree, ephemerals, op, caller, caller::may);
+  }
+
+  /** Decides whether the caller has a permission. */
+  interface Permissions {
+    boolean may(int permission, List<Acl> acl);
+  }
+
+  static OpResult answer(
+      TreeView tree, EphemeralIndex ephemerals, ReadOp op, Caller caller, Permissions permissions) {
     if (op instanceof ReadOp.WhoAmI) {
       return whoAmI(caller);
     }
@@ -40,13 +50,13 @@ final class Reads {
       return exists ? new OpResult.Existence(null) : OpResult.Failure.of(ErrorCode.NO_NODE);
     }
     int permission = op instanceof ReadOp.GetAcl ? Acl.READ | Acl.ADMIN : Acl.READ;
-    if (!caller.may(permission, found.acl())) {
+    if (!permissions.may(permission, found.acl())) {
       return OpResult.Failure.of(ErrorCode.NO_AUTH);
     }
-    return answer(tree, op, found, caller);
+    return answer(tree, op, found, permissions);
   }
 
-  private static OpResult answer(TreeView tree, ReadOp op, FoundZnode found, Caller caller) {
+  private static OpResult answer(TreeView tree, ReadOp op, FoundZnode found, Permissions caller) {
     QuotaFigures figures = QuotaFigures.shownBy(op.path(), tree);
     ZnodeStat stat = figures == null ? found.stat() : figures.in(found.stat());
     if (op instanceof ReadOp.Get) {
@@ -75,7 +85,7 @@ final class Reads {
       return new OpResult.Lifetime(terms.container(), terms.ttlMillis(), terms.expiresAtMillis());
     }
     List<Acl> acl = found.acl();
-    return new OpResult.AclRead(caller.may(Acl.ADMIN, acl) ? acl : Access.masked(acl), stat);
+    return new OpResult.AclRead(caller.may(Acl.ADMIN, acl) ? List.copyOf(acl) : Access.masked(acl), stat);
   }
 
   private static OpResult whoAmI(Caller caller) {

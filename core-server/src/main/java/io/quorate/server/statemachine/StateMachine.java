@@ -1,5 +1,6 @@
 package io.quorate.server.statemachine;
 
+import io.quorate.data.Identity;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.data.ZnodeStat;
@@ -34,9 +35,6 @@ public final class StateMachine {
    */
   public static final int VERSION = SECOND_VERSION;
 
-  /** Maximum number of warnings that wait for {@link #takeQuotaWarnings}. */
-  private static final int QUOTA_WARNINGS_MAX = 64;
-
   /** What a version adds to the digest. It is odd, so that all versions add different values. */
   private static final long VERSION_FACTOR = 0x9E37_79B9_7F4A_7C15L;
 
@@ -51,7 +49,7 @@ public final class StateMachine {
   private final List<String> quotaWarnings = new ArrayList<>();
 
   /** The changes that {@link #prepare} has made for the next entry. */
-  private final List<ZnodeChange> prepared = new ArrayList<>();
+  private final ArrayList<ZnodeChange> prepared = new ArrayList<>();
 
   private long appliedZxid;
   private long logTimeMillis;
@@ -235,9 +233,17 @@ public final class StateMachine {
     return sessions.mayAttach(sessionId, secretHash);
   }
 
-  /** Approximate memory of the tree and the sessions; O(1). */
+  /**
+   * Approximate memory of the tree, the sessions and their indexes; O(1). It decides about writes
+   * (see {@link WriteCost#ceiling}), so another way to count needs a new version.
+   */
   public long stateBytes() {
-    return tree.bytes() + sessions.bytes();
+    return bytesOf(tree, sessions, lifetimes, quotas);
+  }
+
+  static long bytesOf(
+      ZnodeTree tree, SessionTable sessions, LifetimeIndex lifetimes, QuotaIndex quotas) {
+    return tree.bytes() + sessions.bytes() + lifetimes.bytes() + quotas.bytes();
   }
 
   /** The version that applies to the next entry. */
@@ -301,10 +307,10 @@ public final class StateMachine {
 
   /**
    * Finds the znodes without children whose time to live or expiry ends at or before a time, the
-   * earliest first. They are the targets of a {@link Command.Sweep}.
+   * earliest first. They are the targets of a {@link Command.Sweep}. Long paths end the list early.
    */
   public List<Command.Sweep.Target> dueAt(long timeMillis, int max) {
-    return lifetimes.dueAt(timeMillis, max).stream().map(this::target).toList();
+    return lifetimes.dueAt(timeMillis, max).paths().stream().map(this::target).toList();
   }
 
   /**
@@ -316,7 +322,8 @@ public final class StateMachine {
    *     before this time
    */
   public ContainerScan emptyContainers(String afterPath, int scanMax, long unusedBeforeMillis) {
-    List<String> paths = lifetimes.containersAfter(afterPath, scanMax);
+    OpResult.Paths page = lifetimes.containersAfter(afterPath, scanMax);
+    List<String> paths = page.paths();
     List<Command.Sweep.Target> found = new ArrayList<>();
     for (String path : paths) {
       ZnodeStat stat = indexed(path);
@@ -324,7 +331,7 @@ public final class StateMachine {
         found.add(target(path));
       }
     }
-    String next = paths.size() < scanMax ? "" : paths.get(paths.size() - 1);
+    String next = page.more() ? paths.get(paths.size() - 1) : "";
     return new ContainerScan(found, next);
   }
 
@@ -372,6 +379,7 @@ public final class StateMachine {
     List<ZnodeChange> changes = new ArrayList<>(prepared);
     changes.addAll(context.changes());
     prepared.clear();
+    prepared.trimToSize();
     return done(zxid, changes);
   }
 
@@ -386,10 +394,14 @@ public final class StateMachine {
     if (repeated != null) {
       return OperationFormat.decodeAnswer(repeated);
     }
-    ApplyContext context =
-        context(zxid, timeMillis, new Caller(write.sessionId(), write.identities()));
-    OpResult result = Operations.apply(context, write.op());
-    if (quotaWarnings.size() < QUOTA_WARNINGS_MAX) {
+    List<Identity> identities = write.identities();
+    long ceiling = version >= SECOND_VERSION ? WriteCost.ceilingIn(identities) : Long.MAX_VALUE;
+    if (ceiling != Long.MAX_VALUE) {
+      identities = identities.subList(0, identities.size() - 1);
+    }
+    ApplyContext context = context(zxid, timeMillis, new Caller(write.sessionId(), identities));
+    OpResult result = Operations.write(context, write.op(), ceiling);
+    if (quotaWarnings.size() < QuotaIndex.WARNINGS_MAX) {
       quotaWarnings.addAll(context.warnings());
     }
     sessions.settle(OperationFormat.encodeAnswer(zxid, result));

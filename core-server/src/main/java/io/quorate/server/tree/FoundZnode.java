@@ -44,6 +44,7 @@ public final class FoundZnode {
     return stat;
   }
 
+  /** Returns {@link Acl#OPEN} or a {@link PackedAcl}, in constant time. */
   public List<Acl> acl() {
     return ZnodeRecord.acl(record);
   }
@@ -83,11 +84,6 @@ public final class FoundZnode {
   /** Bytes of the data of this znode and of all znodes below it. */
   public long subtreeBytes() {
     return inner == null ? ZnodeRecord.dataLength(record) : inner.subtreeBytes;
-  }
-
-  /** Sum of {@link ZnodeTree#excessBytes} over this znode and all znodes below it. */
-  public long subtreeExcessBytes() {
-    return ZnodeRecord.excessBytes(path.length, record) + (inner == null ? 0 : inner.excessBelow);
   }
 
   /** Whether it has a time to live or an expiry, or is a container. */

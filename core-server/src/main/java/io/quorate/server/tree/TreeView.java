@@ -2,6 +2,8 @@ package io.quorate.server.tree;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.List;
+import java.util.ArrayList;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.server.base.XxHash64;
@@ -44,6 +46,28 @@ public class TreeView {
     byte[] bytes = path.getBytes(UTF_8);
     Object slot = find(bytes);
     return slot == null ? null : new FoundZnode(pages, bytes, slot);
+  }
+
+  /** The size of a subtree with its root, see {@link ZnodeTree#excessBytes}. */
+  public record Size(long znodes, long dataBytes, long excessBytes) {}
+
+  /** Returns the sizes of the existing subtrees from the root down to a valid path. */
+  public final List<Size> sizesAlong(String path) {
+    byte[] bytes = path.getBytes(UTF_8);
+    List<Size> sizes = new ArrayList<>();
+    Object slot = root;
+    int from = 1;
+    while (slot instanceof InnerZnode znode) {
+      long excess = ZnodeRecord.excessBytes(Math.max(1, from - 1), znode.record) + znode.excessBelow;
+      sizes.add(new Size(znode.descendants + 1, znode.subtreeBytes, excess));
+      int to = componentEnd(bytes, from, bytes.length);
+      slot = from < bytes.length ? pages.find(znode.children, bytes, from, to) : null;
+      from = to + 1;
+    }
+    if (slot instanceof byte[] leaf) {
+      sizes.add(new Size(1, ZnodeRecord.dataLength(leaf), ZnodeRecord.excessBytes(from - 1, leaf)));
+    }
+    return sizes;
   }
 
   public final @Nullable ZnodeStat stat(String path) {

@@ -223,7 +223,7 @@ final class ZnodeRecord {
 
   /** As above, for a list that is not in a record yet. */
   static int excessBytes(int pathBytes, List<Acl> acl) {
-    return excess(pathBytes + (acl.equals(Acl.OPEN) ? 0 : packed(acl).length));
+    return excess(pathBytes + (acl.equals(Acl.OPEN) ? 0 : PackedAcl.of(acl).bytes()));
   }
 
   private static int excess(int bytes) {
@@ -305,7 +305,7 @@ final class ZnodeRecord {
           && ttl <= TreeLimits.LIFETIME_MILLIS_MAX
           && kinds <= 1
           && (aclTo == aclFrom
-              || Arrays.equals(packed(acl()), 0, aclTo - aclFrom, list, aclFrom, aclTo));
+              || Arrays.equals(PackedAcl.pack(acl()), 0, aclTo - aclFrom, list, aclFrom, aclTo));
     }
 
     void set(ZnodeTerms terms) {
@@ -313,9 +313,14 @@ final class ZnodeRecord {
       ttl = terms.ttlMillis();
       expiresAt = terms.expiresAtMillis();
       container = terms.container();
-      list = terms.acl().equals(Acl.OPEN) ? NONE : packed(terms.acl());
-      aclFrom = 0;
-      aclTo = list.length;
+      if (!terms.acl().equals(Acl.OPEN)) {
+        PackedAcl acl = PackedAcl.of(terms.acl());
+        list = acl.bytes;
+        aclFrom = acl.from;
+        aclTo = acl.to;
+      } else {
+        aclFrom = aclTo;
+      }
     }
 
     byte[] pack(byte[] name, int nameFrom, int nameTo, byte @Nullable [] data) {
@@ -381,24 +386,7 @@ final class ZnodeRecord {
     }
 
     List<Acl> acl() {
-      if (aclFrom == aclTo) {
-        return Acl.OPEN;
-      }
-      at = aclFrom;
-      int entries = (int) varint();
-      List<Acl> acl = new ArrayList<>();
-      for (int i = 0; i < entries; i++) {
-        int permissions = (int) varint();
-        acl.add(new Acl(permissions, new Identity(string(), string())));
-      }
-      return List.copyOf(acl);
-    }
-
-    private String string() {
-      int length = (int) varint();
-      String string = new String(list, at, length, UTF_8);
-      at += length;
-      return string;
+      return aclFrom == aclTo ? Acl.OPEN : new PackedAcl(list, aclFrom, aclTo);
     }
 
     private long zxid() {
@@ -424,23 +412,6 @@ final class ZnodeRecord {
     }
   }
 
-  private static byte[] packed(List<Acl> acl) {
-    ByteWriter out = new ByteWriter(64);
-    putVarint(out, acl.size());
-    for (Acl entry : acl) {
-      putVarint(out, Integer.toUnsignedLong(entry.permissions()));
-      putText(out, entry.identity().scheme());
-      putText(out, entry.identity().id());
-    }
-    return out.toBytes();
-  }
-
-  private static void putText(ByteWriter out, String text) {
-    byte[] bytes = text.getBytes(UTF_8);
-    putVarint(out, bytes.length);
-    out.putRaw(bytes);
-  }
-
   private static void putZigzag(ByteWriter out, int value) {
     putVarint(out, (value << 1 ^ value >> 31) & 0xFFFF_FFFFL);
   }
@@ -450,7 +421,7 @@ final class ZnodeRecord {
     putVarint(out, zxid & 0xFFFF_FFFFL);
   }
 
-  private static void putVarint(ByteWriter out, long value) {
+  static void putVarint(ByteWriter out, long value) {
     long rest = value;
     while ((rest & ~0x7FL) != 0) {
       out.putByte((int) (rest | 0x80));

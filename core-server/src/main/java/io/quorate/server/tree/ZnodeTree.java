@@ -74,7 +74,7 @@ public final class ZnodeTree extends TreeView {
     }
   }
 
-  /** Approximate memory of the tree; not the same on every server. */
+  /** Approximate memory of the tree. Equal trees have equal values. */
   public long bytes() {
     return recordBytes + objects * OBJECT_BYTES;
   }

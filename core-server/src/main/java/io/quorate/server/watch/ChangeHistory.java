@@ -1,5 +1,6 @@
 package io.quorate.server.watch;
 
+import io.quorate.server.tree.PackedAcl;
 import io.quorate.data.WatchEvent;
 import io.quorate.server.base.ByteReader;
 import io.quorate.server.base.ByteWriter;
@@ -95,7 +96,7 @@ public final class ChangeHistory {
     ByteWriter out = new ByteWriter(USUAL_BYTES).putLong(zxid).putInt(changes.size());
     for (ZnodeChange change : changes) {
       out.putByte(TYPES.indexOf(change.type())).putString(change.path());
-      OperationFormat.putAclOrOpen(out, change.acl());
+      PackedAcl.write(change.acl(), out);
       if (out.length() > Math.min(bytesMax, PACKED_BYTES_MAX)) {
         return null;
       }
@@ -113,7 +114,7 @@ public final class ChangeHistory {
                 TYPES.get(change.readByte()),
                 change.readString(),
                 zxid,
-                OperationFormat.readAclOrOpen(change)));
+                PackedAcl.read(change)));
   }
 
   /** Drops all changes. The history begins again after this zxid. */

@@ -1,5 +1,9 @@
 package io.quorate.server.watch;
 
+import io.quorate.server.tree.PackedAcl;
+import io.quorate.data.Acl;
+import io.quorate.server.tree.TreeLimits;
+import io.quorate.server.tree.PathTrie;
 import io.quorate.data.WatchEvent;
 import io.quorate.data.WatchKind;
 import io.quorate.data.ZnodePath;
@@ -37,6 +41,20 @@ public final class WatchRegistry {
   /** If a connection has more watches, they are removed from the indexes in slices. */
   private static final int DROPPED_AT_ONCE_MAX = 128;
 
+  /**
+   * Steps that one entry may spend on watches that do not fire and on large access control lists.
+   * After that, each connection that causes more of them is cut.
+   */
+  static final long OVERHEAD_MAX = 1_500_000;
+
+  /** Each change allows so many steps more. */
+  private static final int OVERHEAD_PER_CHANGE = 16;
+
+  /** Access control lists up to this size cost no more than their event. */
+  private static final int USUAL_ACL_BYTES = 1 << 10;
+
+  private static final int ACL_BYTES_PER_STEP = 8;
+
   private final long firingsMax;
   private final ReadFilter filter;
   private final Map<Long, Holder> holders = new LinkedHashMap<>();
@@ -45,6 +63,14 @@ public final class WatchRegistry {
   private final Map<String, NavigableMap<Long, Watch>> byPath = new LinkedHashMap<>();
 
   private final Map<String, NavigableMap<Long, Watch>> recursiveByPath = new LinkedHashMap<>();
+  /** The values of {@link #recursiveByPath}, except for paths that no znode can have. */
+  private final PathTrie<NavigableMap<Long, Watch>> recursive = new PathTrie<>();
+
+  /** The steps of all entries so far, and the value at which the newest entry has too many. */
+  private long overhead;
+
+  private long overheadMax;
+
   private int count;
   private long bytes;
 
@@ -57,8 +83,8 @@ public final class WatchRegistry {
   /** Connections with events of this entry, in the order of their first events. */
   private final ArrayDeque<Holder> told = new ArrayDeque<>();
 
-  /** Number of events in {@link Holder#heard} of all connections. */
-  private int kept;
+  /** The {@link #weight} of the events in {@link Holder#heard} of all connections. */
+  private long kept;
 
   /** Watches of closed connections that are still in the indexes. */
   private final ArrayDeque<Iterator<Watch>> dropped = new ArrayDeque<>();
@@ -72,16 +98,16 @@ public final class WatchRegistry {
     /** Number of the registration. */
     private final long order;
 
+    private final long bytes;
+
     private Watch(Holder holder, long id, String path, WatchKind kind, long order) {
       this.holder = holder;
       this.id = id;
       this.path = path;
       this.kind = kind;
       this.order = order;
-    }
-
-    private long bytes() {
-      return WATCH_BYTES + (long) Character.BYTES * path.length();
+      long own = WATCH_BYTES + (long) Character.BYTES * path.length();
+      bytes = isInTrie(this) ? own + PathTrie.bytesMax(path) : own;
     }
   }
 
@@ -137,10 +163,14 @@ public final class WatchRegistry {
     Holder holder = holders.computeIfAbsent(connectionId, Holder::new);
     Watch watch = new Watch(holder, watchId, path, kind, ++lastOrder);
     holder.watches.put(watchId, watch);
-    index(kind).computeIfAbsent(path, key -> new TreeMap<>()).put(watch.order, watch);
+    NavigableMap<Long, Watch> ofPath = index(kind).computeIfAbsent(path, key -> new TreeMap<>());
+    if (ofPath.isEmpty() && isInTrie(watch)) {
+      recursive.put(path, ofPath);
+    }
+    ofPath.put(watch.order, watch);
     count++;
-    holder.bytes += watch.bytes();
-    bytes += watch.bytes();
+    holder.bytes += watch.bytes;
+    bytes += watch.bytes;
   }
 
   /** Approximate memory of the watches of all connections. */
@@ -161,9 +191,9 @@ public final class WatchRegistry {
       return false;
     }
     if (holder.heard != null) {
-      int before = holder.heard.size();
+      kept -= weight(holder.heard);
       holder.heard.removeIf(fired -> fired.watchId() == watchId);
-      kept -= before - holder.heard.size();
+      kept += weight(holder.heard);
     }
     Watch watch = holder.watches.get(watchId);
     if (watch == null) {
@@ -219,6 +249,7 @@ public final class WatchRegistry {
     Invariant.check(
         firing == null && told.isEmpty(), "the events of an earlier entry were not taken");
     if (!changes.isEmpty() && pathCount() > 0) {
+      overheadMax = overhead + OVERHEAD_MAX + (long) OVERHEAD_PER_CHANGE * changes.size();
       firing = new Cursor(changes, lastOrder);
     }
     return firing != null;
@@ -236,7 +267,7 @@ public final class WatchRegistry {
     for (int left = work; cursor != null && left > 0; left--) {
       Watch watch = cursor.next();
       if (watch != null) {
-        meet(watch, cursor.change());
+        meet(watch, cursor);
       } else if (!cursor.nextPath()) {
         firing = null;
         return false;
@@ -288,47 +319,65 @@ public final class WatchRegistry {
     };
   }
 
-  private void meet(Watch watch, ZnodeChange change) {
-    if (!fires(watch.kind, change.type())) {
-      return;
-    }
+  /**
+   * A connection that reaches a limit is cut: it loses its events, which makes room for the others.
+   * When its client comes back, it gets the events from the history, or is told to read again.
+   */
+  private void meet(Watch watch, Cursor cursor) {
     Holder holder = watch.holder;
-    if (!filter.mayRead(holder.connectionId, change.acl())) {
+    ZnodeChange change = cursor.change();
+    long overheadBefore = overhead;
+    boolean fires = !holder.cut && fires(watch.kind, change.type()) && cursor.mayRead(holder);
+    overhead += fires ? 0 : 1;
+    boolean isTooMuch =
+        (fires && kept >= firingsMax) || (overhead > overheadBefore && overhead > overheadMax);
+    if (!fires && !isTooMuch && !holder.cut) {
       return;
     }
     if (holder.heard == null) {
       holder.heard = new ArrayList<>(1);
       told.add(holder);
     }
-    keep(holder, watch, change);
-    if (watch.kind.isOneShot()) {
+    if (isTooMuch) {
+      forgetHeard(holder);
+      holder.heard = new ArrayList<>(0);
+      holder.cut = true;
+    } else if (fires) {
+      ServerMessage.Fired fired = new ServerMessage.Fired(watch.id, change.type(), change.path());
+      holder.heard.add(fired);
+      kept += weight(fired);
+    }
+    if (holder.cut || watch.kind.isOneShot()) { // later changes need not meet it again
       removeFromHolder(watch);
       removeFromIndex(watch);
     }
   }
 
-  /**
-   * A connection that reaches the limit loses its events, which makes room for the others. When its
-   * client comes back, it gets the events from the history, or is told to read again.
-   */
-  private void keep(Holder holder, Watch watch, ZnodeChange change) {
-    if (holder.cut) {
-      return;
+  /** An event with a long path counts as several, because each message has its own copy. */
+  private static long weight(ServerMessage.Fired fired) {
+    return 1 + fired.path().length() / FIRING_BYTES;
+  }
+
+  static long weight(List<ServerMessage.Fired> events) {
+    long weight = 0;
+    for (ServerMessage.Fired fired : events) {
+      weight += weight(fired);
     }
-    if (kept >= firingsMax) {
-      forgetHeard(holder);
-      holder.heard = new ArrayList<>(0);
-      holder.cut = true;
-      return;
-    }
-    Invariant.present(holder.heard, "a connection that hears has no list")
-        .add(new ServerMessage.Fired(watch.id, change.type(), change.path()));
-    kept++;
+    return weight;
+  }
+
+  /** The steps that all entries so far have spent without an event, see {@link #OVERHEAD_MAX}. */
+  long overhead() {
+    return overhead;
+  }
+
+  private static boolean isInTrie(Watch watch) {
+    return watch.kind == WatchKind.PERSISTENT_RECURSIVE && TreeLimits.isPathPossible(watch.path);
   }
 
   private void forgetHeard(Holder holder) {
     if (holder.heard != null) {
-      kept -= holder.heard.size();
+      kept -= weight(holder.heard);
       holder.heard = null;
     }
   }
@@ -342,29 +391,47 @@ public final class WatchRegistry {
 
     private int change;
 
-    /** The path of the change or, for recursive watches, one above it. */
-    private String path;
+    /** The recursive watches at and above the path of the change that are still to look at. */
+    private List<@Nullable NavigableMap<Long, Watch>> above = List.of();
 
-    private boolean recursive;
-
-    /** The watches of {@link #path}, of which those up to {@link #seen} were looked at. */
-    private NavigableMap<Long, Watch> watches;
+    /** The watches of one path, of which those up to {@link #seen} were looked at. */
+    private NavigableMap<Long, Watch> watches = Collections.emptyNavigableMap();
 
     private long seen;
+
+    /** The last check of a permission. The watches of a connection often follow each other. */
+    private @Nullable Holder checkedHolder;
+
+    private List<Acl> checkedAcl = List.of();
+    private boolean mayRead;
 
     Cursor(List<ZnodeChange> changes, long lastOrder) {
       this.changes = changes;
       this.lastOrder = lastOrder;
-      moveTo(changes.get(0).path(), false);
+      beginChange();
     }
 
-    private void moveTo(String newPath, boolean nowRecursive) {
-      path = newPath;
-      recursive = nowRecursive;
-      watches =
-          (recursive ? recursiveByPath : byPath)
-              .getOrDefault(path, Collections.emptyNavigableMap());
+    private void beginChange() {
+      moveTo(byPath.get(change().path()));
+      if (!recursive.isEmpty() && change().type() != WatchEvent.Type.NODE_CHILDREN_CHANGED) {
+        above = recursive.along(change().path());
+      }
+    }
+
+    private void moveTo(@Nullable NavigableMap<Long, Watch> next) {
+      watches = next == null ? Collections.emptyNavigableMap() : next;
       seen = 0;
+    }
+
+    boolean mayRead(Holder holder) {
+      List<Acl> acl = change().acl();
+      if (holder != checkedHolder || acl != checkedAcl) {
+        checkedHolder = holder;
+        checkedAcl = acl;
+        mayRead = filter.mayRead(holder.connectionId, acl);
+        overhead += acl instanceof PackedAcl list ? Math.max(0, list.bytes() - USUAL_ACL_BYTES) / ACL_BYTES_PER_STEP : 0;
+      }
+      return mayRead;
     }
 
     ZnodeChange change() {
@@ -387,19 +454,15 @@ public final class WatchRegistry {
 
     /** Moves to the next path or the next change; false after the last one. */
     boolean nextPath() {
-      boolean recurses =
-          !recursiveByPath.isEmpty()
-              && change().type() != WatchEvent.Type.NODE_CHILDREN_CHANGED
-              && !(recursive && path.equals(ZnodePath.ROOT));
-      if (recurses) {
-        moveTo(recursive ? ZnodePath.parent(path) : path, true);
+      if (!above.isEmpty()) {
+        moveTo(above.remove(above.size() - 1));
         return true;
       }
       change++;
       if (change == changes.size()) {
         return false;
       }
-      moveTo(change().path(), false);
+      beginChange();
       return true;
     }
   }
@@ -436,12 +499,11 @@ public final class WatchRegistry {
 
   /** Returns up to {@code max} connections that watch a path, directly or from an ancestor. */
   public List<Long> watchersOf(String path, int max) {
-    List<NavigableMap<Long, Watch>> found = new ArrayList<>();
+    List<@Nullable NavigableMap<Long, Watch>> found = new ArrayList<>();
     found.add(byPath.get(path));
-    for (String above = path; !above.equals(ZnodePath.ROOT); above = ZnodePath.parent(above)) {
-      found.add(recursiveByPath.get(above));
-    }
-    found.add(recursiveByPath.get(ZnodePath.ROOT));
+    List<@Nullable NavigableMap<Long, Watch>> above = recursive.along(path);
+    Collections.reverse(above);
+    found.addAll(above);
     return found.stream()
         .filter(Objects::nonNull)
         .flatMap(watches -> watches.values().stream())
@@ -493,7 +555,7 @@ public final class WatchRegistry {
     Holder holder = watch.holder;
     if (holder.watches.remove(watch.id) != null) {
       count--;
-      holder.bytes -= watch.bytes();
+      holder.bytes -= watch.bytes;
       forgetIfIdle(holder);
     }
   }
@@ -505,12 +567,15 @@ public final class WatchRegistry {
   }
 
   private void removeFromIndex(Watch watch) {
-    bytes -= watch.bytes();
+    bytes -= watch.bytes;
     index(watch.kind)
         .computeIfPresent(
             watch.path,
             (path, watches) -> {
               watches.remove(watch.order);
+              if (watches.isEmpty() && isInTrie(watch)) {
+                recursive.put(path, null);
+              }
               return watches.isEmpty() ? null : watches;
             });
   }

@@ -32,7 +32,7 @@ public final class WatchReplay {
   /** The entry whose changes are being matched. */
   private long zxid;
 
-  private int firings;
+  private long firings;
 
   /**
    * @param sinceZxid the client knows all changes up to this one
@@ -82,10 +82,11 @@ public final class WatchReplay {
   private void fire(int work) {
     WatchRegistry.Firing firing = registry.fireSome(work) ? null : registry.takeFiring();
     if (firing != null) {
-      firings += firing.fired().size();
+      firings += WatchRegistry.weight(firing.fired());
       known = !firing.cut() && firings <= FIRINGS_MAX;
       missed.add(new ServerMessage.Events(zxid, firing.fired()));
     }
+    known &= registry.overhead() <= WatchRegistry.OVERHEAD_MAX;
   }
 
   /** False if the history does not reach back far enough, or if there are too many events. */

@@ -1,5 +1,6 @@
 package io.quorate.server.sim;
 
+import io.quorate.server.statemachine.WriteCost;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.ErrorCode;
@@ -204,7 +205,7 @@ final class ReferenceModel {
             write.attachZxid(),
             write.number(),
             write.confirmedUpTo(),
-            session -> write(session, write.identities(), write.op()));
+            session -> write(session, write.identities().stream().filter(each -> !WriteCost.isCeiling(each)).toList(), write.op()));
       }
       case REFUSED_WRITE -> {
         Command.RefusedWrite refused = (Command.RefusedWrite) command;

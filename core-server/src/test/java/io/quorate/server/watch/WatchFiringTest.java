@@ -132,10 +132,10 @@ class WatchFiringTest {
   @Test
   void entryThatFiresMoreThanIsKept_cutsWhoComesToTheLimit_andTheOthersHearAll() {
     WatchRegistry registry = new WatchRegistry(11, (connection, acl) -> true);
-    for (long connection = 1; connection <= 3; connection++) {
+    for (int entry = 0; entry < 2; entry++) {
+    for (long connection = 1; connection <= 3; connection++) { // a cut removes the watch
       registry.add(connection, 7, "/a", WatchKind.PERSISTENT_RECURSIVE);
     }
-    for (int entry = 0; entry < 2; entry++) {
       List<ZnodeChange> changes = new ArrayList<>();
       for (int change = 0; change < 4; change++) {
         changes.add(new ZnodeChange(NODE_CREATED, "/a/" + change, 9));
@@ -147,6 +147,23 @@ class WatchFiringTest {
     registry.dropConnection(3);
     List<Firing> fit = Firings.of(registry, List.of(new ZnodeChange(NODE_CREATED, "/a/b", 10)));
     assertThat(fit).extracting(Firing::cut).containsExactly(false, false);
+  }
+
+  @Test
+  void watchesThatNeverFire_areCutBeforeTheyTakeQuadraticTime() {
+    WatchRegistry registry = new WatchRegistry(1_000_000, (connection, acl) -> true);
+    for (int id = 1; id <= 10_000; id++) {
+      registry.add(1, id, "/a", WatchKind.CHILDREN);
+    }
+    registry.add(2, 1, "/a", WatchKind.PERSISTENT);
+
+    List<Firing> firings =
+        Firings.of(
+            registry, Collections.nCopies(1_000, new ZnodeChange(NODE_DATA_CHANGED, "/a", 9)));
+
+    assertThat(registry.overhead()).isLessThan(2 * WatchRegistry.OVERHEAD_MAX);
+    assertThat(firings).extracting(Firing::cut).containsExactly(true, false);
+    assertThat(firings.get(1).fired()).hasSize(1_000);
   }
 
   /** As when the history is replayed for it: alone it may be too much, too. */

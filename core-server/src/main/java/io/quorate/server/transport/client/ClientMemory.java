@@ -98,6 +98,11 @@ final class ClientMemory {
     return ownBytes > 0 && (requestBytes > bytesMax || ownBytes > bytesMax / CONNECTION_PART);
   }
 
+  /** Whether a request of this size would take the waiting ones far beyond their limit. */
+  boolean isFlooded(long bytes) {
+    return requestBytes > requestBytesMax && requestBytes + bytes > 2 * requestBytesMax;
+  }
+
   long socketBytes() {
     return socketBytes;
   }

@@ -1,5 +1,6 @@
 package io.quorate.server.transport.client;
 
+import io.quorate.data.WriteOp;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -58,6 +59,9 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
 
   /** Memory of a waiting message in addition to its bytes. */
   private static final int MESSAGE_BYTES = 256;
+
+  /** Memory of a decoded operation, watch or ACL entry in addition to its bytes. */
+  private static final int PART_BYTES = 128;
 
   /** Stands for a number of messages if the client waited for an answer. */
   private static final long NEVER_SILENT = -1;
@@ -518,12 +522,30 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
     if (finishing) {
       return;
     }
-    int bytes = MESSAGE_BYTES + bodyBytes;
+    int partBytes = PART_BYTES * parts(message);
+    int bytes = MESSAGE_BYTES + bodyBytes + partBytes;
+    if (partBytes > bodyBytes && partBytes > PIECE_BYTES && memory.isFlooded(bytes)) {
+      cutOff("the server has no memory for a request that needs " + bytes + " bytes");
+      return;
+    }
     messages++;
     unanswered++;
     memory.addToRequests(bytes);
     untakenBytes += bytes;
     inbox.received(this, message, bytes);
+  }
+
+  /** Returns the number of elements in the lists of a message. */
+  private static int parts(ClientMessage message) {
+    if (message instanceof ClientMessage.ResumeWatches resume) {
+      return resume.watches().size();
+    }
+    if (!(message instanceof ClientMessage.Write write)) {
+      return 0;
+    }
+    return write.op() instanceof WriteOp.Multi multi
+        ? multi.ops().stream().mapToInt(op -> Math.max(1, op.acl().size())).sum()
+        : write.op().acl().size();
   }
 
   @Override

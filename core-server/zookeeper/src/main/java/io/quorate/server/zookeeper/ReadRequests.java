@@ -1,5 +1,6 @@
 package io.quorate.server.zookeeper;
 
+import io.quorate.data.ErrorCode;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.data.WatchKind;
@@ -16,6 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Handles requests that read the tree and may set a watch. */
 final class ReadRequests {
+  /** The results of one multi that reads. ZooKeeper's clients accept 1 MiB by default. */
+  private static final int RESULT_BYTES_MAX = 8 << 20;
+
+  /** How often the reads of a multi are tried, if writes come between them. */
+  private static final int ATTEMPTS_MAX = 32;
+
   private final ZooKeeperSession session;
   private final WatchRequests watches;
 
@@ -158,34 +165,65 @@ final class ReadRequests {
     private final List<OpResult> results = new ArrayList<>();
     private long zxid;
 
+    private int attempts;
+    private int asked;
+    private int answered;
+    private boolean isTooLarge;
+
     ReadsTogether(Request request, ZooKeeperRequest.MultiRead multi) {
-      this.request = request;
+      this.request = request.partOf(multi.ops().size());
       this.ops = multi.ops();
     }
 
     void begin() {
       session.setBusy(true);
       results.clear();
+      attempts++;
+      asked = 0;
+      answered = 0;
+      zxid = 0;
       if (ops.isEmpty()) {
         session.takePlace(request, this::done);
       }
-      for (ZooKeeperRequest op : ops) {
-        read(request, op(op), null, this::take);
+      askNext();
+    }
+
+    private void askNext() {
+      int end = Math.min(ops.size(), asked + ZooKeeperSession.PARTS_IN_FLIGHT_MAX);
+      while (asked < end) {
+        read(request, op(ops.get(asked++)), null, this::take);
       }
     }
 
     private void take(ServerMessage.Response response) {
-      boolean together = results.isEmpty() || response.zxid() == zxid;
-      zxid = together ? response.zxid() : -1;
-      results.add(response.result());
-      if (results.size() < ops.size()) {
+      zxid = answered++ == 0 || response.zxid() == zxid ? response.zxid() : -1;
+      if (fits(response.result())) {
+        results.add(response.result());
+      }
+      if (answered < asked) {
         return;
       }
-      if (zxid < 0) {
+      if (isTooLarge) {
+        fail(response, ErrorCode.RESULT_TOO_LARGE);
+      } else if (zxid < 0 && attempts == ATTEMPTS_MAX) {
+        fail(response, ErrorCode.OVERLOADED);
+      } else if (zxid < 0) {
         begin();
+      } else if (asked < ops.size()) {
+        askNext();
       } else {
         complete(0, response);
       }
+    }
+
+    private boolean fits(OpResult result) {
+      isTooLarge = isTooLarge || session.gather(result.bytes()) > RESULT_BYTES_MAX;
+      return !isTooLarge;
+    }
+
+    private void fail(ServerMessage.Response last, ErrorCode code) {
+      session.setBusy(false);
+      session.reply(request.xid(), last.zxid(), Results.error(OpResult.Failure.of(code)));
     }
 
     /** Reads the remaining pages of the listings, beginning with the operation {@code from}. */
@@ -202,8 +240,12 @@ final class ReadRequests {
                       rest,
                       null,
                       next -> {
-                        results.set(index, joined(names, next.result()));
-                        complete(index, next);
+                        if (fits(next.result())) {
+                          results.set(index, joined(names, next.result()));
+                          complete(index, next);
+                        } else {
+                          fail(next, ErrorCode.RESULT_TOO_LARGE);
+                        }
                       }));
           return;
         }
@@ -215,7 +257,6 @@ final class ReadRequests {
       if (!(next instanceof OpResult.ChildNames page)) {
         return next; // the znode was deleted meanwhile
       }
-      session.gather(page.names());
       List<String> all = new ArrayList<>(names.names());
       all.addAll(page.names());
       return new OpResult.ChildNames(all, page.more(), names.stat());

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 final class WatchRequests {
   private static final int NO_WATCHER = -121;
 
+  /** Approximate memory of a watch that is being restored, without its text. */
+  private static final int PATH_BYTES = 256;
+
   private final ZooKeeperSession session;
   private final HeldWatches held = new HeldWatches();
 
@@ -117,27 +120,45 @@ final class WatchRequests {
     private final ZooKeeperRequest.SetWatches set;
     private final List<ClientMessage.Registration> kept = new ArrayList<>();
     private long firstReadZxid;
-    private int reads;
+    /** The number of one-shot watches, and of the reads for them that were sent and answered. */
+    private final int reads;
+
+    private int asked;
+    private int answered;
 
     Resumption(Request request, ZooKeeperRequest.SetWatches set) {
       this.request = request;
       this.set = set;
+      reads = set.data().size() + set.exist().size() + set.child().size();
     }
 
     void begin() {
       session.setBusy(true);
-      reads = set.data().size() + set.exist().size() + set.child().size();
-      set.data().forEach(path -> read(path, WatchKind.DATA));
-      set.exist().forEach(path -> read(path, WatchKind.EXIST));
-      set.child().forEach(path -> read(path, WatchKind.CHILDREN));
+      session.gather((long) PATH_BYTES * (reads + set.persistent().size() + set.recursive().size()));
       if (reads == 0) {
         session.takePlace(request, this::setWatches);
+      }
+      while (asked < Math.min(reads, ZooKeeperSession.PARTS_IN_FLIGHT_MAX)) {
+        readNext();
+      }
+    }
+
+    private void readNext() {
+      int index = asked++;
+      int data = set.data().size();
+      int exist = set.exist().size();
+      if (index < data) {
+        read(set.data().get(index), WatchKind.DATA);
+      } else if (index < data + exist) {
+        read(set.exist().get(index - data), WatchKind.EXIST);
+      } else {
+        read(set.child().get(index - data - exist), WatchKind.CHILDREN);
       }
     }
 
     private void read(String path, WatchKind kind) {
       session.ask(
-          request,
+          request.partOf(reads),
           new ClientMessage.Read(
               session.nextXid(), new ReadOp.Exists(path), ZooKeeperSession.NO_WATCH, false),
           response -> take(path, kind, response));
@@ -157,9 +178,10 @@ final class WatchRequests {
       } else {
         session.tell(ZooKeeperSession.NO_ZXID, missed, path);
       }
-      reads--;
-      if (reads == 0) {
+      if (++answered == reads) {
         setWatches(response);
+      } else if (asked < reads) {
+        readNext();
       }
     }
 

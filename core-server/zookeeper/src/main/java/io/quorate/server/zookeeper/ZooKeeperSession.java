@@ -83,7 +83,12 @@ final class ZooKeeperSession {
    * @param error the reason why the body is null; otherwise 0
    */
   record Request(
-      int xid, int bytes, @Nullable OpCode code, @Nullable ZooKeeperRequest body, int error) {}
+      int xid, int bytes, @Nullable OpCode code, @Nullable ZooKeeperRequest body, int error) {
+    /** Returns the request for one of so many messages, which share its size. */
+    Request partOf(int messages) {
+      return new Request(xid, bytes / Math.max(1, messages), code, body, error);
+    }
+  }
 
   private enum Phase {
     /** The client has sent nothing yet. */
@@ -101,6 +106,9 @@ final class ZooKeeperSession {
   private static final long OWN_PING = 0;
 
   private static final long CLIENTS_PING = 1;
+
+  /** The number of messages that one request may have at the node. */
+  static final int PARTS_IN_FLIGHT_MAX = 2_048;
 
   /** The id of no watch. To remove it has no effect. */
   static final long NO_WATCH = 0;
@@ -123,7 +131,8 @@ final class ZooKeeperSession {
   private final WatchRequests watches = new WatchRequests(this);
   private final ReadRequests reads = new ReadRequests(this, watches);
   private final ReconfigRequests reconfigs;
-  private final ArrayDeque<Request> waiting = new ArrayDeque<>();
+  /** Frames that are not begun. They stay encoded, because decoding can multiply their size. */
+  private final ArrayDeque<ByteBuffer> waiting = new ArrayDeque<>();
 
   /** Receivers of the answers of the node, in the order of the messages. */
   private final ArrayDeque<Expected> expected = new ArrayDeque<>();
@@ -199,6 +208,12 @@ final class ZooKeeperSession {
     }
   }
 
+  /** Counts other memory that is kept until the answer is complete. Returns the total. */
+  long gather(long bytes) {
+    gatheredBytes += (int) bytes;
+    return gatheredBytes;
+  }
+
   /** Returns whether to read more requests of the client. */
   boolean wantsMore() {
     return waiting.isEmpty();
@@ -215,14 +230,19 @@ final class ZooKeeperSession {
     } else if (phase != Phase.CLOSED && bytes < RequestCodec.HEADER_BYTES) {
       end();
     } else if (phase != Phase.CLOSED) {
-      waiting.add(read(frame.getInt(), frame.getInt(), bytes, frame));
-      waitingBytes += OBJECT_BYTES + bytes;
-      goOn();
+      if (waiting.isEmpty() && mayBegin(frame)) {
+        begin(read(frame));
+      } else {
+        waiting.add(ByteBuffer.allocate(bytes).put(frame).flip());
+        waitingBytes += OBJECT_BYTES + bytes;
+      }
     }
   }
 
-  private static Request read(int xid, int number, int bytes, ByteBuffer body) {
-    OpCode code = OpCode.ofNumber(number);
+  private static Request read(ByteBuffer body) {
+    int bytes = body.remaining();
+    int xid = body.getInt();
+    OpCode code = OpCode.ofNumber(body.getInt());
     if (code == null || code == OpCode.DELETE_CONTAINER || code == OpCode.CREATE_SESSION) {
       return new Request(xid, bytes, null, null, ErrorCode.UNIMPLEMENTED.wireNumber());
     }
@@ -386,21 +406,27 @@ final class ZooKeeperSession {
 
   /** Starts waiting requests until one has to wait longer. */
   private void goOn() {
-    while (phase == Phase.OPEN
-        && !busy
-        && !waiting.isEmpty()
-        && lastWrite - answeredWrite < writesMax
-        && (expected.isEmpty() || !dependsOnWatches(waiting.element()))) {
-      Request next = waiting.remove();
-      waitingBytes -= OBJECT_BYTES + next.bytes();
-      begin(next);
+    while (!waiting.isEmpty() && mayBegin(waiting.element())) {
+      ByteBuffer next = waiting.remove();
+      waitingBytes -= OBJECT_BYTES + next.remaining();
+      begin(read(next));
     }
   }
 
+  private boolean mayBegin(ByteBuffer frame) {
+    return phase == Phase.OPEN
+        && !busy
+        && lastWrite - answeredWrite < writesMax
+        && (expected.isEmpty() || !dependsOnWatches(frame));
+  }
+
   /** Returns whether the result depends on the watches that earlier requests set or trigger. */
-  private static boolean dependsOnWatches(Request request) {
-    return request.body() instanceof ZooKeeperRequest.Watches
-        || request.body() instanceof ZooKeeperRequest.SetWatches;
+  private static boolean dependsOnWatches(ByteBuffer frame) {
+    OpCode code = OpCode.ofNumber(frame.getInt(frame.position() + Integer.BYTES));
+    return code == OpCode.CHECK_WATCHES
+        || code == OpCode.REMOVE_WATCHES
+        || code == OpCode.SET_WATCHES
+        || code == OpCode.SET_WATCHES2;
   }
 
   private void begin(Request request) {

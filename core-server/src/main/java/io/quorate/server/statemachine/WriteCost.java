@@ -1,0 +1,104 @@
+package io.quorate.server.statemachine;
+
+import io.quorate.data.Acl;
+import io.quorate.data.DataLimits;
+import io.quorate.data.Identity;
+import io.quorate.data.WriteOp;
+import io.quorate.server.access.AclRules;
+import java.util.List;
+
+/**
+ * The limits for writes that cost much more than their size, see ADR 0024. A small write can copy a
+ * large znode, check a large access control list, inherit one, or store a large answer.
+ *
+ * <p>The unit of work is the time to copy one byte of a znode. The limits decide whether a write
+ * succeeds, so they belong to the version of the state machine.
+ */
+public final class WriteCost {
+  /** The work of one transaction. */
+  public static final int WORK_MAX = 16 << 20;
+
+  /** The scheme of {@link #ceiling}. */
+  private static final String CEILING = "memory";
+
+  /** Decoding a byte of an access control list takes as long as copying so many bytes. */
+  private static final int ACL_WORK_PER_BYTE = 8;
+
+  /** Lists up to this size cost no more than the rest of an operation. */
+  private static final int USUAL_ACL_BYTES = 256;
+
+  private static final int USUAL_ACL_ENTRIES = 64;
+
+  /** The work to decode, validate and store one entry of a list in a request. */
+  private static final int ACL_WORK_PER_ENTRY = 1 << 10;
+
+  /** A write may always add twice its size to the state, and so many bytes. */
+  private static final int USUAL_GROWTH_BYTES = 1 << 10;
+
+  private WriteCost() {}
+
+  /** Returns the work to decode or encode an access control list of this packed size. */
+  static long ofAcl(int bytes) {
+    return (long) ACL_WORK_PER_BYTE * Math.max(0, bytes - USUAL_ACL_BYTES);
+  }
+
+  /**
+   * Estimates the work that a write causes if its znodes are as large as possible. It is 0 for the
+   * usual single operations, whose number is limited for each session.
+   */
+  public static long workAtWorst(WriteOp op) {
+    if (op instanceof WriteOp.Multi multi) {
+      long work = 0;
+      for (WriteOp each : multi.ops()) {
+        work += Math.max(AclRules.BYTES_MAX, workAtWorst(each));
+      }
+      return Math.min(work, WORK_MAX);
+    }
+    if (op.acl().size() > USUAL_ACL_ENTRIES) {
+      return DataLimits.DATA_BYTES_MAX + (long) ACL_WORK_PER_ENTRY * op.acl().size();
+    }
+    return switch (op.kind()) {
+      case SET_ACL, SET_EXPIRY, READ -> DataLimits.DATA_BYTES_MAX;
+      case CREATE, DELETE, SET_DATA, CHECK_VERSION, CHECK_CZXID, MULTI -> 0;
+    };
+  }
+
+  /** Whether a write may add much more than its size to the state. It needs a {@link #ceiling}. */
+  public static boolean mayAmplify(WriteOp op) {
+    return switch (op.kind()) {
+      case MULTI -> ((WriteOp.Multi) op).ops().stream().anyMatch(WriteCost::mayAmplify);
+      case READ -> true;
+      case CREATE -> ((WriteOp.Create) op).inheritsAcl() || namesCreator(op);
+      case SET_ACL -> namesCreator(op);
+      case DELETE, SET_DATA, CHECK_VERSION, CHECK_CZXID, SET_EXPIRY -> false;
+    };
+  }
+
+  private static boolean namesCreator(WriteOp op) {
+    return op.acl().stream().anyMatch(entry -> entry.identity().scheme().equals(Identity.AUTH));
+  }
+
+  /** Returns by how many bytes a write may grow the state above its ceiling. */
+  static long usualGrowth(WriteOp op) {
+    return 2 * op.bytes() + USUAL_GROWTH_BYTES;
+  }
+
+  /**
+   * Returns the mark for the identities of a write that limits the size of the state after it. The
+   * limit travels in the log, because each server has its own budget, but all must decide alike.
+   */
+  public static Identity ceiling(long stateBytesMax) {
+    return new Identity(CEILING, Long.toString(stateBytesMax));
+  }
+
+  /** Whether an identity is a {@link #ceiling}. */
+  public static boolean isCeiling(Identity identity) {
+    return identity.scheme().equals(CEILING);
+  }
+
+  /** Returns the ceiling at the end of the identities; {@link Long#MAX_VALUE} if there is none. */
+  static long ceilingIn(List<Identity> identities) {
+    Identity last = identities.isEmpty() ? Identity.ANYONE : identities.get(identities.size() - 1);
+    return isCeiling(last) ? Long.parseLong(last.id()) : Long.MAX_VALUE;
+  }
+}
