@@ -1,12 +1,12 @@
 package io.quorate.server.access;
 
-import java.util.ArrayList;
-import java.util.TreeSet;
-import java.util.Set;
-import java.util.Comparator;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Decides whether a caller may access a znode.

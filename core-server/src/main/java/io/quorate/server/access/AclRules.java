@@ -2,14 +2,13 @@ package io.quorate.server.access;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.TreeSet;
-import java.util.Comparator;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**

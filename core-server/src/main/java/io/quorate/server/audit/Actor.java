@@ -2,11 +2,11 @@ package io.quorate.server.audit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.server.statemachine.WriteCost;
 import io.quorate.data.Identity;
 import io.quorate.server.base.ByteReader;
 import io.quorate.server.base.ByteWriter;
 import io.quorate.server.statemachine.Caller;
+import io.quorate.server.statemachine.WriteCost;
 import java.util.ArrayList;
 import java.util.List;
 

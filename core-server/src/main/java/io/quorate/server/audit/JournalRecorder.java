@@ -1,7 +1,5 @@
 package io.quorate.server.audit;
 
-import java.util.Map;
-import java.util.IdentityHashMap;
 import io.quorate.data.Acl;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
@@ -33,6 +31,7 @@ import io.quorate.server.threads.Guard;
 import io.quorate.server.tree.ZnodeChange;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -194,7 +193,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
     Iterator<OldZnode> oldZnodes = applied.oldZnodes().iterator();
     // Nobody could read the data under an access control list from the middle of a transaction.
     boolean setsAcl = ops.size() > 1 && ops.stream().anyMatch(WriteOp.SetAcl.class::isInstance);
-    Map<List<Acl>, List<Acl>> readersByAcl = new IdentityHashMap<>(1);
+    IdentityHashMap<List<Acl>, List<Acl>> readersByAcl = new IdentityHashMap<>(1);
     for (int i = 0; i < ops.size(); i++) {
       WriteOp op = ops.get(i);
       OpResult result =

@@ -155,7 +155,13 @@ public final class Survivors {
   /** Returns what the state may lack, in one or two sentences for each cause. */
   public List<String> possibleLosses() {
     List<String> losses = new ArrayList<>();
-    losses.add("Writes after " + saved.position() + "." + (endsAtTarget ? " --at leaves them out, even if they were acknowledged." : whoMayHaveMore()));
+    losses.add(
+        "Writes after "
+            + saved.position()
+            + "."
+            + (endsAtTarget
+                ? " --at leaves them out, even if they were acknowledged."
+                : whoMayHaveMore()));
     long lastEpoch = Zxid.epoch(saved.state().appliedZxid());
     if (epoch() > lastEpoch) {
       losses.add(

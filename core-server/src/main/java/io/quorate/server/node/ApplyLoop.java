@@ -1,6 +1,5 @@
 package io.quorate.server.node;
 
-import java.util.function.Supplier;
 import io.quorate.data.Zxid;
 import io.quorate.server.codec.CommandCodec;
 import io.quorate.server.config.WatchConfig;
@@ -15,6 +14,7 @@ import io.quorate.server.status.ServerState;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
 
 /**
  * Applies the commands of committed entries to the state machine in their order. One turn applies a
@@ -134,7 +134,10 @@ final class ApplyLoop {
       Command command = commands.peek();
       long zxid = entry.zxid() - Math.max(0, commands.size() - 1);
       while (command != null
-          && orHalt(live, zxid, () -> live.prepare(zxid, entry.timeMillis(), command, limits.sliceWork()))) {
+          && orHalt(
+              live,
+              zxid,
+              () -> live.prepare(zxid, entry.timeMillis(), command, limits.sliceWork()))) {
         slices++;
         server.setApplying(true);
         if (slices >= limits.turnSlices() || now() - startNanos >= SLICE_NANOS_MAX) {
@@ -182,8 +185,8 @@ final class ApplyLoop {
       return step.get();
     } catch (RuntimeException | VirtualMachineError e) { // thread top: the node ends with the cause
       throw new NodeHaltedException(
-          ("The log entry %s cannot be applied: %s. The state before it is %s. See \"An entry cannot"
-                  + " be applied\" in docs/operations/runbook.md.")
+          ("The log entry %s cannot be applied: %s. The state before it is %s. See \"An entry"
+                  + " cannot be applied\" in docs/operations/runbook.md.")
               .formatted(Zxid.format(zxid), e, Zxid.format(before)),
           e);
     }

@@ -1,13 +1,13 @@
 package io.quorate.server.request;
 
-import io.quorate.server.codec.CommandCodec;
-import io.quorate.server.statemachine.WriteCost;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.ReadOp;
 import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodeStat;
+import io.quorate.server.codec.CommandCodec;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.replication.DiskSpace;
+import io.quorate.server.statemachine.WriteCost;
 import io.quorate.server.status.ServerState;
 import io.quorate.server.status.Shortage;
 import io.quorate.server.watch.WatchRegistry;
@@ -91,7 +91,8 @@ final class Resources {
     long used = connections.traffic().pendingBytes();
     long own = connection.traffic().pendingBytes();
     boolean isWithinShare =
-        own + connection.arrivedBytes() <= pendingBytesMax / PARTS / Math.max(1, connections.count());
+        own + connection.arrivedBytes()
+            <= pendingBytesMax / PARTS / Math.max(1, connections.count());
     return isWithinShare ? null : shortage(pendingBytesMax, pendingBytesMax, used, own);
   }
 

@@ -1,8 +1,5 @@
 package io.quorate.server.request;
 
-import java.util.HashMap;
-import java.util.Map;
-import io.quorate.data.Acl;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.data.WatchEvent;
@@ -17,7 +14,9 @@ import io.quorate.server.watch.ReadFilter;
 import io.quorate.server.watch.WatchRegistry;
 import io.quorate.server.watch.WatchReplay;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 

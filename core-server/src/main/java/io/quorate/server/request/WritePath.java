@@ -1,7 +1,5 @@
 package io.quorate.server.request;
 
-import io.quorate.server.statemachine.StateMachine;
-import io.quorate.server.statemachine.WriteCost;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
 import io.quorate.data.OpResult;
@@ -16,6 +14,8 @@ import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Caller;
 import io.quorate.server.statemachine.Command;
+import io.quorate.server.statemachine.StateMachine;
+import io.quorate.server.statemachine.WriteCost;
 import io.quorate.server.status.ServerState;
 import io.quorate.server.status.Shortage;
 import java.util.ArrayList;
@@ -119,7 +119,10 @@ final class WritePath {
   }
 
   private byte[] payloadOf(
-      ClientState connection, ClientMessage.Write request, @Nullable Shortage crowded, @Nullable Shortage shortage) {
+      ClientState connection,
+      ClientMessage.Write request,
+      @Nullable Shortage crowded,
+      @Nullable Shortage shortage) {
     if (crowded != null) {
       return refused(connection, request, crowded.code(), 0, crowded.expected(), crowded.found());
     }

@@ -1,7 +1,5 @@
 package io.quorate.server.statemachine;
 
-import java.util.TreeMap;
-import io.quorate.server.tree.PackedAcl;
 import io.quorate.data.Acl;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.OpResult;
@@ -15,6 +13,7 @@ import io.quorate.server.base.Invariant;
 import io.quorate.server.session.Refusal;
 import io.quorate.server.session.SessionTable;
 import io.quorate.server.tree.FoundZnode;
+import io.quorate.server.tree.PackedAcl;
 import io.quorate.server.tree.TreeLimits;
 import io.quorate.server.tree.TreeView;
 import io.quorate.server.tree.ZnodeChange;
@@ -24,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**

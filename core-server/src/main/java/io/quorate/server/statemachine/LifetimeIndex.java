@@ -1,13 +1,13 @@
 package io.quorate.server.statemachine;
 
 import io.quorate.data.OpResult;
-import java.util.stream.Stream;
-import java.util.Iterator;
-import java.util.ArrayList;
 import io.quorate.server.base.Invariant;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The znodes without children that the leader may delete: those with a due time, and containers. It

@@ -1,14 +1,12 @@
 package io.quorate.server.statemachine;
 
-import io.quorate.server.tree.PathTrie;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.ZnodePath;
 import io.quorate.server.session.Refusal;
-import io.quorate.server.tree.FoundZnode;
+import io.quorate.server.tree.PathTrie;
 import io.quorate.server.tree.TreeLimits;
 import io.quorate.server.tree.TreeView;
 import java.util.List;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -130,8 +128,16 @@ final class QuotaIndex {
   }
 
   private static void warn(
-      String path, int depth, String what, long limit, long before, long more, List<String> warnings) {
-    if (exceeds(before + more, limit) && !exceeds(before, limit) && warnings.size() < WARNINGS_MAX) {
+      String path,
+      int depth,
+      String what,
+      long limit,
+      long before,
+      long more,
+      List<String> warnings) {
+    if (exceeds(before + more, limit)
+        && !exceeds(before, limit)
+        && warnings.size() < WARNINGS_MAX) {
       int end = 0;
       for (int i = 0; i < depth; i++) {
         int slash = path.indexOf('/', end + 1);

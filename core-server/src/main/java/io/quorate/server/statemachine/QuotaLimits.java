@@ -2,9 +2,8 @@ package io.quorate.server.statemachine;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import java.util.regex.Pattern;
-import java.util.List;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +45,9 @@ public record QuotaLimits(long count, long bytes, long countHard, long bytesHard
   }
 
   private static boolean isNumber(String text) {
-    return !text.isEmpty() && text.length() <= 18 && text.chars().allMatch(c -> c >= '0' && c <= '9');
+    return !text.isEmpty()
+        && text.length() <= 18
+        && text.chars().allMatch(c -> c >= '0' && c <= '9');
   }
 
   /**

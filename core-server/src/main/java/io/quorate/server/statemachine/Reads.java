@@ -85,7 +85,8 @@ final class Reads {
       return new OpResult.Lifetime(terms.container(), terms.ttlMillis(), terms.expiresAtMillis());
     }
     List<Acl> acl = found.acl();
-    return new OpResult.AclRead(caller.may(Acl.ADMIN, acl) ? List.copyOf(acl) : Access.masked(acl), stat);
+    return new OpResult.AclRead(
+        caller.may(Acl.ADMIN, acl) ? List.copyOf(acl) : Access.masked(acl), stat);
   }
 
   private static OpResult whoAmI(Caller caller) {

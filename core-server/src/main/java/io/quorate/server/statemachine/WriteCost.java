@@ -1,6 +1,5 @@
 package io.quorate.server.statemachine;
 
-import io.quorate.data.Acl;
 import io.quorate.data.DataLimits;
 import io.quorate.data.Identity;
 import io.quorate.data.WriteOp;

@@ -2,11 +2,11 @@ package io.quorate.server.tree;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.List;
-import java.util.ArrayList;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.server.base.XxHash64;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +58,8 @@ public class TreeView {
     Object slot = root;
     int from = 1;
     while (slot instanceof InnerZnode znode) {
-      long excess = ZnodeRecord.excessBytes(Math.max(1, from - 1), znode.record) + znode.excessBelow;
+      long excess =
+          ZnodeRecord.excessBytes(Math.max(1, from - 1), znode.record) + znode.excessBelow;
       sizes.add(new Size(znode.descendants + 1, znode.subtreeBytes, excess));
       int to = componentEnd(bytes, from, bytes.length);
       slot = from < bytes.length ? pages.find(znode.children, bytes, from, to) : null;

@@ -4,12 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.data.Acl;
 import io.quorate.data.DataLimits;
-import io.quorate.data.Identity;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.server.base.ByteWriter;
 import io.quorate.server.base.XxHash64;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

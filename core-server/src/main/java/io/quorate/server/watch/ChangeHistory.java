@@ -1,11 +1,10 @@
 package io.quorate.server.watch;
 
-import io.quorate.server.tree.PackedAcl;
 import io.quorate.data.WatchEvent;
 import io.quorate.server.base.ByteReader;
 import io.quorate.server.base.ByteWriter;
 import io.quorate.server.base.Invariant;
-import io.quorate.server.statemachine.OperationFormat;
+import io.quorate.server.tree.PackedAcl;
 import io.quorate.server.tree.ZnodeChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,10 +110,7 @@ public final class ChangeHistory {
         1,
         change ->
             new ZnodeChange(
-                TYPES.get(change.readByte()),
-                change.readString(),
-                zxid,
-                PackedAcl.read(change)));
+                TYPES.get(change.readByte()), change.readString(), zxid, PackedAcl.read(change)));
   }
 
   /** Drops all changes. The history begins again after this zxid. */

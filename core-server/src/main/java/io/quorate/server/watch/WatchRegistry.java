@@ -1,15 +1,14 @@
 package io.quorate.server.watch;
 
-import io.quorate.server.tree.PackedAcl;
 import io.quorate.data.Acl;
-import io.quorate.server.tree.TreeLimits;
-import io.quorate.server.tree.PathTrie;
 import io.quorate.data.WatchEvent;
 import io.quorate.data.WatchKind;
-import io.quorate.data.ZnodePath;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.Invariant;
+import io.quorate.server.tree.PackedAcl;
+import io.quorate.server.tree.PathTrie;
+import io.quorate.server.tree.TreeLimits;
 import io.quorate.server.tree.ZnodeChange;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -63,6 +62,7 @@ public final class WatchRegistry {
   private final Map<String, NavigableMap<Long, Watch>> byPath = new LinkedHashMap<>();
 
   private final Map<String, NavigableMap<Long, Watch>> recursiveByPath = new LinkedHashMap<>();
+
   /** The values of {@link #recursiveByPath}, except for paths that no znode can have. */
   private final PathTrie<NavigableMap<Long, Watch>> recursive = new PathTrie<>();
 
@@ -355,7 +355,7 @@ public final class WatchRegistry {
 
   /** An event with a long path counts as several, because each message has its own copy. */
   private static long weight(ServerMessage.Fired fired) {
-    return 1 + fired.path().length() / FIRING_BYTES;
+    return 1L + fired.path().length() / FIRING_BYTES;
   }
 
   static long weight(List<ServerMessage.Fired> events) {
@@ -429,7 +429,10 @@ public final class WatchRegistry {
         checkedHolder = holder;
         checkedAcl = acl;
         mayRead = filter.mayRead(holder.connectionId, acl);
-        overhead += acl instanceof PackedAcl list ? Math.max(0, list.bytes() - USUAL_ACL_BYTES) / ACL_BYTES_PER_STEP : 0;
+        overhead +=
+            acl instanceof PackedAcl list
+                ? Math.max(0, list.bytes() - USUAL_ACL_BYTES) / ACL_BYTES_PER_STEP
+                : 0;
       }
       return mayRead;
     }

@@ -1,6 +1,5 @@
 package io.quorate.server.sim;
 
-import io.quorate.server.statemachine.WriteCost;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.ErrorCode;
@@ -12,6 +11,7 @@ import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.server.statemachine.Command;
+import io.quorate.server.statemachine.WriteCost;
 import io.quorate.server.tree.ZnodeChange;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -205,7 +205,11 @@ final class ReferenceModel {
             write.attachZxid(),
             write.number(),
             write.confirmedUpTo(),
-            session -> write(session, write.identities().stream().filter(each -> !WriteCost.isCeiling(each)).toList(), write.op()));
+            session ->
+                write(
+                    session,
+                    write.identities().stream().filter(each -> !WriteCost.isCeiling(each)).toList(),
+                    write.op()));
       }
       case REFUSED_WRITE -> {
         Command.RefusedWrite refused = (Command.RefusedWrite) command;

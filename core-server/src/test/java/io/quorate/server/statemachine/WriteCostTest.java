@@ -70,7 +70,8 @@ class WriteCostTest {
         .isEqualTo(ErrorCode.OVERLOADED);
     assertThat(subject.write(FULL, new WriteOp.Create("/a", new byte[9_000], CreateMode.EPHEMERAL)))
         .isInstanceOf(OpResult.Created.class);
-    assertThat(subject.write(FULL, new WriteOp.Multi(List.of(get, new WriteOp.Delete("/large", 0)))))
+    assertThat(
+            subject.write(FULL, new WriteOp.Multi(List.of(get, new WriteOp.Delete("/large", 0)))))
         .isInstanceOf(OpResult.MultiDone.class);
   }
 
@@ -86,7 +87,10 @@ class WriteCostTest {
     }
     subject.write(new WriteOp.Delete("/large/CONTAINER/child", 0));
     subject.write(new WriteOp.Delete("/zookeeper/quota/CONTAINER/zookeeper_limits", 0));
-    subject.multi(new WriteOp.Create("/large/PERSISTENT/child/x", null, CreateMode.CONTAINER), REWRITES.ops().get(0), new WriteOp.Delete("/none", 0));
+    subject.multi(
+        new WriteOp.Create("/large/PERSISTENT/child/x", null, CreateMode.CONTAINER),
+        REWRITES.ops().get(0),
+        new WriteOp.Delete("/none", 0));
 
     SnapshotLoader loader = new SnapshotLoader();
     try (StateView view = subject.machine.view()) {

@@ -133,9 +133,9 @@ class WatchFiringTest {
   void entryThatFiresMoreThanIsKept_cutsWhoComesToTheLimit_andTheOthersHearAll() {
     WatchRegistry registry = new WatchRegistry(11, (connection, acl) -> true);
     for (int entry = 0; entry < 2; entry++) {
-    for (long connection = 1; connection <= 3; connection++) { // a cut removes the watch
-      registry.add(connection, 7, "/a", WatchKind.PERSISTENT_RECURSIVE);
-    }
+      for (long connection = 1; connection <= 3; connection++) { // a cut removes the watch
+        registry.add(connection, 7, "/a", WatchKind.PERSISTENT_RECURSIVE);
+      }
       List<ZnodeChange> changes = new ArrayList<>();
       for (int change = 0; change < 4; change++) {
         changes.add(new ZnodeChange(NODE_CREATED, "/a/" + change, 9));

@@ -1,6 +1,5 @@
 package io.quorate.server.cli;
 
-import org.jspecify.annotations.Nullable;
 import io.quorate.server.backup.Moment;
 import io.quorate.server.backup.Survivors;
 import io.quorate.server.statemachine.StateMachine;
@@ -10,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -53,7 +53,8 @@ final class RecoverCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     ensemble.check(accepted);
-    Survivors survivors = new Survivors(directories, ensemble.archives, at == null ? Moment.END : Moment.parse(at));
+    Survivors survivors =
+        new Survivors(directories, ensemble.archives, at == null ? Moment.END : Moment.parse(at));
     PrintStream out = context.out();
     survivors.describe().forEach(out::println);
     out.println(survivors.saved());

@@ -212,7 +212,7 @@ public final class AdversaryMain implements Callable<Integer> {
 
     @Override
     void strike(String name, LongSupplier requests) {
-      requests.getAsLong();
+      var unused = requests.getAsLong();
     }
 
     @Override

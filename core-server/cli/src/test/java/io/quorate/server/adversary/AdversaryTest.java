@@ -2,14 +2,12 @@ package io.quorate.server.adversary;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.Stream;
-import java.util.regex.Pattern;
 import com.sun.management.ThreadMXBean;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.quorate.server.embedded.FreePorts;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerOptions;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.embedded.FreePorts;
 import io.quorate.server.node.RealClock;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;
@@ -19,11 +17,12 @@ import io.quorate.server.transport.Await;
 import io.quorate.server.zookeeper.ZooKeeperProtocol;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,7 +106,13 @@ class AdversaryTest {
                       "admin.port", "off",
                       "sweep.containers.interval", "50ms",
                       "zookeeper.reconfig", "on")
-                  .with("data.dir", directory, "peer.port", peerPort, "ensemble.servers", "1@127.0.0.1:" + peerPort),
+                  .with(
+                      "data.dir",
+                      directory,
+                      "peer.port",
+                      peerPort,
+                      "ensemble.servers",
+                      "1@127.0.0.1:" + peerPort),
               new ServerOptions(
                   ZooKeeperProtocol::new,
                   (where, cause) -> problems.add(where + " has failed: " + cause),

@@ -69,10 +69,11 @@ final class Attacker implements AutoCloseable {
       long confirmed = writes;
       ops.forEach(op -> frames.add(frame(op, confirmed)));
       if (ops.stream().noneMatch(ClientMessage.CloseSession.class::isInstance)) {
-      frames.add(
-          protocol == Protocol.NATIVE
-              ? frame(new ClientMessage.Sync(LAST_XID))
-              : ClientFrames.encode(LAST_XID, new ZooKeeperRequest.Read(OpCode.SYNC, "/", false)));
+        frames.add(
+            protocol == Protocol.NATIVE
+                ? frame(new ClientMessage.Sync(LAST_XID))
+                : ClientFrames.encode(
+                    LAST_XID, new ZooKeeperRequest.Read(OpCode.SYNC, "/", false)));
       }
       // The server stops reading from a client that does not read, so another thread writes.
       CompletableFuture<Void> written =

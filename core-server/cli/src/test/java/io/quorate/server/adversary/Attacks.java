@@ -3,7 +3,6 @@ package io.quorate.server.adversary;
 import static io.quorate.server.adversary.Arena.ROOT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.server.zookeeper.protocol.ZooKeeperRequest;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
@@ -13,6 +12,7 @@ import io.quorate.data.WriteOp;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.server.adversary.Attacker.Protocol;
 import io.quorate.server.cli.ServerProcesses;
+import io.quorate.server.zookeeper.protocol.ZooKeeperRequest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -187,8 +187,7 @@ final class Attacks {
               () -> {
                 require(attacker, many(count, i -> delete(TARGET + "/" + i + "/child")));
                 ServerProcesses.await(
-                    "the sweep",
-                    () -> attacker.send(List.of(delete(TARGET))).failed() == 0);
+                    "the sweep", () -> attacker.send(List.of(delete(TARGET))).failed() == 0);
               });
         });
   }
@@ -230,7 +229,10 @@ final class Attacks {
   // --- small requests with large effects, from several sessions at once --------------------------
 
   private void addFloods() {
-    addFlood("inherited ACLs", 1_000, new WriteOp.Create(TARGET + "/c", null, CreateMode.EPHEMERAL_SEQUENTIAL));
+    addFlood(
+        "inherited ACLs",
+        1_000,
+        new WriteOp.Create(TARGET + "/c", null, CreateMode.EPHEMERAL_SEQUENTIAL));
     WriteOp forCreator = create(ROOT + "/c", CreateMode.EPHEMERAL_SEQUENTIAL, Acl.CREATOR_ALL);
     addFlood("ACLs of the creator", 1_000, forCreator);
     addFlood("multis with ACLs of the creator", 4, multi(4_096, i -> forCreator));
@@ -268,7 +270,9 @@ final class Attacks {
     List<Attacker> attackers = many(sessions, i -> arena.connect(protocol));
     attackers.forEach(Attacks::logIn);
     attackers.stream()
-        .map(each -> CompletableFuture.runAsync(() -> each.send(ops), task -> new Thread(task).start()))
+        .map(
+            each ->
+                CompletableFuture.runAsync(() -> each.send(ops), task -> new Thread(task).start()))
         .toList()
         .forEach(CompletableFuture::join);
     arena.checkHeap("after the flood");
@@ -279,7 +283,8 @@ final class Attacks {
   private void addWatchers() {
     addWatchers("on a long path", LONG, Acl.OPEN, 200, 15);
     addWatchers("on a large ACL", TARGET, Requests.largeAcl(0), 5_000, 100);
-    addWatchers("that may not read", TARGET, List.of(new Acl(Acl.WRITE, Identity.ANYONE)), 5_000, 4_096);
+    addWatchers(
+        "that may not read", TARGET, List.of(new Acl(Acl.WRITE, Identity.ANYONE)), 5_000, 4_096);
     addWatchers("on a short path", TARGET, Acl.OPEN, 5_000, 4_096);
   }
 
@@ -297,7 +302,8 @@ final class Attacks {
 
   // --- operations --------------------------------------------------------------------------------
 
-  private static String prepare(Attacker owner, String path, byte @Nullable [] data, List<Acl> acl) {
+  private static String prepare(
+      Attacker owner, String path, byte @Nullable [] data, List<Acl> acl) {
     require(owner, List.of(new WriteOp.Create(path, data, CreateMode.PERSISTENT, acl, 0, 0)));
     return path;
   }

@@ -56,7 +56,10 @@ final class Requests {
           .flatMap(type -> Stream.of(type.getPermittedSubclasses()))
           .filter(type -> !WRAPPERS.contains(type))
           .forEach(type -> all.add(new Named(type.getSimpleName(), usual(type, null, path))));
-      all.add(new Named("Create that inherits", new WriteOp.Create(path + "/c", null, CreateMode.PERSISTENT_SEQUENTIAL)));
+      all.add(
+          new Named(
+              "Create that inherits",
+              new WriteOp.Create(path + "/c", null, CreateMode.PERSISTENT_SEQUENTIAL)));
     } else {
       for (OpCode code : OpCode.values()) {
         if (!WRAPPERS.contains(typeOf(code))) {

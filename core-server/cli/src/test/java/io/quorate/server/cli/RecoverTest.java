@@ -4,11 +4,6 @@ import static io.quorate.server.cli.ExitCodes.FAILED;
 import static io.quorate.server.cli.ExitCodes.OK;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Objects;
-import io.quorate.server.replication.Recovered;
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import java.nio.file.Files;
 import io.quorate.data.Zxid;
 import io.quorate.server.codec.CommandCodec;
 import io.quorate.server.replication.EntryKind;
@@ -21,8 +16,10 @@ import io.quorate.server.storage.file.FileStorage;
 import io.quorate.server.storage.file.RealDisk;
 import io.quorate.server.storage.file.StorageOptions;
 import io.quorate.server.transport.Await;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** The command {@code recover}, with real servers. */
@@ -122,14 +119,19 @@ class RecoverTest extends BackupFixture {
     long before = awaitEqualStates().appliedZxid();
     stopAll();
     try (RealDisk disk = RealDisk.open(directory.resolve("old-1"));
-        FileStorage storage = new FileStorage(disk, 1, new StorageOptions(1 << 16, 1), text -> {})) {
+        FileStorage storage =
+            new FileStorage(disk, 1, new StorageOptions(1 << 16, 1), text -> {})) {
       storage.recover();
       LogEntry last = Objects.requireNonNull(lastApplied);
       byte[] unknownCommand = {1, 99};
       storage.append(
           List.of(
               LogEntry.following(
-                  last.chainHash(), before + 1, last.timeMillis(), EntryKind.COMMANDS, unknownCommand)));
+                  last.chainHash(),
+                  before + 1,
+                  last.timeMillis(),
+                  EntryKind.COMMANDS,
+                  unknownCommand)));
       storage.sync();
     }
 
@@ -147,7 +149,15 @@ class RecoverTest extends BackupFixture {
     assertThat(run(FAILED, "recover", path("old-1")).err()).contains("--at " + at);
     assertThat(run(FAILED, "recover", path("old-1"), "--at", at).out())
         .contains("state at " + at, "--at leaves them out");
-    run(OK, "recover", path("old-1"), "--at", at, "--data-dir", path("new-1"), "--accept-data-loss");
+    run(
+        OK,
+        "recover",
+        path("old-1"),
+        "--at",
+        at,
+        "--data-dir",
+        path("new-1"),
+        "--accept-data-loss");
     startEnsemble("new", 1);
     assertThat(client(1).exists("/kept")).isPresent();
     assertThat(client(1).create("/new", null).stat().czxid()).isGreaterThan(token);

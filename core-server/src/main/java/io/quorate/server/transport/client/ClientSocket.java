@@ -1,6 +1,5 @@
 package io.quorate.server.transport.client;
 
-import io.quorate.data.WriteOp;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -8,6 +7,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DuplexChannel;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
+import io.quorate.data.WriteOp;
 import io.quorate.protocol.SocketFailure;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;

@@ -120,6 +120,7 @@ final class WatchRequests {
     private final ZooKeeperRequest.SetWatches set;
     private final List<ClientMessage.Registration> kept = new ArrayList<>();
     private long firstReadZxid;
+
     /** The number of one-shot watches, and of the reads for them that were sent and answered. */
     private final int reads;
 
@@ -134,7 +135,8 @@ final class WatchRequests {
 
     void begin() {
       session.setBusy(true);
-      session.gather((long) PATH_BYTES * (reads + set.persistent().size() + set.recursive().size()));
+      session.gather(
+          (long) PATH_BYTES * (reads + set.persistent().size() + set.recursive().size()));
       if (reads == 0) {
         session.takePlace(request, this::setWatches);
       }

@@ -131,6 +131,7 @@ final class ZooKeeperSession {
   private final WatchRequests watches = new WatchRequests(this);
   private final ReadRequests reads = new ReadRequests(this, watches);
   private final ReconfigRequests reconfigs;
+
   /** Frames that are not begun. They stay encoded, because decoding can multiply their size. */
   private final ArrayDeque<ByteBuffer> waiting = new ArrayDeque<>();
 
