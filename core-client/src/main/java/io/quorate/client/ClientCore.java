@@ -96,6 +96,9 @@ final class ClientCore {
   /** A text that lists each server with the result of the last attempt. */
   private volatile String servers;
 
+  /** Whether every server belongs to an ensemble that this client cannot use. */
+  private volatile boolean serversAreForeign;
+
   private volatile long disconnectedNanos;
 
   /** See {@link SessionMachine#safeUntilNanos}. */
@@ -145,6 +148,14 @@ final class ClientCore {
   String describeConnection() {
     String connected = server;
     return connected != null ? state + " to " + connected : state + " (" + servers + ")";
+  }
+
+  /** See {@link QuorateClient#unavailable}. */
+  UnavailableException unavailable(String failure) {
+    String message = failure + "the client is " + describeConnection();
+    return server == null && serversAreForeign
+        ? new OtherEnsembleException(message)
+        : new UnavailableException(message);
   }
 
   /** See {@link QuorateClient#isOutOfReach}. */
@@ -275,6 +286,8 @@ final class ClientCore {
         stateChanged(changed);
       } else if (output instanceof SessionOutput.ConnectionFailed failed) {
         connectionFailed(failed);
+      } else if (output instanceof SessionOutput.OtherEnsemble other) {
+        LOG.error("Client {} {}", clientName, other.text());
       } else if (output instanceof SessionOutput.CredentialRefused refused) {
         credentialRefused(refused);
       } else if (output instanceof SessionOutput.Closed) {
@@ -286,6 +299,7 @@ final class ClientCore {
 
     private void connectionFailed(SessionOutput.ConnectionFailed failed) {
       servers = failed.servers();
+      serversAreForeign = failed.foreign();
       if (failed.all() && outageLimit.permits(clock.getAsLong())) {
         outageLogged = true;
         LOG.warn("Client {} has no connection and keeps trying: {}", clientName, failed.servers());

@@ -437,6 +437,11 @@ final class DefaultQuorateClient extends QuorateClient {
   }
 
   @Override
+  public UnavailableException unavailable(String failure) {
+    return core.unavailable(failure);
+  }
+
+  @Override
   public boolean isOutOfReach() {
     return core.isOutOfReach();
   }

@@ -125,6 +125,8 @@ final class Failures {
               text + "the write may or may not take effect, because the servers' disks are full");
       case NOT_SERVING, SERVER_BEHIND, CLOSING, WRITE_GAP, TOO_MANY_IN_FLIGHT ->
           new UnavailableException(text + "the server answered " + failure.code());
+      case OTHER_ENSEMBLE ->
+          new OtherEnsembleException(text + "the server answered " + failure.code());
       case SESSION_EXPIRED, SESSION_MOVED, SESSION_SECRET_MISMATCH ->
           new SessionLostException(text + "the session was lost: " + failure.code());
       case RESULT_TOO_LARGE ->
@@ -188,6 +190,9 @@ final class Failures {
     if (refusal == null) {
       return new UnavailableException(
           text + "no answer within " + millis + " ms: " + unanswered.detail());
+    }
+    if (refusal.code() == ErrorCode.OTHER_ENSEMBLE) {
+      return new OtherEnsembleException(text + refusal.server() + ": " + refusal.reason());
     }
     String said =
         "%sno session within %d ms: %s answers %s: %s"

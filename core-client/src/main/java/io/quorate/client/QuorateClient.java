@@ -509,6 +509,15 @@ public abstract class QuorateClient implements AutoCloseable {
   public abstract String describeConnection();
 
   /**
+   * Creates the exception for a recipe that has waited for the servers in vain. It is an {@link
+   * OtherEnsembleException} if the client refuses the ensemble of all its servers.
+   *
+   * @param failure the beginning of the message, which continues with "the client is" and {@link
+   *     #describeConnection}
+   */
+  public abstract UnavailableException unavailable(String failure);
+
+  /**
    * Whether there has been no connection for 2 s. Then {@link #close} does not wait for servers.
    */
   public abstract boolean isOutOfReach();

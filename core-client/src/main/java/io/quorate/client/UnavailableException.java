@@ -5,7 +5,7 @@ package io.quorate.client;
  *
  * <p>The message names each server and the result of the last attempt to reach it.
  */
-public final class UnavailableException extends QuorateException {
+public sealed class UnavailableException extends QuorateException permits OtherEnsembleException {
   private static final long serialVersionUID = 1L;
 
   public UnavailableException(String message) {

@@ -64,6 +64,8 @@ public enum ErrorCode {
   NOT_SERVING(-1006),
   /** The server has not yet applied a change that the client has already seen. */
   SERVER_BEHIND(-1007),
+  /** The server belongs to another ensemble than the one that the client has used. */
+  OTHER_ENSEMBLE(-1020),
   /** The server has reached a limit. */
   OVERLOADED(-1008),
   /** The server is shutting down. */

@@ -112,7 +112,8 @@ public final class NativeCodec {
           Wire.AttachSession.newBuilder()
               .setSessionId(attach.sessionId())
               .setSecret(ByteString.copyFrom(attach.secret()))
-              .setLastZxid(attach.lastZxid()));
+              .setLastZxid(attach.lastZxid())
+              .setClusterId(attach.clusterId()));
     } else if (message instanceof ClientMessage.CloseSession close) {
       frame.setCloseSession(Wire.CloseSession.newBuilder().setXid(close.xid()));
     } else if (message instanceof ClientMessage.StatusQuery query) {
@@ -158,7 +159,8 @@ public final class NativeCodec {
           new ClientMessage.AttachSession(
               WireValues.atLeast(1, frame.getAttachSession().getSessionId(), "session_id"),
               WireValues.secret(frame.getAttachSession().getSecret()),
-              WireValues.atLeast(0, frame.getAttachSession().getLastZxid(), "last_zxid"));
+              WireValues.atLeast(0, frame.getAttachSession().getLastZxid(), "last_zxid"),
+              frame.getAttachSession().getClusterId());
       case CLOSE_SESSION -> new ClientMessage.CloseSession(frame.getCloseSession().getXid());
       case STATUS_QUERY ->
           new ClientMessage.StatusQuery(
@@ -252,7 +254,8 @@ public final class NativeCodec {
               .setTimeoutMillis(opened.timeoutMillis())
               .setZxid(opened.zxid())
               .setMaxInFlight(opened.maxInFlight())
-              .setServerId(opened.serverId()));
+              .setServerId(opened.serverId())
+              .setClusterId(opened.clusterId()));
     } else if (message instanceof ServerMessage.SessionAttached attached) {
       frame.setSessionAttached(
           Wire.SessionAttached.newBuilder()
@@ -307,7 +310,8 @@ public final class NativeCodec {
         WireValues.atLeast(1, opened.getTimeoutMillis(), "timeout_millis"),
         WireValues.atLeast(0, opened.getZxid(), "zxid"),
         (int) WireValues.atLeast(1, opened.getMaxInFlight(), "max_in_flight"),
-        opened.getServerId());
+        opened.getServerId(),
+        opened.getClusterId());
   }
 
   private static ServerMessage.SessionAttached fromWire(Wire.SessionAttached attached)

@@ -405,6 +405,7 @@ public final class QuorateServer implements AutoCloseable {
     return defaults
         .withStayingWhenRemoved(config.zooKeeper().allowsReconfig())
         .withLimits(new ReplicaConfig.Limits(cacheBytes))
+        .withFoundingDelay(config.foundingDelay().toNanos())
         .withTimings(
             config.ensemble().heartbeatInterval().toNanos(), electionNanos, 2 * electionNanos);
   }

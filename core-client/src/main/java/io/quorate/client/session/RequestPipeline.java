@@ -102,7 +102,15 @@ final class RequestPipeline {
 
   /** Completes the requests whose deadline has passed. */
   void failExpired(long now) {
-    List<Pending> expired = queue.takeExpired(now);
+    giveUp(queue.takeExpired(now), now);
+  }
+
+  /** Completes all requests that have a deadline, because waiting for it is useless. */
+  void failWaiting(long now) {
+    giveUp(queue.takeExpired(Pending.NO_DEADLINE - 1), now);
+  }
+
+  private void giveUp(List<Pending> expired, long now) {
     if (expired.isEmpty()) {
       return;
     }

@@ -1,9 +1,12 @@
 package io.quorate.client.session;
 
+import io.quorate.data.ErrorCode;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +30,9 @@ final class ServerRotation {
 
   /** The last refusal, until the same server gives another result or some server connects. */
   private SessionOutput.@Nullable Refusal refusal;
+
+  /** The servers that have shown another ensemble in their last attempt. */
+  private final Set<String> foreign = new HashSet<>();
 
   private int next;
 
@@ -57,6 +63,20 @@ final class ServerRotation {
   void connected(String server) {
     results.put(server, "connected");
     refusal = null;
+    foreign.clear();
+  }
+
+  /** Whether every server belongs to an ensemble that the client cannot use. */
+  boolean areAllForeign() {
+    return foreign.size() == results.size();
+  }
+
+  /** Another ensemble could not continue the lost session, but it may open a new one. */
+  void sessionLost() {
+    foreign.clear();
+    if (refusal != null && refusal.code() == ErrorCode.OTHER_ENSEMBLE) {
+      refusal = null;
+    }
   }
 
   /** Notes that a server was useful for the session, which resets the backoff. */
@@ -73,6 +93,11 @@ final class ServerRotation {
    */
   long failed(String server, String cause, SessionOutput.@Nullable Refusal said, boolean reached) {
     results.put(server, cause);
+    if (said != null && said.code() == ErrorCode.OTHER_ENSEMBLE) {
+      foreign.add(server);
+    } else {
+      foreign.remove(server);
+    }
     if (said != null || (refusal != null && refusal.server().equals(server))) {
       refusal = said;
     }

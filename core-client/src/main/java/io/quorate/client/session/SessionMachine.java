@@ -4,6 +4,7 @@ import io.quorate.client.session.SessionOutput.Reason;
 import io.quorate.client.session.SessionOutput.Refusal;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.OpResult;
+import io.quorate.data.Zxid;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import java.util.ArrayList;
@@ -52,12 +53,18 @@ public final class SessionMachine {
   private final RequestPipeline requests;
   private List<SessionOutput> out = new ArrayList<>();
 
+  /** The highest zxid received in any session. The client uses no server that is below it. */
+  private long lastZxid;
+
+  /** The ensemble of the last session; 0 if unknown. */
+  private long clusterId;
+
+  /** The ensemble that was last reported as refused; null if a session was opened since. */
+  private @Nullable Long refusedClusterId;
+
   // ---- session; the other fields are meaningful while sessionId is not 0
   private long sessionId;
   private byte[] secret = {};
-
-  /** The highest zxid received. A server must have applied it to serve the session. */
-  private long lastZxid;
 
   /** Whether the client has ended the session, and waits for the confirmation. */
   private boolean released;
@@ -227,7 +234,7 @@ public final class SessionMachine {
     link.startHandshake(now);
     send(
         sessionId != 0
-            ? new ClientMessage.AttachSession(sessionId, secret, lastZxid)
+            ? new ClientMessage.AttachSession(sessionId, secret, lastZxid, clusterId)
             : new ClientMessage.OpenSession(config.timeoutMillis(), config.clientName()));
   }
 
@@ -257,7 +264,8 @@ public final class SessionMachine {
     link.failed(cause, refusal, now);
     connectionLost();
     out.add(
-        new SessionOutput.ConnectionFailed(link.rotation.describe(), link.rotation.rounds() > 0));
+        new SessionOutput.ConnectionFailed(
+            link.rotation.describe(), link.rotation.rounds() > 0, link.rotation.areAllForeign()));
     if (state == SessionState.CONNECTED) {
       changeState(SessionState.SUSPENDED, link.server() + ": " + cause);
     }
@@ -306,6 +314,9 @@ public final class SessionMachine {
     } else {
       out.add(new SessionOutput.Disconnect());
       connectionFailed(cause, new Refusal(link.server(), refused.code(), refused.reason()), now);
+      if (sessionId != 0 && link.rotation.areAllForeign()) {
+        lose(cause, now);
+      }
     }
   }
 
@@ -327,11 +338,23 @@ public final class SessionMachine {
   }
 
   private void opened(ServerMessage.SessionOpened opened, long now) {
+    if (opened.zxid() < lastZxid) {
+      refuseEnsemble(opened, now);
+      return;
+    }
     long timeoutNanos = Math.min(opened.timeoutMillis(), TIMEOUT_MILLIS_MAX) * MILLI;
     if (now >= link.handshakeSentNanos() + SafeDeadline.span(timeoutNanos)) {
       leaveServer("it opened the session too late", now);
       return;
     }
+    if (clusterId != 0 && opened.clusterId() != 0 && opened.clusterId() != clusterId) {
+      out.add(
+          new SessionOutput.OtherEnsemble(
+              "has moved from the ensemble %x to the ensemble %x at %s. This is expected only after a restore or the loss of all disks. Make sure that the first ensemble has stopped."
+                  .formatted(clusterId, opened.clusterId(), link.server())));
+    }
+    clusterId = opened.clusterId();
+    refusedClusterId = null;
     sessionId = opened.sessionId();
     secret = opened.secret();
     released = false;
@@ -341,6 +364,23 @@ public final class SessionMachine {
     out.add(new SessionOutput.SessionBegan(sessionId, timeoutNanos / MILLI));
     changeState(SessionState.CONNECTED, link.server());
     requests.sessionOpened(opened, now);
+  }
+
+  /** A session begins with a new entry of the log, so a lower zxid proves another history. */
+  private void refuseEnsemble(ServerMessage.SessionOpened opened, long now) {
+    String reason =
+        "the ensemble %x is at zxid %s, but this client has seen %s in the ensemble %x. Fencing tokens would decrease. Check the connect string, and see \"Tokens went back\" in docs/operations/runbook.md."
+            .formatted(
+                opened.clusterId(), Zxid.format(opened.zxid()), Zxid.format(lastZxid), clusterId);
+    if (refusedClusterId == null || refusedClusterId != opened.clusterId()) {
+      refusedClusterId = opened.clusterId();
+      out.add(new SessionOutput.OtherEnsemble("refuses " + link.server() + ": " + reason));
+    }
+    disconnect();
+    connectionFailed(reason, new Refusal(link.server(), ErrorCode.OTHER_ENSEMBLE, reason), now);
+    if (link.rotation.areAllForeign()) {
+      requests.failWaiting(now);
+    }
   }
 
   private void attached(ServerMessage.SessionAttached attached, long now) {
@@ -472,6 +512,7 @@ public final class SessionMachine {
       connectionLost();
       link.sessionLost(now);
     }
+    link.rotation.sessionLost();
     requests.sessionLost(reason);
     if (closing) {
       end(now);

@@ -78,8 +78,17 @@ public sealed interface SessionOutput {
    *
    * @param servers a text that lists each server with the result of its last attempt
    * @param all whether every server has failed since one was useful
+   * @param foreign whether every server belongs to an ensemble that the client cannot use
    */
-  record ConnectionFailed(String servers, boolean all) implements SessionOutput {}
+  record ConnectionFailed(String servers, boolean all, boolean foreign) implements SessionOutput {}
+
+  /**
+   * The client has met another ensemble than that of its last session. This is reported once, until
+   * the client meets a further one.
+   *
+   * @param text for the log
+   */
+  record OtherEnsemble(String text) implements SessionOutput {}
 
   /** The machine has ended, and does nothing more. */
   record Closed() implements SessionOutput {}

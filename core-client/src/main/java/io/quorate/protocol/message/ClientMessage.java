@@ -33,8 +33,16 @@ public sealed interface ClientMessage {
    * @param secret the 16 bytes from {@link ServerMessage.SessionOpened}
    * @param lastZxid the highest zxid that this client has seen. A server that has not applied it
    *     yet refuses the session
+   * @param clusterId from {@link ServerMessage.SessionOpened}; 0 if unknown. A server of another
+   *     ensemble refuses the session without calling it expired
    */
-  record AttachSession(long sessionId, byte[] secret, long lastZxid) implements ClientMessage {}
+  record AttachSession(long sessionId, byte[] secret, long lastZxid, long clusterId)
+      implements ClientMessage {
+    /** For a client that does not know the id of its ensemble. */
+    public AttachSession(long sessionId, byte[] secret, long lastZxid) {
+      this(sessionId, secret, lastZxid, 0);
+    }
+  }
 
   /**
    * Ends the session, which deletes its ephemeral znodes. After the {@link ServerMessage.Response},

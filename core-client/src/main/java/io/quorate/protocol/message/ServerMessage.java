@@ -20,10 +20,28 @@ public sealed interface ServerMessage {
    * @param timeoutMillis the granted session timeout
    * @param zxid the zxid at which the session was opened
    * @param maxInFlight how many unconfirmed writes the session may have
+   * @param clusterId identifies the ensemble; 0 if the server does not name it
    */
   record SessionOpened(
-      long sessionId, byte[] secret, long timeoutMillis, long zxid, int maxInFlight, int serverId)
-      implements ServerMessage {}
+      long sessionId,
+      byte[] secret,
+      long timeoutMillis,
+      long zxid,
+      int maxInFlight,
+      int serverId,
+      long clusterId)
+      implements ServerMessage {
+    /** For a session that does not name its ensemble. */
+    public SessionOpened(
+        long sessionId,
+        byte[] secret,
+        long timeoutMillis,
+        long zxid,
+        int maxInFlight,
+        int serverId) {
+      this(sessionId, secret, timeoutMillis, zxid, maxInFlight, serverId, 0);
+    }
+  }
 
   /**
    * The session continues on this connection. The client now sends all unanswered requests again,

@@ -173,6 +173,91 @@ final class SessionMachineTest {
     return completed;
   }
 
+  // ---- other ensembles --------------------------------------------------------------------------
+
+  private void openIn(long clusterId, long at) {
+    connected();
+    receive(new ServerMessage.SessionOpened(at, SECRET, 10_000, at, 3, 1, clusterId));
+  }
+
+  private void expire() {
+    receive(new ServerMessage.Refused(ErrorCode.SESSION_EXPIRED, "expired"));
+    waitForConnect();
+  }
+
+  private void refuseAsForeign() {
+    connected();
+    receive(new ServerMessage.Refused(ErrorCode.OTHER_ENSEMBLE, "another one"));
+    waitForConnect();
+  }
+
+  @Test
+  void ensembleBelowWhatAnEarlierSessionSaw_isRefusedAndReportedOnce() {
+    tick();
+    openIn(0xA, 100);
+    receive(new ServerMessage.Pong(0, 500, 0));
+    expire();
+    write("w", now + 60_000 * MILLI);
+
+    for (int server = 0; server < 3; server++) {
+      assertThat(completed()).as("another server may be right").isEmpty();
+      if (server > 0) {
+        waitForConnect();
+      }
+      openIn(0xB, 499);
+      assertThat(machine.sessionId()).isZero();
+      assertThat(sent(ClientMessage.CloseSession.class)).hasSize(1);
+      if (server == 0) {
+        assertThat(of(SessionOutput.OtherEnsemble.class).get(0).text())
+            .contains("ensemble b is at zxid 0x1f3", "has seen 0x1f4 in the ensemble a");
+      }
+    }
+
+    assertThat(of(SessionOutput.Complete.class))
+        .singleElement()
+        .extracting(complete -> ((Unanswered) complete.outcome()).refusal().code())
+        .isEqualTo(ErrorCode.OTHER_ENSEMBLE);
+    assertThat(all).filteredOn(SessionOutput.OtherEnsemble.class::isInstance).hasSize(1);
+  }
+
+  @Test
+  void ensembleAbove_isAcceptedAndTheOldOneIsRefusedAfterwards() {
+    tick();
+    openIn(0xA, 100);
+    expire();
+    openIn(0xB, 900);
+    assertThat(machine.sessionId()).isEqualTo(900);
+    assertThat(of(SessionOutput.OtherEnsemble.class).get(0).text())
+        .contains("moved from the ensemble a to the ensemble b");
+
+    expire();
+    openIn(0xA, 101);
+    assertThat(machine.sessionId()).isZero();
+    waitForConnect();
+    openIn(0xB, 901);
+    assertThat(machine.sessionId()).isEqualTo(901);
+  }
+
+  @Test
+  void session_survivesServersOfAnotherEnsembleUnlessThereAreNoOthers() {
+    tick();
+    openIn(0xA, 100);
+    disconnect();
+    refuseAsForeign();
+    refuseAsForeign();
+    connected();
+    assertThat(sent(ClientMessage.AttachSession.class).get(0).clusterId()).isEqualTo(0xA);
+    receive(new ServerMessage.SessionAttached(100, 10_000, 101, 3, 2, 0));
+    assertThat(machine.state()).isEqualTo(SessionState.CONNECTED);
+
+    disconnect();
+    refuseAsForeign();
+    refuseAsForeign();
+    assertThat(machine.sessionId()).isEqualTo(100);
+    refuseAsForeign();
+    assertThat(machine.state()).isEqualTo(SessionState.LOST);
+  }
+
   // ---- opening ----------------------------------------------------------------------------------
 
   @Test

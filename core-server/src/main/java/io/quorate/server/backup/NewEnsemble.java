@@ -3,7 +3,9 @@ package io.quorate.server.backup;
 import io.quorate.data.Zxid;
 import io.quorate.server.base.XxHash64;
 import io.quorate.server.codec.SnapshotCodec;
+import io.quorate.server.replication.ClusterId;
 import io.quorate.server.replication.EpochBoundary;
+import io.quorate.server.replication.EpochClock;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.SnapshotMeta;
 import io.quorate.server.session.SessionInfo;
@@ -22,19 +24,13 @@ import java.util.List;
 /**
  * Creates the data directory of the server that founds a new ensemble with a saved state.
  *
- * <p>Nobody knows which zxids the old ensemble issued after the state was saved. So the new epoch
- * comes from the clock: it is the number of seconds since 2020. An ensemble needs a new epoch only
- * for an election, so its epoch stays below this number, even if it was restored itself. See ADR
- * 0021.
+ * <p>Nobody knows which zxids the old ensemble issued after the state was saved. So the state moves
+ * to the epoch of the {@link EpochClock}. This is only a lower bound, because the founder reads the
+ * clock again at its first start. See ADR 0021.
  */
 public final class NewEnsemble {
-  private static final long ORIGIN_SECONDS = Instant.parse("2020-01-01T00:00:00Z").getEpochSecond();
-
   /** How far the clock may be behind the saved state. */
   private static final long SKEW_SECONDS_MAX = 60;
-
-  /** Elections that the new ensemble can have at least. */
-  private static final long EPOCHS_LEFT_MIN = 1_000_000;
 
   private NewEnsemble() {}
 
@@ -68,7 +64,7 @@ public final class NewEnsemble {
    * @throws BackupException if the clock is clearly wrong, and the operator has named no zxid
    */
   public static long epochAfter(long knownEpoch, long savedMillis, long aboveZxid, Instant now) {
-    long byClock = now.getEpochSecond() - ORIGIN_SECONDS;
+    long byClock = EpochClock.epochAt(now.toEpochMilli());
     long behind = Math.max(savedMillis / 1000 - now.getEpochSecond(), knownEpoch - byClock);
     if (behind > SKEW_SECONDS_MAX && aboveZxid == Zxid.NONE) {
       throw new BackupException(
@@ -77,10 +73,10 @@ public final class NewEnsemble {
               .formatted(now, Instant.ofEpochMilli(savedMillis), knownEpoch));
     }
     long epoch = Math.max(byClock, Math.max(knownEpoch, Zxid.epoch(aboveZxid)) + 1);
-    if (epoch > Zxid.EPOCH_LIMIT - EPOCHS_LEFT_MIN) {
+    if (epoch > EpochClock.FIRST_EPOCH_MAX) {
       throw new BackupException(
           "Expected a new epoch up to %d, found %d. Check the clock (%s) and --above."
-              .formatted(Zxid.EPOCH_LIMIT - EPOCHS_LEFT_MIN, epoch, now));
+              .formatted(EpochClock.FIRST_EPOCH_MAX, epoch, now));
     }
     return epoch;
   }
@@ -110,7 +106,8 @@ public final class NewEnsemble {
    * @throws StorageException if the directory is in use, has data or cannot be written
    */
   public static void write(StateMachine state, Path directory) {
-    long clusterId = new SecureRandom().nextLong() | 1; // 0 stands for no cluster
+    long clusterId =
+        ClusterId.create(System.currentTimeMillis(), new SecureRandom().nextLong(), true);
     long hash = XxHash64.mix(state.digest(), clusterId);
     SnapshotMeta meta =
         new SnapshotMeta(

@@ -60,6 +60,13 @@ public record EnsembleConfig(
             max = "10s",
             doc = "Interval of the leader's heartbeats; at most a third of election.timeout.")
         Duration heartbeatInterval,
+    @Setting(
+            name = "ensemble.founding.delay",
+            max = "10m",
+            doc =
+                "How long an empty server listens for an existing ensemble before it founds a new"
+                    + " one. Default: 2s, or 300ms on loopback without peer.secret.")
+        @Nullable Duration foundingDelay,
     @Setting(name = "peer.outbound.bytes.max", value = "64MiB") long outboundBytesMax,
     @Setting(name = "peer.handshake.timeout", value = "2s") Duration handshakeTimeout,
     @Setting(name = "peer.silence.timeout", value = "5s") Duration silenceTimeout) {

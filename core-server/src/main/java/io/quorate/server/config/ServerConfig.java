@@ -2,6 +2,7 @@ package io.quorate.server.config;
 
 import io.quorate.data.Identity;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -108,6 +109,13 @@ public record ServerConfig(
   /** Returns whether the servers prove to each other who they are. */
   public boolean authenticatesPeers() {
     return ensemble.secret() != null || tls.peerMode() == Need.REQUIRED;
+  }
+
+  /** Returns {@code ensemble.founding.delay}. Peers on loopback call more often than others. */
+  public Duration foundingDelay() {
+    Duration given = ensemble.foundingDelay();
+    boolean isPlain = !ensemble.hasSecret() && HostPort.isLoopback(ensemble.bind());
+    return given != null ? given : Duration.ofMillis(isPlain ? 300 : 2_000);
   }
 
   /**

@@ -233,7 +233,9 @@ public final class NodeMeters implements NodeObserver {
     meters.gauge(
         "quorate.server.zxid",
         "Positions in the log as epoch x 2^32 + counter: durable, committed and applied on this"
-            + " server, committed on the leader, and of the newest snapshot.",
+            + " server, committed on the leader, and of the newest snapshot. A gauge rounds these"
+            + " numbers to a multiple of 128 or more, so use the metrics of the lag to compare"
+            + " servers.",
         of(value),
         "position",
         position);

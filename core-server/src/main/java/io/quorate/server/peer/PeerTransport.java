@@ -12,8 +12,9 @@ import java.util.List;
  */
 public interface PeerTransport {
   /**
-   * Keeps links with these servers and closes all others. If a server occurs with several
-   * addresses, they are tried in turn. An open connection stays, even if its address is gone.
+   * Keeps links with these servers and closes those with former ones. Other servers that pass the
+   * handshake get a link when they call. If a server occurs with several addresses, they are tried
+   * in turn. An open connection stays, even if its address is gone.
    */
   void connect(List<Member> peers);
 

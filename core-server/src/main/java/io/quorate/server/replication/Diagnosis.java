@@ -26,6 +26,9 @@ final class Diagnosis {
     if (role.serving()) {
       return null;
     }
+    if (role instanceof Dissolved) {
+      return Dissolved.REASON;
+    }
     if (node.membership().member(node.id()) == null && node.committed().reconfigured()) {
       return WAITS_AS_REMOVED;
     }
@@ -70,14 +73,20 @@ final class Diagnosis {
   private String founding() {
     for (int peer : node.peers.up()) {
       Message.Hello hello = node.peers.hello(peer);
+      if (hello != null && hello.membership().isDissolved()) {
+        return "waits until server " + peer + ", whose ensemble has stopped for good, is wiped";
+      }
       if (hello != null && hello.founded()) {
         return hello.membership().member(node.id()) == null
-            ? "is not a member of the ensemble of server " + peer + "; run quorate member add"
+            ? Unfounded.noMember(peer)
             : "joins an ensemble that exists; counts after it was synchronized";
       }
       if (hello != null && !hello.membership().isConfiguredLike(node.config.configured())) {
         return difference(peer, hello);
       }
+    }
+    if (node.witness != Member.NOBODY) {
+      return Unfounded.noMember(node.witness);
     }
     List<Integer> missing = new ArrayList<>();
     for (Member member : node.membership().members()) {
@@ -85,9 +94,11 @@ final class Diagnosis {
         missing.add(member.id());
       }
     }
-    return missing.isEmpty()
-        ? "founds the ensemble"
-        : "waits for voters " + missing + " to found the ensemble";
+    if (!missing.isEmpty()) {
+      return "waits for voters " + missing + " to found the ensemble";
+    }
+    String wrongClock = Unfounded.wrongClock(node.wallMillis);
+    return wrongClock == null ? "founds the ensemble" : wrongClock;
   }
 
   /** Explains why two servers without a history cannot found an ensemble together. */

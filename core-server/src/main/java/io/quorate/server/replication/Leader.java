@@ -116,6 +116,12 @@ final class Leader implements Role {
     EpochRecord record = new EpochRecord(node.hardState.durable().clusterId(), node.id(), founding);
     append(EntryKind.EPOCH, epochZxid(), record.encode());
     followers.updateMembers();
+    long lead = epoch - EpochClock.epochAt(node.wallMillis);
+    if (lead > EpochClock.LEAD_MAX) {
+      node.notice(
+          "epoch %d is %d s ahead of the clock. An ensemble that replaces this one within that time would issue lower fencing tokens. Check the clock, and see \"Tokens went back\" in docs/operations/runbook.md"
+              .formatted(epoch, lead));
+    }
   }
 
   private void append(EntryKind kind, long zxid, byte[] payload) {

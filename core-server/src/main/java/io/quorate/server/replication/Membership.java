@@ -113,6 +113,20 @@ public record Membership(
     return members.stream().map(Member::describe).toList().toString();
   }
 
+  /** Whether the server is a member, or a removed one that the members still connect to. */
+  boolean lists(int id) {
+    return member(id) != null || removed.stream().anyMatch(server -> server.id() == id);
+  }
+
+  /** Returns the last membership of an ensemble that stops for good. No entry can replace it. */
+  Membership dissolved() {
+    return at(Long.MAX_VALUE);
+  }
+
+  boolean isDissolved() {
+    return zxid == Long.MAX_VALUE;
+  }
+
   /** The same members as of another entry. */
   public Membership at(long newZxid) {
     return new Membership(newZxid, members, reconfigured, removed);

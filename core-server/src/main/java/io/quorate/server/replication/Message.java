@@ -110,7 +110,10 @@ public sealed interface Message {
   record VoteReply(long epoch, boolean granted, long promised, long incarnation)
       implements Message {}
 
-  /** A quorum voted for the sender in {@code epoch}. It asks for the {@link Position}. */
+  /**
+   * A quorum voted for the sender in {@code epoch}. It asks for the {@link Position}. To a server
+   * of another ensemble, the message only says that the ensemble of the sender serves.
+   */
   record NewLeader(long epoch) implements Message {}
 
   /** The sender has promised a higher epoch and can't follow the receiver. */

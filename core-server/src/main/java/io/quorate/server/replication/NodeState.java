@@ -37,6 +37,9 @@ final class NodeState {
   /** Room of this server's disk, as measured last. */
   DiskSpace diskSpace = DiskSpace.UNKNOWN;
 
+  /** A stranger whose ensemble still calls this empty server; {@link Member#NOBODY} if none. */
+  int witness = Member.NOBODY;
+
   /** See {@link Input.HandOver}. */
   boolean leaving;
 
@@ -121,11 +124,23 @@ final class NodeState {
     chunkReads.remove().accept(read);
   }
 
-  /** Sends if the link is up; else it would be lost anyway. */
+  /** Sends if the link is up and the peer may hear of this server. */
   void send(int peer, Message message) {
-    if (peers.isUp(peer)) {
+    if (peers.isUp(peer) && talksTo(peer)) {
       emit(new Effect.Send(peer, message));
     }
+  }
+
+  /**
+   * A stranger of the same ensemble gets no messages. This disk may have gone back in time, and its
+   * membership would then look like the removal of the stranger.
+   */
+  boolean talksTo(int peer) {
+    if (!peers.isStranger(peer)) {
+      return true;
+    }
+    Message.Hello hello = peers.hello(peer);
+    return hello != null && hello.clusterId() != hardState.current().clusterId();
   }
 
   List<Effect> takeEffects() {
@@ -229,15 +244,22 @@ final class NodeState {
   /** Whether the peer said that it has the history of another ensemble. */
   boolean isOfOtherEnsemble(int peer) {
     Message.Hello hello = peers.hello(peer);
-    return hello != null && hello.founded() && hello.clusterId() != 0 && !sameCluster(peer);
+    return hello != null
+        && hello.founded()
+        && hello.clusterId() != 0
+        && hello.clusterId() != hardState.current().clusterId();
   }
 
-  /** Whether the peer said that it belongs to this node's ensemble. */
+  /**
+   * Whether the peer said that it belongs to this node's ensemble. A stranger is not believed,
+   * because TLS could not check its host.
+   */
   boolean sameCluster(int peer) {
     Message.Hello hello = peers.hello(peer);
     return hello != null
         && hello.clusterId() != 0
-        && hello.clusterId() == hardState.current().clusterId();
+        && hello.clusterId() == hardState.current().clusterId()
+        && !peers.isStranger(peer);
   }
 
   /** Whether no write of the log is pending, so that the position is certain. */

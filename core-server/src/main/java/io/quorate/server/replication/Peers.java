@@ -19,6 +19,23 @@ final class Peers {
   /** Lives that each peer said it was in, the present one last. */
   private final TreeMap<Integer, List<Long>> lives = new TreeMap<>();
 
+  /** The servers that this one connects to. */
+  private List<Member> servers = List.of();
+
+  void know(List<Member> known) {
+    servers = known;
+  }
+
+  /** Whether neither the configuration nor a membership names the peer. */
+  boolean isStranger(int peer) {
+    for (int i = 0; i < servers.size(); i++) { // asked for every message: no iterator
+      if (servers.get(i).id() == peer) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   void up(int peer) {
     links.put(peer, new Link());
   }
@@ -43,6 +60,9 @@ final class Peers {
    */
   boolean said(int peer, Message.Hello hello) {
     link(peer).hello = hello;
+    if (isStranger(peer)) {
+      return false;
+    }
     List<Long> known = lives.computeIfAbsent(peer, id -> new ArrayList<>());
     long life = hello.incarnation();
     if (life == 0 || (!known.isEmpty() && known.get(known.size() - 1) == life)) {

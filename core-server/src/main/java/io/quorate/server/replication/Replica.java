@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class Replica {
   private final NodeState node;
   private final Voter voter;
+  private final Rivals rivals;
   private final Diagnosis diagnosis;
   private boolean started;
   private @Nullable ReplicaStatus announced;
@@ -33,6 +34,7 @@ public final class Replica {
   public Replica(ReplicaConfig config, RandomSource random) {
     node = new NodeState(config, random);
     voter = new Voter(node);
+    rivals = new Rivals(node);
     diagnosis = new Diagnosis(node);
   }
 
@@ -125,6 +127,7 @@ public final class Replica {
       node.emit(new Effect.Retain(node.pins.zxids()));
     }
     node.role().onTick();
+    rivals.onTick();
   }
 
   private void handleCompletion(Input input) {
@@ -251,6 +254,7 @@ public final class Replica {
       }
     }
     peers.removeIf(server -> server.id() == node.id());
+    node.peers.know(peers);
     node.emit(new Effect.Connect(peers));
   }
 
@@ -334,6 +338,7 @@ public final class Replica {
   }
 
   private void onHello(int from, Message.Hello hello) {
+    boolean greeted = node.talksTo(from);
     if (node.peers.said(from, hello)) {
       node.notice(
           "two servers run as server "
@@ -342,6 +347,21 @@ public final class Replica {
               + " and wipe its directory");
     }
     long own = node.hardState.current().clusterId();
+    if (!greeted) {
+      node.send(from, hello());
+    }
+    if (hello.clusterId() == own && hasForgottenGrowth(from, hello)) {
+      node.halt(
+          "this data directory is from the time when server %d was alone, but the ensemble has grown to %s. Start the server with an empty data directory and with these servers in ensemble.servers"
+              .formatted(node.id(), hello.membership().describe()));
+      return;
+    }
+    if (node.peers.isStranger(from) && !node.isOfOtherEnsemble(from)) {
+      node.notice(
+          "server %d is neither a known member nor in ensemble.servers of server %d; see quorate member add"
+              .formatted(from, node.id()));
+      return;
+    }
     if (node.founded() && node.isOfOtherEnsemble(from)) {
       node.notice(
           "server "
@@ -364,8 +384,22 @@ public final class Replica {
       }
       // What a peer knows to be committed is committed.
       node.hardState.learn(hello.membership());
+      if (node.committed().isDissolved() && !(node.role() instanceof Dissolved)) {
+        node.roles.becomeSearching("server " + from + " has met another ensemble");
+      }
     }
+    rivals.meet(from);
     node.role().onHello(from);
+  }
+
+  /** A single voter cannot miss a change of the members, unless its disk went back in time. */
+  private boolean hasForgottenGrowth(int peer, Message.Hello hello) {
+    Membership own = node.membership();
+    return !node.log.isUnfounded()
+        && !own.reconfigured()
+        && own.members().size() == 1
+        && hello.membership().reconfigured()
+        && hello.membership().isVoter(peer);
   }
 
   // --- messages ------------------------------------------------------------------------------
@@ -383,8 +417,10 @@ public final class Replica {
         node.roles.becomeSearching("was offered another founding");
       }
       node.role().onMessage(from, message);
-    } else if (node.sameCluster(from)) {
+    } else if (node.sameCluster(from) && !(node.role() instanceof Dissolved)) {
       dispatch(from, message);
+    } else if (message instanceof Message.NewLeader) {
+      rivals.onServing(from);
     }
   }
 

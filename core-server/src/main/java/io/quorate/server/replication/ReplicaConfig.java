@@ -15,6 +15,8 @@ import io.quorate.server.base.Invariant;
  * @param electionTimeoutMaxNanos exclusive upper bound of that silence; a leader that does not hear
  *     of a quorum for this long steps down
  * @param staysWhenRemoved whether this server waits to be added again, instead of stopping
+ * @param foundingDelayNanos how long a server without a history listens for an existing ensemble
+ *     before it helps to found one
  */
 public record ReplicaConfig(
     int nodeId,
@@ -23,6 +25,7 @@ public record ReplicaConfig(
     long electionTimeoutMinNanos,
     long electionTimeoutMaxNanos,
     boolean staysWhenRemoved,
+    long foundingDelayNanos,
     Limits limits) {
   private static final long MILLI = 1_000_000L;
 
@@ -69,7 +72,7 @@ public record ReplicaConfig(
         heartbeatNanos);
   }
 
-  /** The defaults of production. */
+  /** The defaults of production, without a founding delay. */
   public static ReplicaConfig defaults(int nodeId, Membership configured) {
     return new ReplicaConfig(
         nodeId,
@@ -78,6 +81,7 @@ public record ReplicaConfig(
         1_000 * MILLI,
         2_000 * MILLI,
         false,
+        0,
         new Limits(32L << 20));
   }
 
@@ -91,6 +95,7 @@ public record ReplicaConfig(
         newElectionTimeoutMinNanos,
         newElectionTimeoutMaxNanos,
         staysWhenRemoved,
+        foundingDelayNanos,
         limits);
   }
 
@@ -103,6 +108,20 @@ public record ReplicaConfig(
         electionTimeoutMinNanos,
         electionTimeoutMaxNanos,
         stays,
+        foundingDelayNanos,
+        limits);
+  }
+
+  /** The same with another founding delay. */
+  public ReplicaConfig withFoundingDelay(long nanos) {
+    return new ReplicaConfig(
+        nodeId,
+        configured,
+        heartbeatNanos,
+        electionTimeoutMinNanos,
+        electionTimeoutMaxNanos,
+        staysWhenRemoved,
+        nanos,
         limits);
   }
 
@@ -115,6 +134,7 @@ public record ReplicaConfig(
         electionTimeoutMinNanos,
         electionTimeoutMaxNanos,
         staysWhenRemoved,
+        foundingDelayNanos,
         newLimits);
   }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Methods that a role does not override do nothing.
  */
-sealed interface Role permits Unfounded, Looking, Follower, Leader {
+sealed interface Role permits Unfounded, Looking, Follower, Leader, Dissolved {
 
   ReplicaStatus.Role name();
 

@@ -21,6 +21,7 @@ import io.quorate.server.base.Invariant;
  *   Leader      Looking     no quorum answers; a quorum promised a higher epoch; epoch roll;
  *                           a peer knows newer members
  *   Leader      Follower    a leader of a higher epoch shows itself
+ *   any         Dissolved   its ensemble has stopped for good
  * </pre>
  */
 final class RoleTransitions {
@@ -39,7 +40,9 @@ final class RoleTransitions {
   /** Without a leader: looks for one, or for an ensemble. */
   void becomeSearching(String why) {
     node.cause(why);
-    if (node.founded()) {
+    if (node.committed().isDissolved()) {
+      become(new Dissolved(node));
+    } else if (node.founded()) {
       become(Looking.searching(node));
     } else {
       become(new Unfounded(node));

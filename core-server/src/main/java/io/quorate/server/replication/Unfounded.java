@@ -1,13 +1,19 @@
 package io.quorate.server.replication;
 
 import io.quorate.server.base.Invariant;
+import java.time.Instant;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Has no history. If the ensemble does not exist yet, it is founded when all configured voters are
  * connected and none of them has a history. If it exists and names this server as a member, the
  * server takes its cluster id and waits until a leader synchronizes it. Its votes do not count
  * before that.
+ *
+ * <p>The configuration may be outdated. Each voter therefore listens for a while before the
+ * founding, so that members that it does not know can call it. {@link Rivals} handles those that
+ * call too late. The first epoch comes from the {@link EpochClock}.
  *
  * <p>The founder is the voter with the lowest id. It draws and saves a cluster id and offers it to
  * the others. Each of them saves it with an incarnation of its own, and answers with that. Then the
@@ -28,6 +34,7 @@ final class Unfounded implements Role {
   private final TreeMap<Integer, Long> grants = new TreeMap<>();
 
   private long nextOfferNanos;
+  private boolean warnedOfClock;
 
   Unfounded(NodeState node) {
     this.node = node;
@@ -52,6 +59,9 @@ final class Unfounded implements Role {
     if (!grants.isEmpty() && node.now() - nextOfferNanos >= 0) {
       sendOffers();
     }
+    if (!grants.isEmpty()) {
+      standIfAllGranted();
+    }
   }
 
   @Override
@@ -75,29 +85,71 @@ final class Unfounded implements Role {
     boolean exists = false;
     for (int peer : node.peers.up()) {
       Message.Hello hello = node.peers.hello(peer);
-      if (!node.halted() && hello != null && hello.founded() && hello.clusterId() != 0) {
-        exists = true;
-        if (!refusesFor(hello.clusterId(), "server " + peer + " belongs to an ensemble that exists")
-            && hello.membership().member(node.id()) != null) {
-          join(hello);
-          return;
-        }
+      if (node.halted() || hello == null || !hello.founded() || hello.clusterId() == 0) {
+        continue;
+      }
+      if (hello.membership().isDissolved()) {
+        continue; // that ensemble must not take this server with it
+      }
+      exists = true;
+      founding = false;
+      grants.clear();
+      if (refusesFor(hello.clusterId(), "server " + peer + " belongs to an ensemble that exists")) {
+        return;
+      }
+      if (hello.membership().member(node.id()) != null) {
+        join(hello, node.peers.isStranger(peer));
+        return;
+      }
+      if (node.witness == Member.NOBODY && node.peers.isStranger(peer)) {
+        node.witness = peer;
+        node.notice("this server " + noMember(peer));
       }
     }
     boolean complete =
         configured().members().stream()
             .allMatch(member -> !member.voter() || node.isReachable(member.id()));
-    if (!exists && !founding && lowestVoter() == node.id() && complete) {
+    if (!exists && !founding && lowestVoter() == node.id() && complete && mayFound()) {
       found();
     }
   }
 
-  private void join(Message.Hello member) {
+  static String noMember(int peer) {
+    return "is not a member of the ensemble of server %d, and founds no second one. Run quorate member add, or give a separate ensemble its own peer.secret or peer.port"
+        .formatted(peer);
+  }
+
+  private boolean mayFound() {
+    return node.now() >= node.config.foundingDelayNanos() && node.witness == Member.NOBODY;
+  }
+
+  /** Explains why no ensemble can begin at this time; null if one can. */
+  static @Nullable String wrongClock(long wallMillis) {
+    long epoch = EpochClock.epochAt(wallMillis);
+    return epoch > 0 && epoch <= EpochClock.FIRST_EPOCH_MAX
+        ? null
+        : "founds no ensemble, because the first fencing token comes from the clock: expected a time from 2020 to 2087, found %s. Set the clock"
+            .formatted(Instant.ofEpochMilli(wallMillis));
+  }
+
+  private boolean isClockRight() {
+    String wrong = wrongClock(node.wallMillis);
+    if (wrong != null && !warnedOfClock) {
+      warnedOfClock = true;
+      node.notice("this server " + wrong);
+    }
+    return wrong == null;
+  }
+
+  /**
+   * @param unlisted whether the configuration lacks that member
+   */
+  private void join(Message.Hello member, boolean unlisted) {
     if (node.hardState.current().clusterId() == member.clusterId()) {
       return;
     }
     HardState joined = identity(member.clusterId());
-    if (member.membership().reconfigured()) {
+    if (member.membership().reconfigured() || unlisted) {
       // Older memberships may not name this server, and must not look like its removal.
       joined = joined.withMembership(member.membership(), node.id());
     }
@@ -127,9 +179,14 @@ final class Unfounded implements Role {
   }
 
   private void found() {
+    if (!isClockRight()) {
+      return;
+    }
     founding = true;
-    HardState known = node.hardState.current();
-    HardState founder = known.clusterId() == 0 ? identity(node.drawIdentity()) : known;
+    HardState founder = node.hardState.current();
+    if (founder.clusterId() == 0) {
+      founder = identity(ClusterId.create(node.wallMillis, node.drawIdentity(), false));
+    }
     node.hardState.save(founder, this::offer);
   }
 
@@ -167,7 +224,7 @@ final class Unfounded implements Role {
             && offer.clusterId() != 0
             && offer.configured().isConfiguredLike(configured())
             && configured().isVoter(node.id());
-    if (!legal || node.founded() || !node.atRest()) {
+    if (!legal || node.founded() || !node.atRest() || !mayFound()) {
       return;
     }
     if (refusesFor(offer.clusterId(), "server " + from + " founds one")) {
@@ -200,7 +257,7 @@ final class Unfounded implements Role {
   }
 
   private void standIfAllGranted() {
-    if (grants.size() < configured().voterCount()) {
+    if (grants.size() < configured().voterCount() || !isClockRight()) {
       return;
     }
     Invariant.check(node.log.isUnfounded(), "a founder with a history");
@@ -214,6 +271,10 @@ final class Unfounded implements Role {
       Message.Hello hello = node.peers.hello(member.id());
       epoch = hello == null ? epoch : Math.max(epoch, hello.epoch());
     }
-    node.roles.becomeFoundingCandidate(epoch + 1, electorate);
+    long byClock = EpochClock.epochAt(node.wallMillis);
+    if (epoch >= byClock && epoch < byClock + EpochClock.LEAD_MAX) {
+      return; // waits for the clock, so that the next ensemble begins above this one
+    }
+    node.roles.becomeFoundingCandidate(Math.max(epoch + 1, byClock), electorate);
   }
 }

@@ -116,6 +116,14 @@ final class SessionGate {
       }
       return;
     }
+    if (request.clusterId() != 0 && request.clusterId() != server.clusterId()) {
+      connections.refuse(
+          connection,
+          ErrorCode.OTHER_ENSEMBLE,
+          "the session belongs to the ensemble %x, and this server to %x"
+              .formatted(request.clusterId(), server.clusterId()));
+      return;
+    }
     if (ReadOnlyMode.isOwnSession(request.sessionId())) {
       connections.refuse(
           connection, ErrorCode.SESSION_EXPIRED, "the session was read-only and has ended");
@@ -197,7 +205,13 @@ final class SessionGate {
     connections.send(
         connection,
         new ServerMessage.SessionOpened(
-            zxid, secret, command.timeoutMillis(), zxid, limits.writesInFlightMax(), nodeId));
+            zxid,
+            secret,
+            command.timeoutMillis(),
+            zxid,
+            limits.writesInFlightMax(),
+            nodeId,
+            server.clusterId()));
   }
 
   /** Closes the sessions that no client will ever attach, because none knows their secret. */

@@ -28,6 +28,7 @@ class ServerConfigTest {
         peer.secret = correct horse # battery
         election.timeout = 1500ms
         heartbeat.interval = 200ms
+        ensemble.founding.delay = 5s
         client.bind = 0.0.0.0
         client.port = 12181
         session.timeout.min = 5s

@@ -101,9 +101,10 @@ class ImportedStateTest {
       ensemble.crash(id);
       ensemble.wipe(id);
     }
-    ensemble.node(1).disk().importState(imported(CLUSTER, 5));
+    long clusterId = ClusterId.create(EpochClock.ORIGIN_MILLIS + 4_000, 0, true);
+    ensemble.node(1).disk().importState(imported(clusterId, 5));
     startAll(ensemble);
-    ensemble.run(3_000);
+    ensemble.run(6_000); // the founder waits until the clock has passed the imported epoch
     ensemble.crash(3);
     ensemble.node(3).disk().restore(old);
     ensemble.start(3);
@@ -111,6 +112,27 @@ class ImportedStateTest {
 
     assertThat(ensemble.node(3).replica().whyNotServing())
         .startsWith("servers [1, 2] belong to another ensemble");
+  }
+
+  @Test
+  void diskOfAYoungerEnsembleInTheWrongMachine_stopsNeitherEnsemble() {
+    TestEnsemble younger = ensemble();
+    younger.run(2_000);
+    startAll(younger);
+    younger.run(1_000);
+    younger.crash(3);
+    TestEnsemble older = ensemble();
+    startAll(older);
+    older.run(1_000);
+    older.crash(3);
+    older.node(3).disk().wipe();
+    older.node(3).disk().execute(new Effect.SaveHardState(younger.node(3).disk().hardState()));
+    older.start(3);
+    older.run(1_000);
+
+    assertThat(older.node(3).replica().whyNotServing())
+        .startsWith("servers [1, 2] belong to another ensemble");
+    assertThat(older.node(1).replica().whyNotServing()).isNull();
   }
 
   /** Its promises are lost: as the same voter it could help to elect a leader without them. */

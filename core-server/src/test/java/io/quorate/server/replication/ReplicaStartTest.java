@@ -26,12 +26,15 @@ class ReplicaStartTest {
               new Member(2, true, 0, "b", 2),
               new Member(3, false, 0, "elsewhere", 3)));
 
+  /** The time of epoch 1. */
+  private static final long NOW = EpochClock.ORIGIN_MILLIS + 1_000;
+
   private static Replica replica(int id, Membership configured) {
     return new Replica(ReplicaConfig.defaults(id, configured), new TestEnsemble.SeededRandom(SEED));
   }
 
   private static List<Effect> start(Replica replica, Recovered recovered) {
-    return replica.step(new Input.Start(recovered), 0, 0);
+    return replica.step(new Input.Start(recovered), 0, NOW);
   }
 
   private static Recovered empty() {
@@ -201,22 +204,22 @@ class ReplicaStartTest {
   void singleServer_foundsItselfEffectByEffect() {
     Replica replica = replica(1, ONE);
     Effect.SaveHardState identity = (Effect.SaveHardState) start(replica, empty()).get(0);
-    List<Effect> stood = replica.step(new Input.HardStateSaved(), 1, 0);
+    List<Effect> stood = replica.step(new Input.HardStateSaved(), 1, NOW);
     Effect.SaveHardState vote = (Effect.SaveHardState) stood.get(0);
     assertThat(vote.hardState().epoch()).isEqualTo(1);
     assertThat(vote.hardState().votedFor()).isEqualTo(1);
-    List<Effect> won = replica.step(new Input.HardStateSaved(), 2, 1234);
+    List<Effect> won = replica.step(new Input.HardStateSaved(), 2, NOW + 234);
     Effect.Append append = (Effect.Append) won.get(0);
     LogEntry record = append.entries().get(0);
     assertThat(record.zxid()).isEqualTo(1L << 32);
-    assertThat(record.timeMillis()).isEqualTo(1234);
+    assertThat(record.timeMillis()).isEqualTo(NOW + 234);
     EpochRecord payload = EpochRecord.decode(record.payload());
     assertThat(payload.clusterId()).isEqualTo(identity.hardState().clusterId());
     assertThat(payload.leaderId()).isEqualTo(1);
     assertThat(payload.founding())
         .isEqualTo(ONE.withIncarnation(1, identity.hardState().incarnation()));
     assertThat(replica.status().serving()).isFalse();
-    List<Effect> durable = replica.step(new Input.Appended(record.zxid()), 3, 1235);
+    List<Effect> durable = replica.step(new Input.Appended(record.zxid()), 3, NOW + 235);
     assertThat(durable).contains(new Effect.Deliver(List.of(record)));
     assertThat(replica.status().serving()).isTrue();
   }

@@ -27,6 +27,7 @@ import java.util.Map;
  *   propose 1 TEXT...                   at that server, an entry for each word
  *   confirm 1 TOKEN
  *   snapshot 1
+ *   list 3 4                            the configuration of server 3 also names server 4
  *   provide 4                           a further machine, down and with an empty disk
  *   members 1 2,3,4 [5]                 asks that leader for one step towards these voters [observers]
  *   deliver 1-&gt;2 [N]                    messages
@@ -103,6 +104,7 @@ final class Script {
           ensemble.disk(
               number(words, 1, 0), DiskSpace.Level.valueOf(words[2].toUpperCase(Locale.ROOT)));
       case "snapshot" -> ensemble.snapshot(number(words, 1, 0));
+      case "list" -> ensemble.list(number(words, 1, 0), number(words, 2, 0));
       case "provide" -> ensemble.provide(number(words, 1, 0));
       case "members" -> members(words);
       case "status" -> status(picture);

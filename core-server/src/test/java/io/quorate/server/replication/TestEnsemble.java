@@ -44,6 +44,12 @@ final class TestEnsemble {
   private final TreeSet<Direction> blocked = new TreeSet<>();
   private final TreeSet<Integer> hung = new TreeSet<>();
   private final TreeSet<Direction> cut = new TreeSet<>();
+  private final Map<Integer, List<Member>> alsoListed = new TreeMap<>();
+  private final Map<Integer, List<Integer>> known = new TreeMap<>();
+
+  /** Links that the transport replaces, because a stranger has become known. */
+  private final TreeSet<Direction> outdated = new TreeSet<>();
+
   private final Membership configured;
   private final UnaryOperator<ReplicaConfig> configuration;
   private final RandomSource random;
@@ -56,7 +62,7 @@ final class TestEnsemble {
 
   private final TreeMap<SyncPlan.Kind, Integer> plans = new TreeMap<>();
   private long nowNanos = 1;
-  private long wallMillis = 1_000;
+  private long wallMillis = EpochClock.ORIGIN_MILLIS + 1_000; // the first epoch is 1
   private long epochMax;
   private int resumed;
   private boolean verbose;
@@ -121,6 +127,11 @@ final class TestEnsemble {
     nodes.put(id, new TestNode(id, vault));
   }
 
+  /** Adds another server to the configuration of a server, from its next start on. */
+  void list(int id, int other) {
+    alsoListed.put(id, List.of(member(other, false)));
+  }
+
   static Member member(int id, boolean voter) {
     return new Member(id, voter, 0, "host" + id, 2888);
   }
@@ -173,6 +184,7 @@ final class TestEnsemble {
     if (configured.member(id) == null) {
       listed.add(member(id, true));
     }
+    listed.addAll(alsoListed.getOrDefault(id, List.of()));
     ReplicaConfig config = ReplicaConfig.defaults(id, new Membership(0, listed));
     node.up(new Replica(configuration.apply(config), random));
     step(id, new Input.Start(node.disk().start(random)));
@@ -383,6 +395,10 @@ final class TestEnsemble {
     boolean busy = true;
     while (busy) {
       busy = false;
+      for (Direction link = outdated.pollFirst(); link != null; link = outdated.pollFirst()) {
+        dropLink(link.from(), link.to());
+        connect();
+      }
       for (int id : nodes.keySet()) {
         while (node(id).isUp() && (complete(id) || (!waits(id, stopId, stopEffect) && store(id)))) {
           busy = true;
@@ -447,6 +463,15 @@ final class TestEnsemble {
       if (queue != null) {
         queue.add(PeerMessageCodec.encode(send.message()));
       }
+    } else if (effect instanceof Effect.Connect connect) {
+      List<Integer> peers = connect.peers().stream().map(Member::id).toList();
+      for (int peer : peers) {
+        Direction link = new Direction(node.id(), peer);
+        if (links.containsKey(link) && !known.get(node.id()).contains(peer)) {
+          outdated.add(link);
+        }
+      }
+      known.put(node.id(), peers);
     } else if (effect instanceof Effect.Storage storage) {
       node.storageQueue().add(storage);
     } else if (effect instanceof Effect.Deliver deliver) {

@@ -246,7 +246,7 @@ final class Machine {
     return simulation.ghost().members().member(id) != null;
   }
 
-  /** Whether its process accepts and dials that server. */
+  /** Whether its process dials that server, and treats it as a peer. */
   boolean knows(int peer) {
     return peers.get(peer);
   }
@@ -707,7 +707,7 @@ final class Machine {
   /** Loses its disk, and gets an empty one. */
   void wipe(long downTimeNanos) {
     die(true);
-    configured = null; // an old list could let it found a second ensemble
+    configured = null; // Successions covers old lists, which can found a second ensemble
     disk = new SimDisk(survivors);
     fillings++;
     reserveMustHold = false;

@@ -195,5 +195,11 @@ enum Mark {
   /** A guarded write was refused because its guard was gone. */
   GUARD_REFUSED,
   /** A multi was refused as a whole. */
-  MULTI_REFUSED
+  MULTI_REFUSED,
+  /** Wiped servers started with an outdated list while the other members were calling them. */
+  STALE_LIST_CORRECTED,
+  /** Wiped servers founded a second ensemble, which later met the first one. */
+  SECOND_ENSEMBLE_STOPPED,
+  /** Two restores of one backup and an empty disk were used in a random order. */
+  RESTORED_TWICE
 }

@@ -453,8 +453,32 @@ record MutantHunt(Mutant mutant, Preset preset) {
           hunt(
               "newcomer-trusts-old-members",
               REPLICATION + "Unfounded.java",
-              "if (member.membership().reconfigured()) {",
-              "if (false) {",
+              "if (member.membership().reconfigured() || unlisted) {",
+              "if (unlisted) {",
+              Preset.CALM),
+          hunt(
+              "stale-list-founds-at-once",
+              REPLICATION + "Unfounded.java",
+              "node.now() >= node.config.foundingDelayNanos() && ",
+              "",
+              Preset.CALM),
+          hunt(
+              "second-ensemble-goes-on",
+              REPLICATION + "Rivals.java",
+              "node.hardState.learn(node.committed().dissolved());",
+              "",
+              Preset.CALM),
+          hunt(
+              "first-ensemble-stays-below",
+              REPLICATION + "Rivals.java",
+              "continueAbove(rival.epoch(), peer);",
+              "",
+              Preset.CALM),
+          hunt(
+              "epoch-chosen-by-restore",
+              REPLICATION + "Unfounded.java",
+              "Math.max(epoch + 1, byClock)",
+              "node.log.isEmpty() ? Math.max(epoch + 1, byClock) : epoch + 1",
               Preset.CALM),
           hunt(
               "change-overwrites-change",

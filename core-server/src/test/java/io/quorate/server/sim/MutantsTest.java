@@ -103,6 +103,6 @@ class MutantsTest {
   @Test
   void allMistakes_canStillBeMade(@TempDir Path work) throws IOException {
     Mutant.compileAll(MutantHunt.ALL.stream().map(MutantHunt::mutant).toList(), work);
-    assertThat(MutantHunt.ALL).hasSize(55);
+    assertThat(MutantHunt.ALL).hasSize(59);
   }
 }

@@ -71,8 +71,7 @@ final class PeerNetwork {
     private boolean canConnect() {
       return machine(0).isUp()
           && machine(1).isUp()
-          && machine(0).knows(ids[1])
-          && machine(1).knows(ids[0])
+          && (machine(0).knows(ids[1]) || machine(1).knows(ids[0]))
           && !isBlocked()
           && world.now() >= refusesUntil[ids[0]];
     }
@@ -333,14 +332,15 @@ final class PeerNetwork {
     return new PeerTransport() {
       @Override
       public void connect(List<Member> peers) {
-        machine.setPeers(peers);
         for (Link link : links[id]) {
-          if (link != null
-              && link.up[link.side(id)]
-              && !machine.knows(link.ids[1 - link.side(id)])) {
-            world.after(0, () -> link.down(link.side(id), "no longer a member"));
+          if (link != null && link.up[link.side(id)]) {
+            int peer = link.ids[1 - link.side(id)];
+            if (machine.knows(peer) != peers.stream().anyMatch(one -> one.id() == peer)) {
+              world.after(0, () -> link.down(link.side(id), "is now known, or no longer"));
+            }
           }
         }
+        machine.setPeers(peers);
       }
 
       @Override

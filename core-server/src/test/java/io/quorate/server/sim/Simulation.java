@@ -172,6 +172,9 @@ final class Simulation {
       if (heals) {
         heal();
       }
+      if (heals && application == null) {
+        new Successions(world).run();
+      }
     } catch (Violation e) {
       violation = e;
     } catch (RuntimeException | AssertionError e) {

@@ -122,8 +122,7 @@ final class ZnodeWait {
     String waited = mayWait() ? " after " + timeout.toMillis() + " ms" : "";
     result.completeExceptionally(
         watched == null
-            ? new UnavailableException(
-                what + waited + ": the client is " + client.describeConnection())
+            ? client.unavailable(what + waited + ": ")
             : new WaitTimeoutException(what + waited + ": it waits for a change of " + watched));
   }
 }

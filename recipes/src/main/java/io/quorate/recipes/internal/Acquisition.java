@@ -441,8 +441,7 @@ public final class Acquisition<G> {
   }
 
   private UnavailableException noAnswer() {
-    return new UnavailableException(
-        notGranted() + "no server answered in time; the client is " + client.describeConnection());
+    return client.unavailable(notGranted() + "no server answered in time; ");
   }
 
   private String notGranted() {

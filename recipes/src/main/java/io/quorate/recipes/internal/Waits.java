@@ -160,7 +160,7 @@ public final class Waits {
     }
     String waited = "waited %d ms for %s; ".formatted(timeout.toMillis(), what);
     if (client.state() != ConnectionState.CONNECTED) {
-      throw new UnavailableException(waited + "the client is " + client.describeConnection());
+      throw client.unavailable(waited);
     }
     throw new WaitTimeoutException(waited + hindrance.get());
   }

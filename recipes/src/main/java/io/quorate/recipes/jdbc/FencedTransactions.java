@@ -243,7 +243,7 @@ public final class FencedTransactions {
 
   private static GrantLostException lost(Grant grant, long newest) {
     return new GrantLostException(
-        "%s was lost: its token is %s, and an owner with token %s has written since"
+        "%s was lost: its token is %s, and an owner with token %s has written since. If this happens to every owner, see \"Tokens went back\" in docs/operations/runbook.md"
             .formatted(grant.path(), Zxid.format(grant.fencingToken()), Zxid.format(newest)),
         grant.path(),
         0,

@@ -11,7 +11,6 @@ import io.quorate.client.NodeExistsException;
 import io.quorate.client.Op;
 import io.quorate.client.OperationException;
 import io.quorate.client.Subscription;
-import io.quorate.client.UnavailableException;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchScope;
 import io.quorate.client.Znode;
@@ -129,9 +128,8 @@ final class Dispatcher {
       waiter.taken.complete(null);
     } else {
       waiter.taken.completeExceptionally(
-          new UnavailableException(
-              "no server said in time whether queue %s has an item; the client is %s"
-                  .formatted(core.root, core.client.describeConnection())));
+          core.client.unavailable(
+              "no server said in time whether queue %s has an item; ".formatted(core.root)));
     }
   }
 

@@ -65,6 +65,7 @@ abstract class BackupFixture {
   ServerConfig settings =
       ServerConfig.of(
           "election.timeout", "500ms",
+          "ensemble.founding.delay", "0s",
           "heartbeat.interval", "50ms",
           "log.segment.bytes", "64KiB",
           "auth.operators", "user:ops");

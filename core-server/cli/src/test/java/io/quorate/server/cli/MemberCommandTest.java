@@ -79,6 +79,7 @@ class MemberCommandTest {
                 "peer.port", ports.get(id - 1),
                 "client.port", ports.get(MACHINES + id - 1),
                 "admin.port", "off",
+                "ensemble.founding.delay", "0s",
                 "log.segment.bytes", "64KiB",
                 "ensemble.servers", String.join(",", ids.stream().map(this::peer).toList()),
                 "zookeeper.client.addresses",

@@ -12,13 +12,13 @@ enum LinkRefusal {
   FRAME_SIZE(4),
   /** A frame does not match its checksum. */
   CHECKSUM(5),
-  /** The id of the other server is not known here. */
+  /** The other server is unknown, and too many unknown servers are connected. */
   UNKNOWN_PEER(6),
   /** The dialler wanted another server. */
   WRONG_PEER(7),
   /** The dialler has reached itself. */
   SELF(8),
-  /** The server with the lower id dialled. */
+  /** The server with the lower id dialled, although the other one knows it. Not reported. */
   WRONG_DIRECTION(9),
   /** The other server does not know the shared secret. */
   WRONG_SECRET(10),

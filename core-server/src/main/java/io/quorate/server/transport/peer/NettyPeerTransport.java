@@ -45,12 +45,18 @@ import org.jspecify.annotations.Nullable;
  * certificate for its host in the membership. A newer authenticated connection replaces an older
  * one, whose end this server may not have noticed.
  *
+ * <p>A server that has lost its disk may not know its former peers. So an unknown server gets a
+ * link as well if it passes the handshake. The replica accepts only greetings from such a stranger.
+ *
  * <p>Confined to one event loop, which is the node's. Other threads call only {@link #bind}, {@link
  * #start}, {@link #mute} and {@link #close}, which wait for the loop.
  */
 public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
   /** Accepted connections that may be in their handshake at the same time. */
   static final int UNAUTHENTICATED_MAX = 64;
+
+  /** Links with servers that this one does not know. */
+  static final int STRANGERS_MAX = 16;
 
   private static final long CLOSE_MILLIS_MAX = 1_000;
 
@@ -153,8 +159,9 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
   public void connect(List<Member> peers) {
     Map<Integer, List<Member>> byId = peers.stream().collect(Collectors.groupingBy(Member::id));
     for (int id : List.copyOf(links.keySet())) {
-      if (!byId.containsKey(id)) {
-        link(id).close("server " + id + " is no longer a member");
+      boolean stranger = link(id).isStranger();
+      if (stranger == byId.containsKey(id)) { // the host of a stranger has not been checked
+        link(id).close("server " + id + (stranger ? " is now known" : " is no longer a member"));
         links.remove(id);
       }
     }
@@ -193,6 +200,12 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     if (link != null) {
       link.down(reason);
     }
+  }
+
+  /** Whether the configuration or a membership names the server. */
+  boolean knows(int peer) {
+    PeerLink link = links.get(peer);
+    return link != null && !link.isStranger();
   }
 
   private PeerLink link(int peer) {
@@ -242,9 +255,7 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     channels.add(channel);
     unauthenticated.add(channel);
     Runnable begin =
-        () ->
-            begin(
-                channel, PeerHandshake.acceptor(self, secret, nonce(), links::containsKey), false);
+        () -> begin(channel, PeerHandshake.acceptor(self, secret, nonce(), this::knows), false);
     if (tls.mode() == Need.OFF) {
       begin.run();
       return;
@@ -274,7 +285,9 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
         channel,
         begin,
         reason -> {
-          refused(LinkRefusal.TLS, peer, channel, reason);
+          if (peer < self) {
+            refused(LinkRefusal.TLS, peer, channel, reason);
+          }
           link.handshakeFailed(true);
         });
     limitTls(channel, peer);
@@ -303,7 +316,9 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
 
   private void refused(LinkRefusal why, int peer, Channel channel, String reason) {
     meters.refused(why);
-    log.refused(why, peer, String.valueOf(channel.remoteAddress()), reason);
+    // The log remembers each id, and anybody can claim any.
+    log.refused(
+        why, knows(peer) ? peer : Member.NOBODY, String.valueOf(channel.remoteAddress()), reason);
   }
 
   private byte[] nonce() {
@@ -323,7 +338,7 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     @Override
     public void identified(PeerConnection connection) {
       int peer = connection.peer();
-      if (connection.usesTls()) {
+      if (connection.usesTls() && knows(peer)) {
         List<String> hosts = link(peer).hosts();
         HostNames names = HostNames.of(TlsHandshake.remoteChain(connection.channel()).get(0));
         if (hosts.stream().noneMatch(names::include)) {
@@ -332,7 +347,7 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
               "server %d needs a certificate for %s, found one for %s"
                   .formatted(peer, String.join(" or ", hosts), names));
         }
-      } else if (tls.mode() == Need.REQUIRED) {
+      } else if (!connection.usesTls() && tls.mode() == Need.REQUIRED) {
         throw new LinkRefusedException(
             LinkRefusal.TLS,
             "server %d requires TLS, but server %d sends plain text; check its peer.tls and its log"
@@ -343,7 +358,15 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     @Override
     public void authenticated(PeerConnection connection) {
       unauthenticated.remove(connection.channel());
-      link(connection.peer()).up(connection);
+      links.values().removeIf(link -> link.isStranger() && !link.isUp());
+      if (!links.containsKey(connection.peer())
+          && links.values().stream().filter(PeerLink::isStranger).count() >= STRANGERS_MAX) {
+        throw new LinkRefusedException(
+            LinkRefusal.UNKNOWN_PEER, STRANGERS_MAX + " unknown servers are already connected");
+      }
+      links
+          .computeIfAbsent(connection.peer(), id -> new PeerLink(id, NettyPeerTransport.this))
+          .up(connection);
     }
 
     @Override
@@ -353,7 +376,13 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
 
     @Override
     public void ended(PeerConnection connection, @Nullable LinkRefusal why, String reason) {
-      if (why != null) {
+      // The server with the lower id dials only on the chance that it has been forgotten.
+      boolean expected =
+          why == LinkRefusal.WRONG_DIRECTION
+              || (connection.isDialled()
+                  && connection.peer() > self
+                  && !connection.isAuthenticated());
+      if (why != null && !expected) {
         refused(why, connection.peer(), connection.channel(), reason);
       }
       PeerLink link = links.get(connection.peer());

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * One side of a handshake. Both servers prove that they know the shared secret, without sending it.
  *
  * <pre>
- *   dialler (higher id)                          acceptor (lower id)
+ *   dialler                                      acceptor
  *     HELLO     own id, wanted id, nonce D  ---&gt;
  *                                           &lt;---  CHALLENGE  nonce A
  *     PROOF     mac("dialler")              ---&gt;
@@ -60,6 +60,7 @@ final class PeerHandshake {
   private final byte[] secret;
   private final byte[] ownNonce;
   private final IntPredicate isPeer;
+  private final boolean dials;
 
   /** The next message of the other side; null after the last one. */
   private @Nullable Kind expected;
@@ -76,6 +77,7 @@ final class PeerHandshake {
     this.ownNonce = ownNonce;
     this.isPeer = isPeer;
     this.expected = expected;
+    dials = expected == Kind.CHALLENGE;
   }
 
   /** The side that connects to {@code peer}. */
@@ -175,16 +177,9 @@ final class PeerHandshake {
       throw new LinkRefusedException(
           LinkRefusal.WRONG_PEER, "server " + wanted + " wanted, but this is server " + self);
     }
-    if (!isPeer.test(from)) {
+    if (from < self && isPeer.test(from)) {
       throw new LinkRefusedException(
-          LinkRefusal.UNKNOWN_PEER,
-          "server %d is neither a known member nor in ensemble.servers of server %d; see quorate member add"
-              .formatted(from, self));
-    }
-    if (from < self) {
-      throw new LinkRefusedException(
-          LinkRefusal.WRONG_DIRECTION,
-          "server " + from + " must not dial server " + self + ", a higher id");
+          LinkRefusal.WRONG_DIRECTION, "server " + self + " dials server " + from + " itself");
     }
     peer = from;
     peerNonce = rest(in);
@@ -212,7 +207,6 @@ final class PeerHandshake {
   }
 
   private byte[] mac(String label) {
-    boolean dials = self > peer;
     try {
       Mac mac = Mac.getInstance(MAC_ALGORITHM);
       // HMAC pads its key with zero bytes, so this is the empty key, which the JDK refuses to take.

@@ -105,9 +105,13 @@ public final class PeerInquiries implements PeerInbox {
   @Override
   public void received(int peer, byte[] body) {
     if (body.length >= HEADER_BYTES && (body[0] == QUESTION || body[0] == ANSWER)) {
-      receivedInquiry(peer, body);
+      if (transport.knows(peer)) {
+        receivedInquiry(peer, body);
+      }
     } else if (Arrays.equals(body, GREETING)) {
-      greeted.add(peer);
+      if (transport.knows(peer)) {
+        greeted.add(peer);
+      }
     } else {
       node.received(peer, body);
     }

@@ -1,5 +1,6 @@
 package io.quorate.server.transport.peer;
 
+import io.quorate.server.config.HostPort;
 import io.quorate.server.config.Need;
 import io.quorate.server.replication.Member;
 import io.quorate.server.threads.Threads;
@@ -13,7 +14,11 @@ import org.jspecify.annotations.Nullable;
  * The link with one peer: whether it is up, and when to dial again.
  *
  * <p>The server with the higher id dials. Its link is always in one of three states: connected,
- * dialling, or waiting for the next attempt.
+ * dialling, or waiting for the next attempt. The other server dials too while the link is down, but
+ * only after a pause. It succeeds only if its peer has forgotten it.
+ *
+ * <p>A link without addresses belongs to a stranger: a server that knows the secret, but that this
+ * server does not know.
  */
 final class PeerLink {
   /** After a link that was up for so long, the pauses begin with the shortest again. */
@@ -21,6 +26,9 @@ final class PeerLink {
 
   private static final long BACKOFF_MILLIS_MIN = 20;
   private static final long BACKOFF_MILLIS_MAX = 1_000;
+
+  /** An empty server on loopback listens only briefly before it founds an ensemble. */
+  private static final long LOOPBACK_BACKOFF_MILLIS_MAX = 100;
 
   private final int peer;
   private final NettyPeerTransport transport;
@@ -56,18 +64,29 @@ final class PeerLink {
             .toList();
   }
 
+  boolean isUp() {
+    return connection != null;
+  }
+
+  boolean isStranger() {
+    return addresses.isEmpty();
+  }
+
   /** Begins to connect without a pause, unless an attempt is under way. */
   void dialNow() {
-    if (attempts == 0 || (nextAttempt != null && nextAttempt.cancel(false))) {
+    if (!dials) {
+      if (nextAttempt == null) {
+        dialLater(true);
+      }
+    } else if (attempts == 0 || (nextAttempt != null && nextAttempt.cancel(false))) {
       nextAttempt = null;
       failures = 0;
       dial();
     }
   }
 
-  /** Begins to connect, if that is this side's part. */
   private void dial() {
-    if (dials && !closed && connection == null) {
+    if (!closed && connection == null) {
       dialledNanos = transport.clock.monotonicNanos();
       Need tls = transport.tls.mode();
       boolean fallsBack = tls == Need.OPTIONAL && tlsFailed;
@@ -88,21 +107,32 @@ final class PeerLink {
     // A slow failure comes from a busy server, not from a server without TLS.
     long nanos = transport.clock.monotonicNanos() - dialledNanos;
     tlsFailed = usedTls && nanos < transport.config.handshakeTimeout().toNanos() / 2;
-    dialLater();
+    dialLater(true);
   }
 
   /** The attempt has failed. */
   void unreachable(String reason) {
-    transport.log.unreachable(peer, reason);
-    dialLater();
+    if (dials) {
+      transport.log.unreachable(peer, reason);
+    }
+    dialLater(false);
   }
 
-  private void dialLater() {
-    if (!dials) {
+  /**
+   * @param reached whether the peer may be running
+   */
+  private void dialLater(boolean reached) {
+    if (closed || isStranger()) {
       return;
     }
+    if (nextAttempt != null) {
+      nextAttempt.cancel(false);
+    }
+    boolean cheap = !reached && HostPort.isLoopback(addresses.get(0).host());
+    long millisMax = cheap ? LOOPBACK_BACKOFF_MILLIS_MAX : BACKOFF_MILLIS_MAX;
     // Doubles with every failure up to the limit, less up to a half at random.
-    long pauseMillis = Math.min(BACKOFF_MILLIS_MAX, BACKOFF_MILLIS_MIN << Math.min(failures, 20));
+    long pauseMillis =
+        dials ? Math.min(millisMax, BACKOFF_MILLIS_MIN << Math.min(failures, 20)) : millisMax;
     long millis = pauseMillis - transport.random.nextBelow(pauseMillis / 2 + 1);
     failures++;
     nextAttempt = Threads.after(transport.loop, Duration.ofMillis(millis), this::dial);
@@ -137,7 +167,7 @@ final class PeerLink {
     transport.log.linkDown(peer, reason);
     transport.inbox().linkDown(peer, reason);
     old.close(reason);
-    dialLater();
+    dialLater(true);
   }
 
   /** A connection with this peer has ended, perhaps in its handshake. */

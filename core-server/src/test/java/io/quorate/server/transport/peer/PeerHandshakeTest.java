@@ -132,8 +132,6 @@ class PeerHandshakeTest {
     "2, 1, SELF",
     "2, 2, SELF",
     "3, 1, WRONG_PEER",
-    "9, 2, UNKNOWN_PEER",
-    "0, 2, UNKNOWN_PEER",
     "1, 2, WRONG_DIRECTION",
   })
   void helloOfTheWrongServer_isRefused(int from, int wanted, LinkRefusal why) {

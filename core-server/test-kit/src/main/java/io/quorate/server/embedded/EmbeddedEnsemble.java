@@ -497,6 +497,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
         ServerConfig.of(
             "admin.port", "off",
             "election.timeout", "250ms",
+            "ensemble.founding.delay", "0s",
             "heartbeat.interval", "40ms",
             "session.timeout.min", SESSION_TIMEOUT_MIN,
             "sweep.due.interval", DUE_INTERVAL);

@@ -195,7 +195,6 @@ class NettyPeerTransportTest {
   @CsvSource({
     // id that dials, id that it wants, why server 2 refuses
     "3, 1, WRONG_PEER",
-    "9, 2, UNKNOWN_PEER",
     "1, 2, WRONG_DIRECTION",
     "2, 1, SELF",
   })
@@ -213,8 +212,41 @@ class NettyPeerTransportTest {
         assertThat(raw.readFrame()).startsWith(5, why.wireNumber());
         raw.awaitClosed();
       }
-      two.awaitRefusal(why);
+      if (why != LinkRefusal.WRONG_DIRECTION) { // which is normal while a server starts
+        two.awaitRefusal(why);
+      }
       assertThat(two.isQuiet()).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 2", "2, 1"})
+  void forgottenServer_getsALinkThatIsReplacedWhenItBecomesKnown(int wipedId, int callerId) {
+    try (TestPeer wiped = peer(wipedId);
+        TestPeer caller = peer(callerId)) {
+      wiped.start(new Membership(0, List.of()));
+      caller.start(new Membership(0, List.of(TestPeer.member(wipedId, wiped.address.getPort()))));
+      wiped.expect("up " + callerId);
+
+      wiped.onLoop(
+          () ->
+              wiped.transport.connect(
+                  List.of(TestPeer.member(callerId, caller.address.getPort()))));
+
+      wiped.expect("down " + callerId, "up " + callerId);
+    }
+  }
+
+  @Test
+  void forgottenServerWithAnotherSecret_getsNoLink() {
+    try (TestPeer wiped = peer(1);
+        TestPeer caller =
+            new TestPeer(TestPeer.config(2, "peer.secret", Secret.of("another")), faults)) {
+      wiped.start(new Membership(0, List.of()));
+      caller.start(new Membership(0, List.of(TestPeer.member(1, wiped.address.getPort()))));
+
+      wiped.awaitRefusal(LinkRefusal.WRONG_SECRET);
+      assertThat(wiped.isQuiet()).isTrue();
     }
   }
 

@@ -1,0 +1,43 @@
+package io.quorate.server.replication;
+
+/**
+ * Creates and compares the ids of ensembles. An id is never 0.
+ *
+ * <pre>
+ *   63  62                      22  21      2  1          0
+ *   | 0 | milliseconds since 2020 | random   | restored | 0 |
+ * </pre>
+ *
+ * <p>Earlier releases drew odd random numbers. These count as older than all others.
+ */
+public final class ClusterId {
+  private static final int TIME_SHIFT = 22;
+  private static final long MILLIS_MAX = Long.MAX_VALUE >>> TIME_SHIFT;
+  private static final long RANDOM_BITS = (1L << TIME_SHIFT) - 4;
+  private static final long RESTORED = 2;
+
+  private ClusterId() {}
+
+  /**
+   * Returns the id of a new ensemble.
+   *
+   * @param wallMillis the present time, since 1970
+   * @param restored whether the ensemble begins with a restored or imported state
+   */
+  public static long create(long wallMillis, long random, boolean restored) {
+    long millis = Math.max(1, Math.min(MILLIS_MAX, wallMillis - EpochClock.ORIGIN_MILLIS));
+    return millis << TIME_SHIFT | (random & RANDOM_BITS) | (restored ? RESTORED : 0);
+  }
+
+  static boolean isOlder(long id, long other) {
+    return hasTime(other) && (!hasTime(id) || id < other);
+  }
+
+  static boolean isRestored(long id) {
+    return hasTime(id) && (id & RESTORED) != 0;
+  }
+
+  private static boolean hasTime(long id) {
+    return (id & 1) == 0;
+  }
+}

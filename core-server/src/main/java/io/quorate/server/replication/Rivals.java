@@ -1,0 +1,93 @@
+package io.quorate.server.replication;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what happens when this server meets a server of another ensemble.
+ *
+ * <p>Empty servers can found an ensemble while the rest of their former ensemble is unreachable.
+ * When the two meet, the second one stops for good. The first one continues in a higher epoch,
+ * because clients and databases may have seen the tokens of the second. ADR 0028 explains the
+ * rules.
+ */
+final class Rivals {
+  private final NodeState node;
+
+  Rivals(NodeState node) {
+    this.node = node;
+  }
+
+  void onTick() {
+    node.peers.up().forEach(this::meet);
+  }
+
+  /** Acts on the last greeting of a peer, if it belongs to another ensemble. */
+  void meet(int peer) {
+    Message.Hello rival = rival(peer);
+    if (rival == null) {
+      return;
+    }
+    if (rival.membership().isDissolved()) {
+      continueAbove(rival.epoch(), peer);
+    } else if (hasLostItsMembers(peer, rival)) {
+      dissolve(peer, rival);
+    } else if (node.role().serving()) {
+      node.send(peer, new Message.NewLeader(node.role().epoch()));
+    }
+  }
+
+  /** The ensemble of that peer has a leader. */
+  void onServing(int peer) {
+    Message.Hello rival = rival(peer);
+    if (rival == null || !rival.membership().lists(node.id())) {
+      return;
+    }
+    // A wrong address in "member add" gives no vote, so it cannot stop an older ensemble.
+    boolean votesThere = rival.membership().isVoter(node.id()) && !node.membership().lists(peer);
+    if (isOlder(rival) || votesThere) {
+      dissolve(peer, rival);
+    }
+  }
+
+  private Message.@Nullable Hello rival(int peer) {
+    boolean active = node.founded() && !node.committed().isDissolved();
+    return active && node.isOfOtherEnsemble(peer) ? node.peers.hello(peer) : null;
+  }
+
+  /**
+   * Whether wiped members of the rival have founded this ensemble with an outdated list. A restore
+   * is deliberate, so old servers without a leader do not stop a restored ensemble.
+   */
+  private boolean hasLostItsMembers(int peer, Message.Hello rival) {
+    return isOlder(rival)
+        && rival.membership().member(node.id()) != null
+        && !node.membership().lists(peer)
+        && !ClusterId.isRestored(node.hardState.current().clusterId());
+  }
+
+  private boolean isOlder(Message.Hello rival) {
+    return ClusterId.isOlder(rival.clusterId(), node.hardState.current().clusterId());
+  }
+
+  private void dissolve(int peer, Message.Hello rival) {
+    if (node.role().leaderId() == Member.NOBODY) {
+      return; // this may be one misplaced disk, which must not stop its ensemble when it returns
+    }
+    node.notice(
+        "server %d shows that this server belongs to the ensemble %x with the members %s"
+            .formatted(peer, rival.clusterId(), rival.membership().describe()));
+    node.hardState.learn(node.committed().dissolved());
+    node.roles.becomeSearching("met the ensemble of server " + peer);
+  }
+
+  /** A leader changes its epoch when a member has promised a higher one. */
+  private void continueAbove(long epoch, int peer) {
+    if (node.hardState.current().epoch() <= epoch && epoch < EpochClock.FIRST_EPOCH_MAX) {
+      node.notice(
+          "server %d has served a second ensemble, which has stopped. This ensemble continues above its epoch %d. See \"Two ensembles\" in docs/operations/runbook.md"
+              .formatted(peer, epoch));
+      node.hardState.vote(epoch + 1, node.id(), () -> {});
+      node.roles.becomeSearching("continues above epoch " + epoch);
+    }
+  }
+}
