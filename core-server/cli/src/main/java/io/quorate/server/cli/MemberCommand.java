@@ -267,7 +267,7 @@ final class MemberCommand {
   /**
    * Waits until a server that serves reports the expected members.
    *
-   * @param endsWithSilence whether to return null if no server answers
+   * @param endsWithSilence whether to return null if no server answers, or only a removed one
    */
   private @Nullable Members poll(
       ServerList wanted, Predicate<Members> done, boolean endsWithSilence)
@@ -276,7 +276,8 @@ final class MemberCommand {
     while (true) {
       List<String> problems = new ArrayList<>();
       ServerStatus status = bestStatus(wanted, problems);
-      if (status == null && endsWithSilence) {
+      boolean isGone = status == null || status.reason().contains("was removed from the ensemble");
+      if (isGone && endsWithSilence) {
         return null;
       }
       Members members = status != null && status.serving() ? new Members(wanted, status) : null;

@@ -146,6 +146,18 @@ class ReconfigTest {
   }
 
   @Test
+  void memberRemove_ends_whenItsOnlyServerWaitsAsRemoved() throws Exception {
+    servers.start(1, RECONFIG, servers.line(1), servers.line(2));
+    servers.start(2, RECONFIG, servers.line(1), servers.line(2));
+    servers.awaitVoters(1, 2);
+
+    CommandRun run =
+        CommandRun.of(servers.client(2), "member", "remove", "2", "--auth", "digest:super:secret");
+
+    assertThat(run.out()).as(run.err()).contains("Server 2 is removed.");
+  }
+
+  @Test
   void loneServerOnLoopback_grows() throws Exception {
     servers.start(1, RECONFIG, servers.line(1));
     servers.awaitVoters(1);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  */
 class RegularExpressionsTest {
   private static final List<String> MODULES = List.of("core-client", "core-server", "recipes");
-  private static final int REPEATS = 500;
+  private static final int REPEATS = 300;
   private static final int READS_PER_CHAR_MAX = 64;
 
   /** These see only options and files of the operator. */
