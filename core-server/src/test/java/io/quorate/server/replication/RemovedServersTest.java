@@ -1,14 +1,17 @@
 package io.quorate.server.replication;
 
-import io.quorate.seeds.SeededTest;
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.seeds.SeededTest;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a server that is down during its removal can learn of it for a day afterwards, and one that keeps running can return. */
+/**
+ * Goal: a server that is down during its removal can learn of it for a day afterwards, and one that
+ * keeps running can return.
+ */
 class RemovedServersTest {
   private static final long HOUR_MILLIS = 3_600_000;
   private static final long TICK_MILLIS = 500;
@@ -44,7 +47,8 @@ class RemovedServersTest {
     assertThat(three.nodes()).allMatch(node -> node.replica().membership().voterCount() == 3);
   }
 
-  private static void moveTowards(TestEnsemble three, List<Member> wanted, int steps, boolean faults) {
+  private static void moveTowards(
+      TestEnsemble three, List<Member> wanted, int steps, boolean faults) {
     for (int step = 0; step < steps; step++) {
       int id = 1 + (int) three.random().nextBelow(3);
       three.nodes().forEach(node -> three.reconfigure(node.id(), wanted));

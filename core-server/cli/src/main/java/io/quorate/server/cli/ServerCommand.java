@@ -19,6 +19,7 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.console.Console;
 import io.quorate.server.node.RemovedException;
 import io.quorate.server.security.Security;
+import io.quorate.server.storage.file.Owners;
 import io.quorate.server.storage.file.RealDisk;
 import io.quorate.server.threads.Worker;
 import io.quorate.server.zookeeper.ZooKeeperProtocol;
@@ -139,7 +140,7 @@ final class ServerCommand implements Callable<Integer> {
     if (source.zooCfg == null) {
       return ConfigParser.read(Objects.requireNonNull(source.config));
     }
-    ZooCfg.Translated translated = ZooCfg.read(source.zooCfg);
+    ZooCfg.Translated translated = ZooCfg.read(source.zooCfg, Owners::of);
     translated.notes().forEach(context.err()::println);
     dynamicFile = translated.dynamicFile();
     needsAdminPort = translated.namesAdminPort();

@@ -24,6 +24,7 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -93,6 +94,7 @@ class ReconfigTest {
   }
 
   @Test
+  @Tag("programs") // it takes too long for the first tier
   void operator_growsRestartsShrinksAndGrowsAgain() throws Exception {
     writeDynamicFile(1, servers.line(1, "participant"));
     startPod(1);

@@ -5,7 +5,7 @@ import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerLine;
 import io.quorate.server.replication.Member;
 import io.quorate.server.replication.Membership;
-import io.quorate.server.storage.file.DirectoryOwner;
+import io.quorate.server.storage.DirectoryOwner;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -14,7 +14,7 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.ServerLine;
 import io.quorate.server.config.ServerList;
 import io.quorate.server.config.Settings;
-import io.quorate.server.storage.file.DirectoryOwner;
+import io.quorate.server.storage.DirectoryOwner;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -32,6 +32,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -138,14 +139,18 @@ public final class ZooCfg {
     }
   }
 
-  /** Reads a file, the system properties and the name of this machine. */
-  public static Translated read(Path file) {
+  /**
+   * Reads a file, the system properties and the name of this machine.
+   *
+   * @param owners returns the server that a data directory belongs to; null for a new directory
+   */
+  public static Translated read(Path file, Function<Path, @Nullable DirectoryOwner> owners) {
     TreeMap<String, String> properties = new TreeMap<>();
     Properties ofTheProcess = System.getProperties();
     for (String name : ofTheProcess.stringPropertyNames()) {
       properties.put(name, ofTheProcess.getProperty(name));
     }
-    return read(file, properties, ZooCfg::nameOfThisMachine);
+    return read(file, properties, ZooCfg::nameOfThisMachine, owners);
   }
 
   private static String nameOfThisMachine() {
@@ -157,15 +162,23 @@ public final class ZooCfg {
   }
 
   /**
-   * Reads a file.
+   * Reads a file whose data directory is new.
    *
    * @param properties the system properties, which can also contain settings of ZooKeeper
    * @param hostName the name of this machine for other machines; empty if there is none
    * @throws ConfigException with all problems, if the configuration is invalid
    */
   static Translated read(Path file, Map<String, String> properties, Supplier<String> hostName) {
+    return read(file, properties, hostName, directory -> null);
+  }
+
+  private static Translated read(
+      Path file,
+      Map<String, String> properties,
+      Supplier<String> hostName,
+      Function<Path, @Nullable DirectoryOwner> owners) {
     try {
-      return new ZooCfg(ZooCfgFile.read(file), properties, hostName).translate();
+      return new ZooCfg(ZooCfgFile.read(file), properties, hostName).translate(owners);
     } catch (NoSuchFileException e) {
       throw problem(file, "none of that name");
     } catch (IOException e) {
@@ -178,12 +191,12 @@ public final class ZooCfg {
         List.of(new ConfigProblem(file.toString(), 0, "file", "a zoo.cfg", found)));
   }
 
-  private Translated translate() {
+  private Translated translate(Function<Path, @Nullable DirectoryOwner> owners) {
     Path dataDir = directory("dataDir");
     Path dataLogDir = cfg.get("dataLogDir") == null ? null : directory("dataLogDir");
     used.remove("dataLogDir");
     give("data.dir", dataDir.resolve("quorate").toString(), "dataDir");
-    FormerIds former = new FormerIds(DirectoryOwner.of(dataDir.resolve("quorate")), readServers());
+    FormerIds former = new FormerIds(owners.apply(dataDir.resolve("quorate")), readServers());
     servers = former.servers();
     former.numbers().forEach((id, number) -> serverKeys.put(number, serverKeys.remove(id)));
     notes.addAll(former.notes());

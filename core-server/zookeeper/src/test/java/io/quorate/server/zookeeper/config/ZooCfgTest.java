@@ -463,7 +463,7 @@ class ZooCfgTest {
 
   @Test
   void fileThatIsNone_isSaid() {
-    assertThatThrownBy(() -> ZooCfg.read(directory.resolve("none.cfg")))
+    assertThatThrownBy(() -> ZooCfg.read(directory.resolve("none.cfg"), data -> null))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("expected a zoo.cfg, found none of that name");
   }

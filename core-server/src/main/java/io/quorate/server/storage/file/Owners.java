@@ -2,17 +2,16 @@ package io.quorate.server.storage.file;
 
 import io.quorate.server.replication.HardState;
 import io.quorate.server.replication.Membership;
+import io.quorate.server.storage.DirectoryOwner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The server that a data directory belongs to.
- *
- * @param membership the newest one that the server knows to be committed
- */
-public record DirectoryOwner(int id, Membership membership) {
+/** Finds out which server a data directory belongs to. */
+public final class Owners {
+  private Owners() {}
+
   /**
    * Reads a directory without changing or locking it.
    *
