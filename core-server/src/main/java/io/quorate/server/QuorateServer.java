@@ -139,7 +139,7 @@ public final class QuorateServer implements AutoCloseable {
       }
     }
     security.reportProblemsTo(problems -> post(node -> node.setFileProblems(problems)));
-    LiveBackups backups = new LiveBackups(() -> running.node(), recorder);
+    LiveBackups backups = new LiveBackups(() -> running.node(), recorder, config);
     if (admin != null) {
       admin.start(pages().behind(path -> running.monitors().atAdminPort(path)), backups);
     }

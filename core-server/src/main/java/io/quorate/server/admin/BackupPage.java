@@ -33,7 +33,7 @@ final class BackupPage {
 
   private static final Logger LOG = LoggerFactory.getLogger(BackupPage.class);
 
-  /** The server keeps an old copy of its state during a transfer, so a client must keep reading. */
+  /** A transfer occupies disk space and excludes other backups, so a client must keep reading. */
   private static final long STALL_SECONDS_MAX = 60;
 
   private final BackupSource source;

@@ -27,6 +27,11 @@ public abstract class OrderedPages<S> {
   /** Maximum number of slots in a leaf page, and of pages below an inner page. */
   private static final int PAGE_SLOTS = 64;
 
+  /** Approximate memory of a page without its slots, and of each slot. */
+  private static final long PAGE_BYTES = 96;
+
+  private static final long SLOT_BYTES = 12;
+
   private static final int FIRST_CAPACITY = 4;
 
   private static final Object[] NONE = {};
@@ -334,7 +339,11 @@ public abstract class OrderedPages<S> {
   }
 
   private Page<S> owned(Page<S> page) {
-    return generations.isShared(page.stamp) ? new Page<>(generations.current(), page) : page;
+    if (!generations.isShared(page.stamp)) {
+      return page;
+    }
+    generations.views().retire(page.stamp, PAGE_BYTES + SLOT_BYTES * page.slots.length);
+    return new Page<>(generations.current(), page);
   }
 
   private Page<S> newPage(boolean leaf) {

@@ -63,7 +63,8 @@ public final class NodeMeters implements NodeObserver {
   private final Counter sessionsExpired;
 
   private volatile @Nullable NodeStatus status;
-  private long committedZxid;
+  private volatile long viewBytes;
+private long committedZxid;
 
   /** Whether this server is a candidate in an election that has no result yet. */
   private boolean candidate;
@@ -263,6 +264,10 @@ public final class NodeMeters implements NodeObserver {
         "Estimated memory of the state; 0 while it is loaded.",
         of(s -> s.more().stateBytes()));
     meters.size(
+        "quorate.server.views",
+        "Estimated memory of old data that snapshots, backups and long listings still read.",
+        () -> viewBytes);
+    meters.size(
         "quorate.server.disk.usable",
         "Free space for the data directory; -1 while it is not measured.",
         of(s -> s.more().usableBytes()));
@@ -394,7 +399,12 @@ public final class NodeMeters implements NodeObserver {
   }
 
   @Override
-  public void turnTaken(int taken, long nanos) {
+public void viewsRetain(long bytes) {
+viewBytes = bytes;
+}
+
+@Override
+public void turnTaken(int taken, long nanos) {
     turn.record(nanos, TimeUnit.NANOSECONDS);
     noteProcessorTime();
     turnEvents.record(taken);

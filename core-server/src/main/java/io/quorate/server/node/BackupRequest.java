@@ -39,8 +39,9 @@ final class BackupRequest {
     if (result == null) {
       return;
     }
-    if (taken == null) {
-      taken = CapturedState.of(state, replica);
+    if (taken == null || taken.isRevoked()) {
+dropTaken();
+taken = CapturedState.of(state, replica);
     }
     if (taken.meta().zxid() <= agreedZxid && result.complete(taken)) {
       taken = null;

@@ -1,5 +1,6 @@
 package io.quorate.server.node;
 
+import io.quorate.server.base.OpenViews;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.base.RandomSource;
 import io.quorate.server.config.StorageConfig;
@@ -30,6 +31,9 @@ final class SnapshotCoordinator {
    */
   private static final int JITTER_PERCENT = 40;
 
+  /** Pause after a snapshot was given up, so that attempts do not occupy the disk. */
+  private static final long RETRY_NANOS = 5_000_000_000L;
+
   private final StorageConfig config;
   private final SnapshotPort port;
   private final RandomSource jitter;
@@ -47,8 +51,16 @@ final class SnapshotCoordinator {
   /** The view that waits for the agreement of the other servers; null if there is none. */
   private @Nullable CapturedState taken;
 
-  private @Nullable StateView underWay;
+  private @Nullable CapturedState underWay;
   private boolean postponed;
+
+  /** Whether the last snapshot was given up because of its memory, and when. */
+  private boolean gaveUp;
+
+  private long gaveUpNanos;
+
+  /** The memory of the open views that the observers know. */
+  private long viewBytes;
 
   /** The history was replaced while a snapshot of the old one was being written. */
   private boolean outdated;
@@ -118,6 +130,29 @@ final class SnapshotCoordinator {
     }
   }
 
+  /** Bounds the memory of all open views. A snapshot that loses its view is repeated soon. */
+  void limitViews(OpenViews views, long bytesMax, long nowNanos) {
+    CapturedState own = underWay == null ? taken : underWay;
+    boolean wasIntact = own != null && !own.isRevoked();
+    views.limitTo(bytesMax);
+    if (own != null && wasIntact && own.isRevoked()) {
+      dropTaken();
+      commandsLeft = 0;
+      gaveUp = true;
+      gaveUpNanos = nowNanos;
+      String text =
+          ("gives up a snapshot: clients replaced more than %d bytes of the state before it was"
+                  + " written. The next attempt follows in 5 s. If this repeats, use a faster disk"
+                  + " or a larger heap")
+              .formatted(bytesMax);
+      observers.forEach(each -> each.notice(text, true));
+    }
+    if (viewBytes != views.retainedBytes()) {
+      viewBytes = views.retainedBytes();
+      observers.forEach(each -> each.viewsRetain(viewBytes));
+    }
+  }
+
   /**
    * Takes a view of the present state if a snapshot is due and the disk has room, and writes it
    * when the states of the servers agree.
@@ -126,9 +161,9 @@ final class SnapshotCoordinator {
    */
   void startIfDue(StateMachine state, Replica replica, long agreedZxid, long nowNanos) {
     backup.advance(state, replica, agreedZxid);
-    if (underWay != null) {
-      return;
-    }
+    if (underWay != null || (gaveUp && nowNanos - gaveUpNanos < RETRY_NANOS)) {
+return;
+}
     if (!disk.space().isAmple()) {
       hurry(nowNanos);
     }
@@ -146,7 +181,7 @@ final class SnapshotCoordinator {
     CapturedState agreed = taken;
     if (agreed != null && agreed.meta().zxid() <= agreedZxid) {
       taken = null;
-      underWay = agreed.view();
+      underWay = agreed;
       port.write(agreed.view(), agreed.meta());
       disk.snapshotBegun(neededBytes);
     }

@@ -1,5 +1,6 @@
 package io.quorate.server.node;
 
+import java.util.function.BooleanSupplier;
 import io.quorate.server.base.NodeClock;
 import java.util.concurrent.locks.LockSupport;
 
@@ -22,12 +23,13 @@ final class SnapshotPacer {
   /**
    * Waits until so many bytes may have been written since the start.
    *
+   * @param isUrgent whether the snapshot must not wait, because its view retains much memory
    * @return false if the snapshot must be given up, because something urgent waits for this thread
    */
-  boolean await(long bytesWritten, long startNanos) {
+  boolean await(long bytesWritten, long startNanos, BooleanSupplier isUrgent) {
     long dueNanos = (long) (bytesWritten * NANOS_PER_SECOND / bytesPerSecondMax);
     long left = dueNanos - (clock.monotonicNanos() - startNanos);
-    while (!hurry && left > 0) {
+    while (!hurry && left > 0 && !isUrgent.getAsBoolean()) {
       LockSupport.parkNanos(Math.min(left, PAUSE_NANOS_MAX));
       left = dueNanos - (clock.monotonicNanos() - startNanos);
     }

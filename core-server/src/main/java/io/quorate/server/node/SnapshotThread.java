@@ -55,10 +55,11 @@ public final class SnapshotThread implements SnapshotPort, AutoCloseable {
 
   @Override
   public void write(StateView view, SnapshotMeta meta) {
+CapturedState state = new CapturedState(meta, view);
     run(
         () -> {
           try {
-            boolean counts = writeNow(storage, view, meta, this);
+            boolean counts = writeNow(storage, state, this);
             node.accept(counts ? owned -> owned.snapshotWritten(meta) : Node::snapshotDropped);
           } catch (AlteredStateException e) {
             node.accept(owned -> owned.snapshotDiffers(meta, e.digest()));
@@ -105,35 +106,39 @@ public final class SnapshotThread implements SnapshotPort, AutoCloseable {
   }
 
   /**
-   * Writes a snapshot on the calling thread. Returns false if its history was replaced meanwhile.
+   * Writes a snapshot on the calling thread. Returns false if its history was replaced or its view was revoked meanwhile.
    *
    * @throws AlteredStateException if the written state does not have the digest of {@code meta};
    *     the snapshot is deleted then
    */
   public static boolean writeNow(Storage storage, StateView view, SnapshotMeta meta) {
-    return writeNow(storage, view, meta, null);
+    return writeNow(storage, new CapturedState(meta, view), null);
   }
 
   private static boolean writeNow(
-      Storage storage, StateView view, SnapshotMeta meta, @Nullable SnapshotThread owner) {
+      Storage storage, CapturedState state, @Nullable SnapshotThread owner) {
+SnapshotMeta meta = state.meta();
     Storage.SnapshotSink sink = storage.createSnapshot(meta);
     if (sink == null) {
       return false;
     }
-    Iterator<ByteBuffer> blocks = SnapshotCodec.blocks(view);
+    
     long startNanos = owner == null ? 0 : owner.clock.monotonicNanos();
     long written = 0;
-    while (blocks.hasNext()) {
-      if (owner != null && (owner.closing || !owner.pacer.await(written, startNanos))) {
-        sink.abort();
-        return false;
-      }
-      ByteBuffer block = blocks.next();
-      written += block.remaining();
-      sink.write(block);
-    }
     try {
-      verify(view, meta);
+      for (ByteBuffer block = state.nextBlock(); block != null; block = state.nextBlock()) {
+        if (owner != null
+            && (owner.closing || !owner.pacer.await(written, startNanos, state::isUrgent))) {
+          sink.abort();
+          return false;
+        }
+        written += block.remaining();
+        sink.write(block);
+      }
+      state.verify();
+    } catch (ViewRevokedException e) {
+      sink.abort();
+      return false;
     } catch (AlteredStateException e) {
       sink.abort();
       throw e;

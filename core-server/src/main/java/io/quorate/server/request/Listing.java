@@ -1,5 +1,6 @@
 package io.quorate.server.request;
 
+import io.quorate.data.ErrorCode;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.server.statemachine.Caller;
@@ -18,6 +19,9 @@ final class Listing {
   /** The state for the following pages; null if there are none. */
   private @Nullable StateView view;
 
+  /** Whether the server has taken the view back, so that the next page fails. */
+  private boolean revoked;
+
   /**
    * Returns the next page.
    *
@@ -27,7 +31,12 @@ final class Listing {
    */
   OpResult page(StateMachine state, ReadOp.Children op, Caller caller) {
     StateView begun = view;
-    boolean goesOn = begun != null && !op.afterName().isEmpty() && op.path().equals(path);
+    boolean goesOn = !op.afterName().isEmpty() && op.path().equals(path);
+    boolean hasLostView = goesOn && revoked;
+    revoked = false;
+    if (hasLostView) {
+      return OpResult.Failure.of(ErrorCode.OVERLOADED);
+    }
     if (begun != null && goesOn) {
       OpResult page = begun.read(op);
       if (!isMissingMore(page)) {
@@ -40,11 +49,17 @@ final class Listing {
     if (isMissingMore(first) && op.limit() == Integer.MAX_VALUE) {
       path = op.path();
       view = state.view();
+view.pin().whenRevoked(this::revoke);
     }
     return first;
   }
 
-  private static boolean isMissingMore(OpResult page) {
+  private void revoke() {
+end();
+revoked = true;
+}
+
+private static boolean isMissingMore(OpResult page) {
     return page instanceof OpResult.ChildNames names && names.more();
   }
 

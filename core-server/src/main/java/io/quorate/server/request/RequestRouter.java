@@ -665,6 +665,11 @@ public final class RequestRouter {
     return configZnode;
   }
 
+  /** Returns how much old data the open views of the state may keep alive at the moment. */
+  public long viewBytesMax() {
+    return resources.viewBytesMax();
+  }
+
   public int connectionCount() {
     return connections.count();
   }

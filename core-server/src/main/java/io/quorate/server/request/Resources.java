@@ -31,6 +31,9 @@ final class Resources {
   /** The ceiling has few values, so that most writes of a client have equal identities. */
   private static final int CEILING_STEPS = 64;
 
+/** A view survives the largest write, even with a tiny budget. */
+private static final long VIEW_BYTES_MIN = 2 << 20;
+
   private final ServerState server;
   private final Connections connections;
   private final WatchRegistry watches;
@@ -117,6 +120,15 @@ final class Resources {
     long step = memoryBytesMax / CEILING_STEPS;
     long others = usedBytes() - server.state().stateBytes();
     return Math.max(0, memoryBytesMax - 3 * memoryBytesMax / (2 * PARTS) - others / step * step);
+  }
+
+  /**
+   * Returns the memory for open views: the unused part of the budget and an eighth on top. Views
+   * give way to clients, so that a slow reader of a view never causes a refused write.
+   */
+  long viewBytesMax() {
+    long unused = Math.max(0, memoryBytesMax - usedBytes());
+    return Math.max(VIEW_BYTES_MIN, unused + memoryBytesMax / PARTS);
   }
 
   private long usedBytes() {

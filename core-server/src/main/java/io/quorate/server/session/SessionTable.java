@@ -130,7 +130,8 @@ public final class SessionTable extends SessionsView {
     digest -= session.digestPart();
     answerBytes -= session.answerBytes;
     nameBytes -= nameBytes(session);
-    root = pages.remove(rootPage(), session.key, 0, session.key.length);
+    retire(session);
+root = pages.remove(rootPage(), session.key, 0, session.key.length);
     count--;
   }
 
@@ -263,9 +264,15 @@ public final class SessionTable extends SessionsView {
     if (!generations.isShared(session.stamp)) {
       return session;
     }
-    Session copy = new Session(generations.current(), session);
+    retire(session);
+Session copy = new Session(generations.current(), session);
     root = pages.replace(rootPage(), copy.key, 0, copy.key.length, copy);
     return copy;
+  }
+
+  /** Open views may keep a session with all its answers. */
+  private void retire(Session session) {
+    generations.views().retire(session.stamp, SESSION_BYTES + session.answerBytes);
   }
 
   /** Adds a session to the sums again. */

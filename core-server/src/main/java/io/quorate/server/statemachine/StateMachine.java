@@ -1,6 +1,9 @@
 package io.quorate.server.statemachine;
 
 import io.quorate.data.Identity;
+
+import io.quorate.server.tree.TreeView;
+import io.quorate.server.base.OpenViews;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.data.ZnodeStat;
@@ -364,8 +367,15 @@ public final class StateMachine {
 
   /** A view of the current state, which must be closed. It costs O(1). */
   public StateView view() {
-    return new StateView(
-        generations.pin(), tree.view(), sessions.view(), appliedZxid, logTimeMillis, version());
+    Generations.Pin pin = generations.pin();
+    TreeView znodes = tree.view();
+    generations.views().add(pin, znodes::hasRecord);
+    return new StateView(pin, znodes, sessions.view(), appliedZxid, logTimeMillis, version());
+  }
+
+  /** Returns the account of all open views. Their memory is not part of {@link #stateBytes}. */
+  public OpenViews views() {
+    return generations.views();
   }
 
   /** Ends a session and deletes its ephemeral znodes, in path order. */

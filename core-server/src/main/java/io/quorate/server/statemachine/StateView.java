@@ -10,7 +10,8 @@ import io.quorate.server.tree.ZnodeCursor;
 
 /**
  * The state as of one zxid. Any thread may read and close it. Until it is closed, it keeps a copy
- * of all parts of the state that change.
+ * of all parts of the state that change. A server revokes a view that keeps too much, so a reader
+ * must watch its pin.
  *
  * @param zxid the newest entry in this state
  * @param logTimeMillis time of that entry

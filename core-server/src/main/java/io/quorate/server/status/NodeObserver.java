@@ -54,6 +54,9 @@ public interface NodeObserver {
   /** A slice of the committed entries was applied, and took that long. */
   default void applyRan(int entries, long nanos) {}
 
+  /** The open views of the state now keep so many bytes of old data alive. */
+  default void viewsRetain(long bytes) {}
+
   /** The state was replaced by a snapshot. */
   default void stateLoaded(long zxid, long digest) {}
 

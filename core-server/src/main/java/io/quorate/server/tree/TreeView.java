@@ -85,6 +85,12 @@ public class TreeView {
     return new ZnodeCursor(pages, root);
   }
 
+  /** Whether the znode at a valid path, in UTF-8, has exactly this object as its record. */
+  public final boolean hasRecord(byte[] path, Object record) {
+    Object slot = find(path);
+    return slot != null && ZnodePages.record(slot) == record;
+  }
+
   /** The slot at a valid path; null if there is none. */
   final @Nullable Object find(byte[] path) {
     Object slot = root;

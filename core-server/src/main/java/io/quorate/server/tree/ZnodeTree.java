@@ -103,7 +103,8 @@ public final class ZnodeTree extends TreeView {
     digest = savepoint.tree.digest;
     recordBytes = savepoint.recordBytes;
     objects = savepoint.objects;
-    savepoint.pin.close();
+    generations.views().rollBack();
+savepoint.pin.close();
   }
 
   /**
@@ -147,8 +148,9 @@ public final class ZnodeTree extends TreeView {
           znode.childCount == 0, "the znode to delete has %d children", znode.childCount);
       digest -= znode.digestPart(hash);
       objects--;
-    }
-    count(hash, found.record, -1);
+generations.views().retire(znode.stamp, OBJECT_BYTES);
+}
+retire(found, hash);
     long parentHash = pathHash(bytes, slash);
     int excess = ZnodeRecord.excessBytes(bytes.length, found.record);
     InnerZnode parent = ownedPath(bytes, slash, -1, -found.stat().dataLength(), -excess);
@@ -175,7 +177,7 @@ public final class ZnodeTree extends TreeView {
   private ZnodeStat replace(FoundZnode found, byte[] changed, int moreData) {
     byte[] path = found.path;
     long hash = pathHash(path, path.length);
-    count(hash, found.record, -1);
+    retire(found, hash);
     count(hash, changed, 1);
     int moreExcess =
         ZnodeRecord.excessBytes(path.length, changed)
@@ -190,6 +192,12 @@ public final class ZnodeTree extends TreeView {
     InnerZnode parent = ownedPath(path, slash, 0, moreData, moreExcess);
     parent.children = pages.replace(childrenOf(parent), path, slash + 1, path.length, changed);
     return ZnodeRecord.stat(changed);
+  }
+
+  /** Removes the record of a znode from the sums. Open views may keep it. */
+  private void retire(FoundZnode found, long pathHash) {
+    count(pathHash, found.record, -1);
+    generations.views().retire(found.path, found.record, ZnodeRecord.heapBytes(found.record));
   }
 
   /** Adds a record to the sums, or removes it with {@code times} -1. */
@@ -234,7 +242,11 @@ public final class ZnodeTree extends TreeView {
   }
 
   private InnerZnode owned(InnerZnode znode) {
-    return generations.isShared(znode.stamp) ? znode.copy(generations.current()) : znode;
+    if (!generations.isShared(znode.stamp)) {
+      return znode;
+    }
+    generations.views().retire(znode.stamp, OBJECT_BYTES);
+    return znode.copy(generations.current());
   }
 
   private static Page<Object> childrenOf(InnerZnode znode) {

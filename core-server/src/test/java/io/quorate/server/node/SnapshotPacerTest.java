@@ -19,7 +19,7 @@ class SnapshotPacerTest {
   void bytesAheadOfTheRate_areWaitedFor() {
     SnapshotPacer pacer = new SnapshotPacer(1 << 20, clock);
     long start = clock.monotonicNanos();
-    assertThat(pacer.await(1 << 17, start)).isTrue();
+    assertThat(pacer.await(1 << 17, start, () -> false)).isTrue();
     assertThat(clock.monotonicNanos() - start)
         .isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(125));
   }
@@ -28,7 +28,7 @@ class SnapshotPacerTest {
   void bytesThatAreDue_areNotWaitedFor() {
     SnapshotPacer pacer = new SnapshotPacer(SLOW, clock);
     long start = clock.monotonicNanos() - TimeUnit.HOURS.toNanos(1);
-    assertThat(pacer.await(3_600, start)).isTrue();
+    assertThat(pacer.await(3_600, start, () -> false)).isTrue();
     assertThat(new SnapshotPacer(Long.MAX_VALUE, clock).await(1L << 40, start)).isTrue();
   }
 
@@ -36,12 +36,12 @@ class SnapshotPacerTest {
   void hurry_endsTheWaitAtOnceAndAllThatFollow() {
     SnapshotPacer pacer = new SnapshotPacer(SLOW, clock);
     CompletableFuture<Boolean> waiting =
-        CompletableFuture.supplyAsync(() -> pacer.await(1 << 20, clock.monotonicNanos()));
+        CompletableFuture.supplyAsync(() -> pacer.await(1 << 20, clock.monotonicNanos(), () -> false));
     assertThat(waiting).isNotDone();
     pacer.hurry();
     assertThat(waiting).succeedsWithin(10, TimeUnit.SECONDS).isEqualTo(false);
-    assertThat(pacer.await(1 << 20, clock.monotonicNanos())).isFalse();
+    assertThat(pacer.await(1 << 20, clock.monotonicNanos(), () -> false)).isFalse();
     pacer.calm();
-    assertThat(pacer.await(0, clock.monotonicNanos())).isTrue();
+    assertThat(pacer.await(0, clock.monotonicNanos(), () -> false)).isTrue();
   }
 }

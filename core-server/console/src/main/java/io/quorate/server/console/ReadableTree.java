@@ -19,7 +19,7 @@ record ReadableTree(StateView state, User user, Budget budget) implements AutoCl
 
   /** Returns null if the znode does not exist, or if the user may not read it. */
   @Nullable FoundZnode at(String path) {
-    budget.checkTime();
+    checkLimits();
     FoundZnode znode = state.tree().at(path);
     return znode != null && user.may(Acl.READ, znode.acl()) ? znode : null;
   }
@@ -69,7 +69,7 @@ record ReadableTree(StateView state, User user, Budget budget) implements AutoCl
   void walk(String root, BiPredicate<String, FoundZnode> visitor) {
     ZnodeCursor cursor = state.tree().cursor();
     for (boolean more = cursor.next(); more; ) {
-      budget.checkTime();
+      checkLimits();
       String path = cursor.path();
       boolean descends;
       if (ZnodePath.isInSubtree(path, root)) {
@@ -83,6 +83,13 @@ record ReadableTree(StateView state, User user, Budget budget) implements AutoCl
         descends = ZnodePath.isInSubtree(root, path);
       }
       more = descends ? cursor.next() : cursor.skipSubtree();
+    }
+  }
+
+  private void checkLimits() {
+    budget.checkTime();
+    if (state.pin().isRevoked()) {
+      throw new Problem("The data has changed too much while this view was read. Try again.");
     }
   }
 
