@@ -1,43 +1,85 @@
 package io.quorate.server;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.quorate.server.config.ServerConfig;
+import io.quorate.server.config.StorageConfig;
 import java.lang.management.ManagementFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps enough file descriptors of this process for the disk and the other servers. */
+/**
+ * Divides the file descriptors of this process among storage, peers and all ports, so that
+ * connections cannot take those that the log needs.
+ *
+ * <pre>
+ *   limit = open at the start + reserve + log segments + ports * pending + clients
+ * </pre>
+ */
 final class FileDescriptors {
   private static final Logger LOG = LoggerFactory.getLogger(FileDescriptors.class);
 
-  /** Reserved for the log, snapshots, peers, the admin port, and clients that are being refused. */
-  private static final long RESERVED = 192;
+  /**
+   * For snapshots and other files, links to peers, event loops, and connections that are accepted
+   * but not counted yet.
+   */
+  private static final long RESERVE = 128;
 
-  /** Clients that are served even if the limit is lower. */
+  /** Clients (with or without TLS), peers, admin and metrics. */
+  private static final int PORTS = 4;
+
+  /** The pending connections of all ports get at most this part of the descriptors. */
+  private static final int PENDING_PART = 4;
+
+  /** Log segments get at most this part, because tiny segments would leave nothing for clients. */
+  private static final int SEGMENTS_PART = 3;
+
   private static final long CLIENTS_MIN = 16;
 
   private FileDescriptors() {}
 
+  /** Lowers the limits for connections to the descriptors that this process has. */
+  static ServerConfig fit(ServerConfig config) {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+        ? fit(config, unix.getMaxFileDescriptorCount(), unix.getOpenFileDescriptorCount())
+        : config;
+  }
+
   /**
-   * Returns the number of clients that may connect. Logs a warning if it is below the configured
-   * one.
+   * @throws IllegalArgumentException if the limit is too low for a server
    */
-  static int connectionsMax(int configured) {
-    if (!(ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix)) {
-      return configured;
+  static ServerConfig fit(ServerConfig config, long limit, long open) {
+    long free = limit - open - RESERVE;
+    long wantedSegments = segments(config.storage());
+    int wantedPending = config.client().pendingConnectionsMax();
+    int wantedClients = config.client().connectionsMax();
+    long pending = Math.min(wantedPending, free / PENDING_PART / PORTS);
+    long clients = free - Math.min(wantedSegments, free / SEGMENTS_PART) - PORTS * pending;
+    long needed = open + RESERVE + wantedSegments + (long) PORTS * wantedPending + wantedClients;
+    if (clients < CLIENTS_MIN || pending < 1) {
+      throw new IllegalArgumentException(
+          "This process may open only %d files, of which %d are open. Raise the limit (ulimit -n) to %d."
+              .formatted(limit, open, needed));
     }
-    long limit = unix.getMaxFileDescriptorCount();
-    long taken = unix.getOpenFileDescriptorCount() + RESERVED;
-    long forClients = Math.max(CLIENTS_MIN, limit - taken);
-    if (forClients >= configured) {
-      return configured;
+    if (clients < wantedClients) {
+      LOG.warn(
+          "This process may open {} files, so only {} clients can connect instead of {}. Raise the"
+              + " limit (ulimit -n) to {}, or lower client.connections.max.",
+          limit,
+          clients,
+          wantedClients,
+          needed);
     }
-    LOG.warn(
-        "This process may open {} files, so only {} clients can connect instead of {}. Raise the"
-            + " limit (ulimit -n) to {}, or lower client.connections.max.",
-        limit,
-        forClients,
-        configured,
-        taken + configured);
-    return (int) forClients;
+    return config.with(
+        "client.connections.max",
+        (int) Math.min(clients, wantedClients),
+        "port.pending.connections.max",
+        (int) pending);
+  }
+
+  /** Each segment stays open. The log is twice as long as usual if snapshots are delayed. */
+  private static long segments(StorageConfig storage) {
+    long betweenSnapshots = storage.snapshotEveryBytes() / storage.segmentBytes() + 1;
+    long kept = storage.logKeptBytes() / storage.segmentBytes();
+    return 2 * (storage.snapshotsKept() + 1L) * betweenSnapshots + kept;
   }
 }

@@ -185,9 +185,7 @@ public final class QuorateServer implements AutoCloseable {
   /** Lowers the limits of a configuration to the resources of this process. */
   private static ServerConfig fitted(ServerConfig config) {
     ClientConfig client = config.client();
-    return config.with(
-        "client.connections.max",
-        FileDescriptors.connectionsMax(client.connectionsMax()),
+    return FileDescriptors.fit(config).with(
         "client.pending.bytes.max",
         config.withinBudget(client.pendingBytesMax()),
         "watch.history.bytes.max",

@@ -76,7 +76,7 @@ public final class AdminServer implements AutoCloseable {
   public AdminServer(Options options, Security security, String thread) {
     this.options = options;
     this.security = security;
-    opened = new PendingConnections(options.connectionsMax(), evicted -> {});
+    opened = new PendingConnections(Math.min(options.connectionsMax(), security.config().client().pendingConnectionsMax()), evicted -> {});
     loops = EventLoops.start(thread, 1);
   }
 

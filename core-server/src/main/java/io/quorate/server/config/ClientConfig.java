@@ -9,6 +9,8 @@ import java.time.Duration;
  *     replies
  * @param socketBytesMax direct memory for data in transit to and from all clients; 0 for a quarter
  *     of the JVM's
+ * @param pendingConnectionsMax connections that each port has beyond its clients and peers; the
+ *     server lowers it to its file descriptors
  * @param idleTimeout between two requests of a connection without a session
  * @param lingerTimeout between the last message to a client and the end of its connection
  */
@@ -95,7 +97,8 @@ public record ClientConfig(
         int outboundBytesMax,
     @Setting(name = "client.pending.bytes.max", value = "64MiB") long pendingBytesMax,
     @Setting(name = "client.socket.bytes.max") long socketBytesMax,
-    @Setting(name = "client.idle.timeout", value = "1m") Duration idleTimeout,
+    @Setting(name = "port.pending.connections.max", value = "64", min = "1") int pendingConnectionsMax,
+@Setting(name = "client.idle.timeout", value = "1m") Duration idleTimeout,
     @Setting(name = "client.linger.timeout", value = "1s") Duration lingerTimeout) {
   private static final long SUSPEND_AFTER_NANOS_MAX = Duration.ofSeconds(20).toNanos();
 

@@ -1,5 +1,6 @@
 package io.quorate.server.transport;
 
+import java.util.function.IntSupplier;
 import io.netty.channel.Channel;
 import io.quorate.server.security.Remote;
 import java.util.Collections;
@@ -16,7 +17,7 @@ import java.util.function.Consumer;
  * <p>Thread-safe.
  */
 public final class PendingConnections {
-  private final int max;
+  private final IntSupplier max;
   private final Consumer<Channel> evicted;
 
   /** The addresses of the connections, with the oldest connection first. */
@@ -28,6 +29,11 @@ public final class PendingConnections {
    * @param evicted told about a connection before this class closes it
    */
   public PendingConnections(int max, Consumer<Channel> evicted) {
+    this(() -> max, evicted);
+  }
+
+  /** Creates a limit that is read for each new connection. */
+  public PendingConnections(IntSupplier max, Consumer<Channel> evicted) {
     this.max = max;
     this.evicted = evicted;
   }
@@ -38,7 +44,7 @@ public final class PendingConnections {
     addresses.put(channel, address);
     counts.merge(address, 1, Integer::sum);
     channel.closeFuture().addListener(closed -> remove(channel));
-    if (addresses.size() > max) {
+    if (addresses.size() > max.getAsInt()) {
       Integer most = Collections.max(counts.values());
       Channel oldest =
           addresses.entrySet().stream()

@@ -29,7 +29,7 @@ class SnapshotPacerTest {
     SnapshotPacer pacer = new SnapshotPacer(SLOW, clock);
     long start = clock.monotonicNanos() - TimeUnit.HOURS.toNanos(1);
     assertThat(pacer.await(3_600, start, () -> false)).isTrue();
-    assertThat(new SnapshotPacer(Long.MAX_VALUE, clock).await(1L << 40, start)).isTrue();
+    assertThat(new SnapshotPacer(Long.MAX_VALUE, clock).await(1L << 40, start, () -> false)).isTrue();
   }
 
   @Test

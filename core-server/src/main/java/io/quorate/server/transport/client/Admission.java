@@ -7,7 +7,5 @@ public enum Admission {
   /** There are too many connections. The client is told so in its own protocol. */
   SHED,
   /** The port requires TLS, and the client does not use it. A native client is told so. */
-  UNENCRYPTED,
-  /** Too many clients are being refused already. The connection is closed at once. */
-  DROPPED
+  UNENCRYPTED
 }

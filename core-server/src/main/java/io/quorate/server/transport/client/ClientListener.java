@@ -1,5 +1,6 @@
 package io.quorate.server.transport.client;
 
+import io.quorate.server.transport.PendingConnections;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
@@ -47,6 +48,13 @@ public final class ClientListener implements AutoCloseable {
   private final ClientConfig config;
   private final EventLoops loops;
   private final ConnectionLimits limits;
+  
+  /**
+   * The connections that have sent nothing yet, or that are being refused. They may use the room of
+   * absent clients, and give way to newer ones. So they keep out neither a client nor a probe.
+   */
+  private final PendingConnections pending;
+
   private final PortMeters meters;
   private final ChannelGroup channels;
   private final List<Channel> listeners = new ArrayList<>();
@@ -59,7 +67,8 @@ public final class ClientListener implements AutoCloseable {
     this.loops = loops;
     this.meters = meters;
     this.limits = new ConnectionLimits(config.connectionsMax(), config.connectionsPerAddressMax());
-    this.channels = new DefaultChannelGroup("client connections", loops.next(), true);
+    this.pending = new PendingConnections(() -> limits.room() + config.pendingConnectionsMax(), evicted -> meters.closed(PortMeters.Cause.TOO_MANY));
+this.channels = new DefaultChannelGroup("client connections", loops.next(), true);
   }
 
   /**
@@ -130,23 +139,22 @@ public final class ClientListener implements AutoCloseable {
       Unwatched.close(channel);
       return;
     }
+    meters.opened();
+    channel.closeFuture().addListener(closed -> meters.gone());
+    channels.add(channel);
+    channel.pipeline().addLast(present.firstHandler(() -> admit(channel), tls));
+    pending.add(channel);
+  }
+
+  /** Decides about a connection whose first bytes have arrived. */
+  private Admission admit(SocketChannel channel) {
     InetAddress address = channel.remoteAddress().getAddress();
     Admission admission = limits.enter(address);
-    meters.opened();
-    channel
-        .closeFuture()
-        .addListener(
-            closed -> {
-              limits.leave(address, admission);
-              meters.gone();
-            });
-    if (admission == Admission.DROPPED) {
-      meters.closed(PortMeters.Cause.TOO_MANY);
-      Unwatched.close(channel);
-      return;
+    if (admission == Admission.ADMITTED) {
+      pending.remove(channel);
+      channel.closeFuture().addListener(closed -> limits.leave(address));
     }
-    channels.add(channel);
-    channel.pipeline().addLast(present.firstHandler(admission, tls));
+    return admission;
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.quorate.server.transport.client;
 
+import java.util.function.Supplier;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -62,9 +63,10 @@ final class ProtocolDetector {
   /**
    * Creates the first handler of a connection.
    *
+   * @param admission called once, when the first bytes have arrived
    * @param tls of the port that has accepted it
    */
-  ChannelHandler firstHandler(Admission admission, Need tls) {
+  ChannelHandler firstHandler(Supplier<Admission> admission, Need tls) {
     return new FirstBytes(admission, tls);
   }
 
@@ -89,7 +91,7 @@ final class ProtocolDetector {
           }
         };
     // The bytes are decrypted then, so no second handshake may follow.
-    Runnable succeeded = () -> channel.pipeline().addLast(new FirstBytes(admission, Need.OFF));
+    Runnable succeeded = () -> channel.pipeline().addLast(new FirstBytes(() -> admission, Need.OFF));
     port.security().clientTls().accept(channel, succeeded, failed);
     Duration timeout = port.config().handshakeTimeout();
     Unwatched.after(
@@ -130,11 +132,11 @@ final class ProtocolDetector {
    * Waits for the first bytes, and replaces itself by the handler for them, which gets them again.
    */
   private final class FirstBytes extends ByteToMessageDecoder {
-    private final Admission admission;
+    private final Supplier<Admission> admission;
     private final Need tls;
     private @Nullable ScheduledFuture<?> deadline;
 
-    FirstBytes(Admission admission, Need tls) {
+    FirstBytes(Supplier<Admission> admission, Need tls) {
       this.admission = admission;
       this.tls = tls;
     }
@@ -163,12 +165,12 @@ final class ProtocolDetector {
       }
       Channel channel = context.channel();
       if (firstByte == TlsHandshake.FIRST_BYTE && tls != Need.OFF) {
-        beginTls(channel, admission);
+        beginTls(channel, admission.get());
         context.pipeline().remove(this);
         return;
       }
       ChannelHandler connection =
-          tls == Need.REQUIRED ? refusal(in, channel) : connection(in, channel, admission);
+          tls == Need.REQUIRED ? refusal(in, channel) : connection(in, channel, admission.get());
       if (connection != null) {
         handshakes.remove(channel);
         context.pipeline().addLast(connection).remove(this);

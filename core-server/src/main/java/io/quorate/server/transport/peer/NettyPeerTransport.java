@@ -52,8 +52,7 @@ import org.jspecify.annotations.Nullable;
  * #start}, {@link #mute} and {@link #close}, which wait for the loop.
  */
 public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
-  /** Accepted connections that may be in their handshake at the same time. */
-  static final int UNAUTHENTICATED_MAX = 64;
+  
 
   /** Links with servers that this one does not know. */
   static final int STRANGERS_MAX = 16;
@@ -78,15 +77,7 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
   private final TreeMap<Integer, PeerLink> links = new TreeMap<>();
 
   /** Accepted connections that are in their handshake. */
-  private final PendingConnections unauthenticated =
-      new PendingConnections(
-          UNAUTHENTICATED_MAX,
-          channel ->
-              refused(
-                  LinkRefusal.CROWDED,
-                  Member.NOBODY,
-                  channel,
-                  "more than " + UNAUTHENTICATED_MAX + " handshakes are in progress"));
+  private final PendingConnections unauthenticated;
 
   /** All sockets. Once it is closed, it closes those that are added. */
   private final ChannelGroup channels;
@@ -118,6 +109,9 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     this.log = new PeerLog(self, clock);
     this.meters = new PeerMeters(meters);
     this.faults = faults;
+    int handshakesMax = security.config().client().pendingConnectionsMax();
+    String crowded = "more than " + handshakesMax + " handshakes are in progress";
+    this.unauthenticated = new PendingConnections(handshakesMax, channel -> refused(LinkRefusal.CROWDED, 0, channel, crowded));
     this.dialler = new PeerDialler(self, loop, loops.channelType());
     this.channels = new DefaultChannelGroup("peer connections", loop, true);
   }

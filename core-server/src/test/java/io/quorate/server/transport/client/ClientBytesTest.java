@@ -62,7 +62,7 @@ class ClientBytesTest {
 
   private EmbeddedChannel channel() {
     EmbeddedChannel channel = new EmbeddedChannel();
-    channel.pipeline().addLast(detector.firstHandler(Admission.ADMITTED, Need.OFF));
+    channel.pipeline().addLast(detector.firstHandler(() -> Admission.ADMITTED, Need.OFF));
     return channel;
   }
 

@@ -75,7 +75,7 @@ public final class ClientPortTarget implements FuzzTarget {
     EmbeddedChannel channel = new EmbeddedChannel();
     channel.config().setAllocator(memory);
     ProtocolDetector detector = new ProtocolDetector(port, other);
-    channel.pipeline().addLast(detector.firstHandler(Admission.ADMITTED, Need.OFF));
+    channel.pipeline().addLast(detector.firstHandler(() -> Admission.ADMITTED, Need.OFF));
     boolean session = damage.random().nextBoolean();
     if (session) {
       feed(channel, beginnings.get(0), damage);

@@ -1,5 +1,6 @@
 package io.quorate.server.transport.client;
 
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -285,6 +286,24 @@ class ClientPortTest {
       try (RawClient fourth = port.connect()) {
         open(port, fourth);
       }
+    }
+  }
+
+  @Test
+  void silentConnections_giveWayToAClient() throws IOException {
+    try (TestClientPort port =
+            new TestClientPort(
+                "client.connections.max", 1,
+                "port.pending.connections.max", 1,
+                "client.handshake.timeout", Duration.ofMinutes(10));
+        RawClient oldest = port.connect();
+        RawClient silent = port.connect();
+        RawClient client = port.connect()) {
+      open(port, client);
+
+      assertThat(oldest.readToEnd()).isEmpty();
+      silent.begin(OPEN);
+      assertThat(silent.readRefused().code()).isEqualTo(ErrorCode.OVERLOADED);
     }
   }
 

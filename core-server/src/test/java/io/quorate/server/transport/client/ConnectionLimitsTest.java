@@ -25,7 +25,7 @@ class ConnectionLimitsTest {
     assertThat(limits.enter(here)).isEqualTo(Admission.ADMITTED);
     assertThat(limits.enter(here)).isEqualTo(Admission.SHED);
     assertThat(limits.enter(there)).isEqualTo(Admission.ADMITTED);
-    limits.leave(here, Admission.ADMITTED);
+    limits.leave(here);
     assertThat(limits.enter(here)).isEqualTo(Admission.ADMITTED);
   }
 
@@ -34,21 +34,7 @@ class ConnectionLimitsTest {
     ConnectionLimits limits = new ConnectionLimits(1, 1);
     assertThat(limits.enter(here)).isEqualTo(Admission.ADMITTED);
     assertThat(limits.enter(there)).isEqualTo(Admission.SHED);
-    limits.leave(there, Admission.SHED);
-    limits.leave(here, Admission.ADMITTED);
+    limits.leave(here);
     assertThat(limits.enter(there)).isEqualTo(Admission.ADMITTED);
-  }
-
-  @Test
-  void thoseWhoAreToldThatThereAreTooMany_areBoundedToo() {
-    ConnectionLimits limits = new ConnectionLimits(1, 1);
-    limits.enter(here);
-    for (int i = 0; i < ConnectionLimits.SHEDDING_MAX; i++) {
-      assertThat(limits.enter(there)).isEqualTo(Admission.SHED);
-    }
-    assertThat(limits.enter(there)).isEqualTo(Admission.DROPPED);
-    limits.leave(there, Admission.DROPPED);
-    limits.leave(there, Admission.SHED);
-    assertThat(limits.enter(there)).isEqualTo(Admission.SHED);
   }
 }

@@ -300,7 +300,7 @@ class NettyPeerTransportTest {
                   TestPeer.member(2, two.address.getPort())));
       one.start(membership);
       List<RawPeer> crowd = new java.util.ArrayList<>();
-      for (int i = 0; i < NettyPeerTransport.UNAUTHENTICATED_MAX; i++) {
+      for (int i = 0; i < ServerConfig.defaults().client().pendingConnectionsMax(); i++) {
         crowd.add(new RawPeer(one.address));
       }
       // The first ones may have been closed at their deadline, which makes room for others.
