@@ -185,11 +185,12 @@ public final class QuorateServer implements AutoCloseable {
   /** Lowers the limits of a configuration to the resources of this process. */
   private static ServerConfig fitted(ServerConfig config) {
     ClientConfig client = config.client();
-    return FileDescriptors.fit(config).with(
-        "client.pending.bytes.max",
-        config.withinBudget(client.pendingBytesMax()),
-        "watch.history.bytes.max",
-        config.withinBudget(config.watches().historyBytesMax()));
+    return FileDescriptors.fit(config)
+        .with(
+            "client.pending.bytes.max",
+            config.withinBudget(client.pendingBytesMax()),
+            "watch.history.bytes.max",
+            config.withinBudget(config.watches().historyBytesMax()));
   }
 
   private @Nullable AdminServer bindAdmin() {

@@ -76,7 +76,10 @@ public final class AdminServer implements AutoCloseable {
   public AdminServer(Options options, Security security, String thread) {
     this.options = options;
     this.security = security;
-    opened = new PendingConnections(Math.min(options.connectionsMax(), security.config().client().pendingConnectionsMax()), evicted -> {});
+    opened =
+        new PendingConnections(
+            Math.min(options.connectionsMax(), security.config().client().pendingConnectionsMax()),
+            evicted -> {});
     loops = EventLoops.start(thread, 1);
   }
 

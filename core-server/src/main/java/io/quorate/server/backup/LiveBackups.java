@@ -1,25 +1,22 @@
 package io.quorate.server.backup;
 
-import io.quorate.server.node.ViewRevokedException;
-import io.quorate.server.node.AlteredStateException;
-import io.quorate.server.threads.Threads;
-import java.nio.file.Files;
-import io.quorate.server.config.ServerConfig;
 import io.quorate.data.Identity;
 import io.quorate.data.Zxid;
 import io.quorate.server.admin.BackupSource;
 import io.quorate.server.audit.JournalRecorder;
-import io.quorate.server.codec.SnapshotCodec;
+import io.quorate.server.config.ServerConfig;
+import io.quorate.server.node.AlteredStateException;
 import io.quorate.server.node.CapturedState;
 import io.quorate.server.node.NodeRunner;
-import io.quorate.server.node.SnapshotThread;
+import io.quorate.server.node.ViewRevokedException;
 import io.quorate.server.replication.SnapshotMeta;
 import io.quorate.server.status.NodeStatus;
 import io.quorate.server.storage.file.SnapshotWriter;
+import io.quorate.server.threads.Threads;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.util.Iterator;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -31,8 +28,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes backups of a running server. A backup has the format of a snapshot.
  *
- * <p>The state goes to a temporary file at the speed of the disk, so a slow client keeps no old data
- * in memory. If the disk has no room for this file, the state goes directly to the client.
+ * <p>The state goes to a temporary file at the speed of the disk, so a slow client keeps no old
+ * data in memory. If the disk has no room for this file, the state goes directly to the client.
  */
 public final class LiveBackups implements BackupSource {
   private static final Logger LOG = LoggerFactory.getLogger(LiveBackups.class);
@@ -42,13 +39,13 @@ public final class LiveBackups implements BackupSource {
 
   private final Supplier<NodeRunner> runner;
   private final JournalRecorder recorder;
-private final ServerConfig config;
+  private final ServerConfig config;
 
   /**
    * @param runner returns the present node, which a rebuild replaces
    */
   public LiveBackups(Supplier<NodeRunner> runner, JournalRecorder recorder, ServerConfig config) {
-this.config = config;
+    this.config = config;
     this.runner = runner;
     this.recorder = recorder;
   }

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 public final class Generations {
   private final ArrayList<Pin> pins = new ArrayList<>();
   private final OpenViews views = new OpenViews();
-private long current = 1;
+  private long current = 1;
   private long sharedUpTo;
 
   /** The stamp for new parts and copies. */
@@ -37,7 +37,7 @@ private long current = 1;
 
   /** Preserves all current parts until the pin is closed. */
   public Pin pin() {
-views.settle();
+    views.settle();
     forgetClosedPins();
     Pin pin = new Pin(current);
     pins.add(pin);

@@ -97,8 +97,9 @@ public record ClientConfig(
         int outboundBytesMax,
     @Setting(name = "client.pending.bytes.max", value = "64MiB") long pendingBytesMax,
     @Setting(name = "client.socket.bytes.max") long socketBytesMax,
-    @Setting(name = "port.pending.connections.max", value = "64", min = "1") int pendingConnectionsMax,
-@Setting(name = "client.idle.timeout", value = "1m") Duration idleTimeout,
+    @Setting(name = "port.pending.connections.max", value = "64", min = "1")
+        int pendingConnectionsMax,
+    @Setting(name = "client.idle.timeout", value = "1m") Duration idleTimeout,
     @Setting(name = "client.linger.timeout", value = "1s") Duration lingerTimeout) {
   private static final long SUSPEND_AFTER_NANOS_MAX = Duration.ofSeconds(20).toNanos();
 

@@ -64,7 +64,7 @@ public final class NodeMeters implements NodeObserver {
 
   private volatile @Nullable NodeStatus status;
   private volatile long viewBytes;
-private long committedZxid;
+  private long committedZxid;
 
   /** Whether this server is a candidate in an election that has no result yet. */
   private boolean candidate;
@@ -399,12 +399,12 @@ private long committedZxid;
   }
 
   @Override
-public void viewsRetain(long bytes) {
-viewBytes = bytes;
-}
+  public void viewsRetain(long bytes) {
+    viewBytes = bytes;
+  }
 
-@Override
-public void turnTaken(int taken, long nanos) {
+  @Override
+  public void turnTaken(int taken, long nanos) {
     turn.record(nanos, TimeUnit.NANOSECONDS);
     noteProcessorTime();
     turnEvents.record(taken);

@@ -40,8 +40,8 @@ final class BackupRequest {
       return;
     }
     if (taken == null || taken.isRevoked()) {
-dropTaken();
-taken = CapturedState.of(state, replica);
+      dropTaken();
+      taken = CapturedState.of(state, replica);
     }
     if (taken.meta().zxid() <= agreedZxid && result.complete(taken)) {
       taken = null;

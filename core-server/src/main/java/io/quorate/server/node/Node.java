@@ -336,7 +336,7 @@ public final class Node {
       more = driver.apply();
       if (!server.isLoading() && !server.hasStopped()) {
         requests.appliedUpTo(server.appliedZxid());
-snapshots.limitViews(server.state().views(), requests.viewBytesMax(), now());
+        snapshots.limitViews(server.state().views(), requests.viewBytesMax(), now());
         if (driver.isBetweenEntries()) {
           snapshots.startIfDue(server.state(), replica, digests.agreedZxid(), now());
         }

@@ -1,7 +1,7 @@
 package io.quorate.server.node;
 
-import io.quorate.server.base.OpenViews;
 import io.quorate.server.base.Invariant;
+import io.quorate.server.base.OpenViews;
 import io.quorate.server.base.RandomSource;
 import io.quorate.server.config.StorageConfig;
 import io.quorate.server.replication.DiskSpace;
@@ -9,7 +9,6 @@ import io.quorate.server.replication.Member;
 import io.quorate.server.replication.Replica;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.statemachine.StateMachine;
-import io.quorate.server.statemachine.StateView;
 import io.quorate.server.status.Observers;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -162,8 +161,8 @@ final class SnapshotCoordinator {
   void startIfDue(StateMachine state, Replica replica, long agreedZxid, long nowNanos) {
     backup.advance(state, replica, agreedZxid);
     if (underWay != null || (gaveUp && nowNanos - gaveUpNanos < RETRY_NANOS)) {
-return;
-}
+      return;
+    }
     if (!disk.space().isAmple()) {
       hurry(nowNanos);
     }

@@ -1,8 +1,8 @@
 package io.quorate.server.node;
 
-import java.util.function.BooleanSupplier;
 import io.quorate.server.base.NodeClock;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /** Limits the rate at which a snapshot is written, so that it does not delay syncs of the log. */
 final class SnapshotPacer {

@@ -2,7 +2,6 @@ package io.quorate.server.node;
 
 import io.quorate.server.base.FaultHandler;
 import io.quorate.server.base.NodeClock;
-import io.quorate.server.codec.SnapshotCodec;
 import io.quorate.server.codec.SnapshotLoader;
 import io.quorate.server.replication.SnapshotMeta;
 import io.quorate.server.statemachine.StateMachine;
@@ -12,7 +11,6 @@ import io.quorate.server.storage.Storage;
 import io.quorate.server.storage.StorageException;
 import io.quorate.server.threads.Worker;
 import java.nio.ByteBuffer;
-import java.util.Iterator;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +53,7 @@ public final class SnapshotThread implements SnapshotPort, AutoCloseable {
 
   @Override
   public void write(StateView view, SnapshotMeta meta) {
-CapturedState state = new CapturedState(meta, view);
+    CapturedState state = new CapturedState(meta, view);
     run(
         () -> {
           try {
@@ -106,7 +104,8 @@ CapturedState state = new CapturedState(meta, view);
   }
 
   /**
-   * Writes a snapshot on the calling thread. Returns false if its history was replaced or its view was revoked meanwhile.
+   * Writes a snapshot on the calling thread. Returns false if its history was replaced or its view
+   * was revoked meanwhile.
    *
    * @throws AlteredStateException if the written state does not have the digest of {@code meta};
    *     the snapshot is deleted then
@@ -117,12 +116,12 @@ CapturedState state = new CapturedState(meta, view);
 
   private static boolean writeNow(
       Storage storage, CapturedState state, @Nullable SnapshotThread owner) {
-SnapshotMeta meta = state.meta();
+    SnapshotMeta meta = state.meta();
     Storage.SnapshotSink sink = storage.createSnapshot(meta);
     if (sink == null) {
       return false;
     }
-    
+
     long startNanos = owner == null ? 0 : owner.clock.monotonicNanos();
     long written = 0;
     try {

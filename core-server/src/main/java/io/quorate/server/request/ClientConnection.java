@@ -70,6 +70,11 @@ public interface ClientConnection {
     return true;
   }
 
+  /** Whether answers still reach the client. The node does not execute reads for a lost one. */
+  default boolean isListening() {
+    return true;
+  }
+
   /** The node has taken a message of so many bytes from its queue. */
   void taken(int bytes);
 

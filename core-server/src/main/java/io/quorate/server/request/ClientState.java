@@ -58,6 +58,10 @@ final class ClientState {
   private long arrivedNanos;
 
   private int arrivedBytes;
+
+  /** The expected size of the answer to the newest message; 0 unless it is large. */
+  private long largeAnswerBytes;
+
   private List<Identity> identities;
 
   /** Unanswered requests in order of arrival. */
@@ -109,6 +113,10 @@ final class ClientState {
     arrivedNanos = nanos;
     arrivedBytes = bytes;
     traffic.count(message);
+  }
+
+  void expectsAnswerOf(long largeBytes) {
+    largeAnswerBytes = largeBytes;
   }
 
   Traffic traffic() {
@@ -230,6 +238,8 @@ final class ClientState {
   /** Queues a request behind the earlier ones; {@code number} 0 if it is no write. */
   void add(PendingRequest request, long number) {
     request.arrived(arrivedNanos, arrivedBytes);
+    request.setLargeAnswerBytes(largeAnswerBytes);
+    traffic.addLargeAnswerBytes(largeAnswerBytes);
     requests.add(request);
     traffic.addWork(request.work());
     traffic.addPendingBytes(request.bytes());
@@ -253,6 +263,7 @@ final class ClientState {
   void removeOldest() {
     PendingRequest removed = requests.remove();
     traffic.addWork(-removed.work());
+    traffic.addLargeAnswerBytes(-removed.largeAnswerBytes());
     if (removed.payload() == null) {
       traffic.addPendingBytes(-removed.bytes());
     }

@@ -49,17 +49,17 @@ final class Listing {
     if (isMissingMore(first) && op.limit() == Integer.MAX_VALUE) {
       path = op.path();
       view = state.view();
-view.pin().whenRevoked(this::revoke);
+      view.pin().whenRevoked(this::revoke);
     }
     return first;
   }
 
   private void revoke() {
-end();
-revoked = true;
-}
+    end();
+    revoked = true;
+  }
 
-private static boolean isMissingMore(OpResult page) {
+  private static boolean isMissingMore(OpResult page) {
     return page instanceof OpResult.ChildNames names && names.more();
   }
 

@@ -15,6 +15,7 @@ final class PendingRequest {
   private final byte @Nullable [] payload;
   private final List<Identity> identities;
   private boolean indexed;
+  private long largeAnswerBytes;
   private long arrivedNanos;
   private long bytes;
   private long work;
@@ -71,6 +72,15 @@ final class PendingRequest {
     } else {
       bytes = answer == null ? messageBytes : REFUSED_BYTES;
     }
+  }
+
+  /** The size of the answer that was expected on arrival; 0 unless it was large. */
+  long largeAnswerBytes() {
+    return largeAnswerBytes;
+  }
+
+  void setLargeAnswerBytes(long expected) {
+    largeAnswerBytes = expected;
   }
 
   /** When it came to this server, on the node's monotonic clock. */

@@ -5,6 +5,7 @@ import io.quorate.data.Identity;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.data.WatchKind;
+import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodePath;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
@@ -20,12 +21,19 @@ import org.jspecify.annotations.Nullable;
  * answered. A watch is set at the same time as the read, so that no change is missed between them.
  */
 final class ReadPath {
+  /** A multi fails soon after its results have reached this size. */
+  private static final long MULTI_BYTES_MAX = 1 << 20;
+
+  /** Large answers in one turn to reads whose znodes were smaller when they arrived. */
+  private static final long GROWN_BYTES_MAX = 64 << 20;
+
   private final ServerState server;
   private final Resources resources;
   private final Connections connections;
   private final WatchRegistry watches;
   private final Resumptions resumptions;
   private final ConfigZnode configZnode;
+  private long grownBytes;
 
   ReadPath(
       ConfigZnode configZnode,
@@ -72,6 +80,48 @@ final class ReadPath {
     throw new IllegalArgumentException("not answered from the state: " + request);
   }
 
+  /**
+   * Answers a request that has waited for earlier ones. It cannot wait any longer, because it must
+   * not see the next write. So it is refused if this turn has too many unexpected large answers.
+   */
+  ServerMessage.Response answerLate(ClientState connection, PendingRequest pending) {
+    if (pending.message() instanceof ClientMessage.Read read && connection.client().isListening()) {
+      long grown = answerBytes(read) - pending.largeAnswerBytes();
+      if (grown >= RequestQueue.LARGE_BYTES) {
+        grownBytes += grown;
+        if (grownBytes > GROWN_BYTES_MAX) {
+          return response(
+              read.xid(),
+              new OpResult.Failure(ErrorCode.OVERLOADED, 0, GROWN_BYTES_MAX, grownBytes));
+        }
+      }
+    }
+    return answer(connection, pending.message(), pending.identities());
+  }
+
+  void endTurn() {
+    grownBytes = 0;
+  }
+
+  /** Estimates the size of the answer to a request from the present state. */
+  long answerBytes(ClientMessage request) {
+    if (server.isLoading()) {
+      return 0;
+    }
+    if (request instanceof ClientMessage.Read read) {
+      return server.state().answerBytes(read.op());
+    }
+    long bytes = 0;
+    if (request instanceof ClientMessage.Write write && write.op() instanceof WriteOp.Multi multi) {
+      for (WriteOp op : multi.ops()) {
+        if (op instanceof WriteOp.Read read && bytes < MULTI_BYTES_MAX) {
+          bytes += server.state().answerBytes(read.op());
+        }
+      }
+    }
+    return bytes;
+  }
+
   ServerMessage.Response response(long xid, OpResult result) {
     return new ServerMessage.Response(xid, server.appliedZxid(), result);
   }
@@ -99,6 +149,9 @@ final class ReadPath {
 
   private OpResult read(
       ClientState connection, ClientMessage.Read read, List<Identity> identities) {
+    if (!connection.client().isListening()) {
+      return OpResult.Failure.of(ErrorCode.CLOSING); // nobody would get the copy of the data
+    }
     Caller caller = new Caller(connection.sessionId(), identities);
     Listing listing = connection.listing();
     OpResult found =

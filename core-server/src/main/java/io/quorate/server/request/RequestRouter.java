@@ -124,7 +124,11 @@ public final class RequestRouter {
     authenticator = new Authenticator(config.auth());
     guesses = new GuessLimit(secrets);
     identityLimits = new IdentityLimits(config.auth(), server, clock);
-    queue = new RequestQueue(client -> identityLimits.holdsBack(client) || isBusy(client));
+    queue =
+        new RequestQueue(
+            client -> identityLimits.holdsBack(client) || isBusy(client),
+            this::answerBytes,
+            resources::takesLargeAnswers);
     resumptions = new Resumptions(server, connections, watches, history, this::mayRead);
     reads = new ReadPath(configZnode, server, resources, connections, watches, resumptions);
   }
@@ -153,6 +157,11 @@ public final class RequestRouter {
   /** The connection is closed. Earlier messages are still handled, but not answered. */
   public void closed(ClientConnection client) {
     queue.close(client);
+  }
+
+  private long answerBytes(RequestQueue.Request request) {
+    ClientMessage message = request.message();
+    return message == null || !request.connection().isListening() ? 0 : reads.answerBytes(message);
   }
 
   /** Whether no request may be handled or answered now. */
@@ -218,6 +227,7 @@ public final class RequestRouter {
       return;
     }
     connection.arrived(message, request.bytes(), request.arrivedNanos());
+    connection.expectsAnswerOf(queue.largeAnswerBytes());
     switch (connection.phase()) {
       case NEW -> enter(connection, message);
       case BOUND -> {
@@ -512,7 +522,7 @@ public final class RequestRouter {
             return;
           }
         } else {
-          answer = reads.answer(connection, oldest.message(), oldest.identities());
+          answer = reads.answerLate(connection, oldest);
         }
       }
       connection.removeOldest();
@@ -652,6 +662,8 @@ public final class RequestRouter {
 
   /** Sends the queued messages of some connections; returns whether there are more. */
   public boolean flush() {
+    queue.endTurn();
+    reads.endTurn();
     return connections.flush();
   }
 

@@ -31,8 +31,11 @@ final class Resources {
   /** The ceiling has few values, so that most writes of a client have equal identities. */
   private static final int CEILING_STEPS = 64;
 
-/** A view survives the largest write, even with a tiny budget. */
-private static final long VIEW_BYTES_MIN = 2 << 20;
+  /** A view survives the largest write, even with a tiny budget. */
+  private static final long VIEW_BYTES_MIN = 2 << 20;
+
+  /** One commit can complete all waiting requests, so their answers must fit into one turn. */
+  private static final long LARGE_ANSWER_BYTES_MAX = 8 << 20;
 
   private final ServerState server;
   private final Connections connections;
@@ -81,6 +84,11 @@ private static final long VIEW_BYTES_MIN = 2 << 20;
     }
     Shortage memory = shortageForWatches(connection);
     return memory != null && memory.isSevere() ? memory : null;
+  }
+
+  /** Whether one more request with a large answer may begin. */
+  boolean takesLargeAnswers() {
+    return connections.traffic().largeAnswerBytes() < LARGE_ANSWER_BYTES_MAX;
   }
 
   /** For watches. */

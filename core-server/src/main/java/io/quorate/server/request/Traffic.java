@@ -16,6 +16,7 @@ public final class Traffic {
   private LongSummaryStatistics latencyNanos = new LongSummaryStatistics();
   private long lastLatencyNanos;
   private @Nullable Class<?> lastOperation;
+  private long largeAnswerBytes;
   private long lastZxid;
   private long lastReplyNanos;
   private long pendingBytes;
@@ -83,6 +84,18 @@ public final class Traffic {
   /** Whether this connection has used up its equal share of the work that may be in flight. */
   boolean hasShareOf(long workMax) {
     return all != null && work > 0 && work >= workMax / all.working;
+  }
+
+  void addLargeAnswerBytes(long difference) {
+    largeAnswerBytes += difference;
+    if (all != null) {
+      all.addLargeAnswerBytes(difference);
+    }
+  }
+
+  /** The expected size of the large answers to requests that wait for the log or a quorum. */
+  long largeAnswerBytes() {
+    return largeAnswerBytes;
   }
 
   /** Resets the statistics. */

@@ -131,7 +131,7 @@ public final class SessionTable extends SessionsView {
     answerBytes -= session.answerBytes;
     nameBytes -= nameBytes(session);
     retire(session);
-root = pages.remove(rootPage(), session.key, 0, session.key.length);
+    root = pages.remove(rootPage(), session.key, 0, session.key.length);
     count--;
   }
 
@@ -265,7 +265,7 @@ root = pages.remove(rootPage(), session.key, 0, session.key.length);
       return session;
     }
     retire(session);
-Session copy = new Session(generations.current(), session);
+    Session copy = new Session(generations.current(), session);
     root = pages.replace(rootPage(), copy.key, 0, copy.key.length, copy);
     return copy;
   }

@@ -9,6 +9,7 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.server.access.Access;
 import io.quorate.server.session.EphemeralIndex;
 import io.quorate.server.tree.FoundZnode;
+import io.quorate.server.tree.TreeLimits;
 import io.quorate.server.tree.TreeView;
 import io.quorate.server.tree.ZnodeTerms;
 import java.util.List;
@@ -87,6 +88,22 @@ final class Reads {
     List<Acl> acl = found.acl();
     return new OpResult.AclRead(
         caller.may(Acl.ADMIN, acl) ? List.copyOf(acl) : Access.masked(acl), stat);
+  }
+
+  /** Returns 0 for the operations whose result is always small. */
+  static long answerBytes(TreeView tree, ReadOp op) {
+    if (op instanceof ReadOp.Ephemerals) {
+      return TreeLimits.PAGE_BYTES_MAX / 16; // rare, and it depends on the caller
+    }
+    boolean mayBeLarge =
+        op instanceof ReadOp.Get || op instanceof ReadOp.GetAcl || op instanceof ReadOp.Children;
+    FoundZnode found = mayBeLarge ? tree.at(op.path()) : null;
+    if (found == null) {
+      return 0;
+    }
+    return op instanceof ReadOp.Children children
+        ? found.childrenBytes(children.afterName(), children.limit())
+        : found.recordBytes();
   }
 
   private static OpResult whoAmI(Caller caller) {

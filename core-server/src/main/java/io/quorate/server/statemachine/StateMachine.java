@@ -1,18 +1,17 @@
 package io.quorate.server.statemachine;
 
 import io.quorate.data.Identity;
-
-import io.quorate.server.tree.TreeView;
-import io.quorate.server.base.OpenViews;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.data.ZnodeStat;
 import io.quorate.server.base.Generations;
 import io.quorate.server.base.Invariant;
+import io.quorate.server.base.OpenViews;
 import io.quorate.server.session.Refusal;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.session.SessionLimits;
 import io.quorate.server.session.SessionTable;
+import io.quorate.server.tree.TreeView;
 import io.quorate.server.tree.ZnodeChange;
 import io.quorate.server.tree.ZnodeTree;
 import java.util.ArrayList;
@@ -363,6 +362,11 @@ public final class StateMachine {
     List<String> taken = List.copyOf(quotaWarnings);
     quotaWarnings.clear();
     return taken;
+  }
+
+  /** Estimates the size of the result of a read in bytes, with much less work than the read. */
+  public long answerBytes(ReadOp op) {
+    return Reads.answerBytes(tree, op);
   }
 
   /** A view of the current state, which must be closed. It costs O(1). */

@@ -189,9 +189,9 @@ public final class ServerState {
 
   /** The state is replaced by that of a snapshot; {@link #loaded} follows. */
   public void loading(long snapshotZxid) {
-if (state != null) {
-state.views().revokeAll();
-}
+    if (state != null) {
+      state.views().revokeAll();
+    }
     state = null;
     applying = false;
     loadingZxid = snapshotZxid;

@@ -1,6 +1,5 @@
 package io.quorate.server.transport;
 
-import java.util.function.IntSupplier;
 import io.netty.channel.Channel;
 import io.quorate.server.security.Remote;
 import java.util.Collections;
@@ -9,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /**
  * Limits the connections that are not authenticated yet. Beyond the limit, the address with the

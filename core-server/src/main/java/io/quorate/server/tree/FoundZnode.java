@@ -12,6 +12,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A znode of a tree. After a change of the tree it is invalid, unless it is from a view. */
 public final class FoundZnode {
+  /** The names from which the size of a page of children is estimated. */
+  private static final int SAMPLE_NAMES = 32;
+
+  /** The work for a name in addition to its text, in bytes. */
+  private static final int NAME_BYTES = 32;
+
   private final ZnodePages pages;
 
   /** UTF-8 of its path. */
@@ -98,6 +104,25 @@ public final class FoundZnode {
   /** Log time from which on it is deleted when it has no children; 0 for never. */
   public long dueMillis() {
     return stat().expiresAtMillis();
+  }
+
+  /** Returns the size of its name, data and access control list together. */
+  public int recordBytes() {
+    return record.length;
+  }
+
+  /** Estimates the size of a page of {@link #children} from its first names. */
+  public long childrenBytes(String afterName, int limit) {
+    byte[] after = afterName.getBytes(UTF_8);
+    OrderedPages.Cursor<Object> cursor =
+        pages.after(inner == null ? null : inner.children, after, 0, after.length);
+    int names = Math.min(Math.min(limit, childCount()), TreeLimits.PAGE_MAX);
+    long bytes = 0;
+    for (int i = 0; i < Math.min(names, SAMPLE_NAMES) && cursor.hasNext(); i++) {
+      bytes += NAME_BYTES + ZnodeRecord.nameLength(ZnodePages.record(cursor.next()));
+    }
+    long all = names > SAMPLE_NAMES && cursor.hasNext() ? bytes * names / SAMPLE_NAMES : bytes;
+    return Math.min(all, TreeLimits.PAGE_BYTES_MAX);
   }
 
   /**

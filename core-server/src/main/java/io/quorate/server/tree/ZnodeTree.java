@@ -104,7 +104,7 @@ public final class ZnodeTree extends TreeView {
     recordBytes = savepoint.recordBytes;
     objects = savepoint.objects;
     generations.views().rollBack();
-savepoint.pin.close();
+    savepoint.pin.close();
   }
 
   /**
@@ -148,9 +148,9 @@ savepoint.pin.close();
           znode.childCount == 0, "the znode to delete has %d children", znode.childCount);
       digest -= znode.digestPart(hash);
       objects--;
-generations.views().retire(znode.stamp, OBJECT_BYTES);
-}
-retire(found, hash);
+      generations.views().retire(znode.stamp, OBJECT_BYTES);
+    }
+    retire(found, hash);
     long parentHash = pathHash(bytes, slash);
     int excess = ZnodeRecord.excessBytes(bytes.length, found.record);
     InnerZnode parent = ownedPath(bytes, slash, -1, -found.stat().dataLength(), -excess);

@@ -99,15 +99,17 @@ class BystanderTest {
   @Test
   void readsOfAZnodeThatGrowsWhileTheyWait_areLimited() {
     server.holdDisk(true);
-bystander.write(new WriteOp.SetData("/wide", new byte[LARGE_BYTES], -1));
-ensemble.settle();
+    bystander.write(new WriteOp.SetData("/wide", new byte[LARGE_BYTES], -1));
+    ensemble.settle();
     for (TestClient client : crowd) {
       client.write(TestClient.set("/large", ""));
       for (int i = 0; i < 3; i++) {
-        client.read(new ReadOp.Get("/wide")); } }
-ensemble.settle();
-server.holdDisk(false);
-ensemble.settle();
+        client.read(new ReadOp.Get("/wide"));
+      }
+    }
+    ensemble.settle();
+    server.holdDisk(false);
+    ensemble.settle();
 
     assertThat(largeAnswers()).isBetween(1L, 2L * CROWD);
   }

@@ -29,14 +29,16 @@ class SnapshotPacerTest {
     SnapshotPacer pacer = new SnapshotPacer(SLOW, clock);
     long start = clock.monotonicNanos() - TimeUnit.HOURS.toNanos(1);
     assertThat(pacer.await(3_600, start, () -> false)).isTrue();
-    assertThat(new SnapshotPacer(Long.MAX_VALUE, clock).await(1L << 40, start, () -> false)).isTrue();
+    assertThat(new SnapshotPacer(Long.MAX_VALUE, clock).await(1L << 40, start, () -> false))
+        .isTrue();
   }
 
   @Test
   void hurry_endsTheWaitAtOnceAndAllThatFollow() {
     SnapshotPacer pacer = new SnapshotPacer(SLOW, clock);
     CompletableFuture<Boolean> waiting =
-        CompletableFuture.supplyAsync(() -> pacer.await(1 << 20, clock.monotonicNanos(), () -> false));
+        CompletableFuture.supplyAsync(
+            () -> pacer.await(1 << 20, clock.monotonicNanos(), () -> false));
     assertThat(waiting).isNotDone();
     pacer.hurry();
     assertThat(waiting).succeedsWithin(10, TimeUnit.SECONDS).isEqualTo(false);

@@ -3,6 +3,7 @@ package io.quorate.server.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.CreateMode;
+import io.quorate.data.ErrorCode;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.data.WriteOp;
@@ -63,6 +64,18 @@ class ListingTest {
     assertThat(second.stat()).isEqualTo(first.stat());
 
     assertThat(page(last, Integer.MAX_VALUE).names()).contains("z");
+  }
+
+  @Test
+  void listingThatRetainsTooMuch_failsAtItsNextPage() {
+    String last = page("", Integer.MAX_VALUE).names().get(0);
+    write(create("/wide/z"));
+    machine.views().limitTo(0);
+
+    ReadOp.Children next = new ReadOp.Children("/wide", last, Integer.MAX_VALUE);
+    assertThat(listing.page(machine, next, Caller.ENSEMBLE))
+        .isEqualTo(OpResult.Failure.of(ErrorCode.OVERLOADED));
+    assertThat(page("", Integer.MAX_VALUE).more()).isTrue();
   }
 
   @Test

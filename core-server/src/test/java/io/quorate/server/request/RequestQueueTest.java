@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class RequestQueueTest {
   private static final long END = -1;
 
-  private final RequestQueue queue = new RequestQueue(client -> false);
+  private final RequestQueue queue = new RequestQueue(client -> false, request -> 0, () -> true);
 
   /** A client that reads its answers, or does not. */
   private static final class Reader implements ClientConnection {

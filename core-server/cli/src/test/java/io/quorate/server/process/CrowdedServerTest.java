@@ -1,13 +1,11 @@
 package io.quorate.server.process;
 
-
-import io.quorate.server.security.Users;
-import java.net.URLConnection;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.server.cli.ServerProcesses;
+import io.quorate.server.security.Users;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -15,6 +13,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -141,6 +140,7 @@ class CrowdedServerTest {
         log.segment.bytes = 1MiB
         snapshot.every.bytes = 4MiB
         client.handshake.timeout = 1m
+        zookeeper.metrics.port = 0
         """);
     client.create("/a", null);
     List<Integer> ports = listeningPorts();

@@ -1,8 +1,8 @@
 package io.quorate.server.transport.client;
 
-import io.quorate.server.transport.PendingConnections;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -19,6 +19,7 @@ import io.quorate.server.request.ClientInbox;
 import io.quorate.server.security.Security;
 import io.quorate.server.transport.EventLoops;
 import io.quorate.server.transport.ListeningPort;
+import io.quorate.server.transport.PendingConnections;
 import io.quorate.server.transport.Unwatched;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -40,6 +41,9 @@ public final class ClientListener implements AutoCloseable {
   private static final long CLOSE_MILLIS_MAX = 1_000;
   private static final int BACKLOG = 1_024;
 
+  /** Reads of up to 64 KiB from one socket in a turn. The turn waits for those of all sockets. */
+  private static final int READS_MAX = 2;
+
   /** Unsent bytes at which the server stops reading from a client, and continues. */
   private static final WriteBufferWaterMark WATER_MARK =
       new WriteBufferWaterMark(64 << 10, 256 << 10);
@@ -48,7 +52,7 @@ public final class ClientListener implements AutoCloseable {
   private final ClientConfig config;
   private final EventLoops loops;
   private final ConnectionLimits limits;
-  
+
   /**
    * The connections that have sent nothing yet, or that are being refused. They may use the room of
    * absent clients, and give way to newer ones. So they keep out neither a client nor a probe.
@@ -67,8 +71,11 @@ public final class ClientListener implements AutoCloseable {
     this.loops = loops;
     this.meters = meters;
     this.limits = new ConnectionLimits(config.connectionsMax(), config.connectionsPerAddressMax());
-    this.pending = new PendingConnections(() -> limits.room() + config.pendingConnectionsMax(), evicted -> meters.closed(PortMeters.Cause.TOO_MANY));
-this.channels = new DefaultChannelGroup("client connections", loops.next(), true);
+    this.pending =
+        new PendingConnections(
+            () -> limits.room() + config.pendingConnectionsMax(),
+            evicted -> meters.closed(PortMeters.Cause.TOO_MANY));
+    this.channels = new DefaultChannelGroup("client connections", loops.next(), true);
   }
 
   /**
@@ -98,6 +105,9 @@ this.channels = new DefaultChannelGroup("client connections", loops.next(), true
             .option(ChannelOption.SO_BACKLOG, BACKLOG)
             .option(ChannelOption.AUTO_READ, false)
             .childOption(ChannelOption.TCP_NODELAY, true)
+            .childOption(
+                ChannelOption.RECVBUF_ALLOCATOR,
+                new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(READS_MAX))
             .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
             // The default allocator does not pool buffers of a megabyte, and fills them with zeros.

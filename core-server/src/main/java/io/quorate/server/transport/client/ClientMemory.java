@@ -9,12 +9,13 @@ import java.util.Set;
  * Limits the memory that the connections of all clients use.
  *
  * <p>The sockets hold replies that clients have not read yet, and frames that are incomplete. When
- * their memory is used up, the connection that uses most of it is closed.
+ * their memory is used up, one connection is closed. It is the one that has held the most for the
+ * longest time, so that a client with one large request or answer survives a crowd of stalled ones.
  *
  * <p>Requests wait until the node handles them. A client with too many of them is not read until
  * half are handled. While all clients together have too many, no client with a waiting request is
- * read. So the limit is exceeded by at most one read of the socket, or one frame, for each
- * connection.
+ * read. Neither is a client that does not read its answers. So the limit is exceeded by at most one
+ * frame for each connection.
  *
  * <p>Confined to the event loop, except for the two sums.
  */
@@ -31,6 +32,10 @@ final class ClientMemory {
   private final long socketBytesMax;
   private final long requestBytesMax;
   private final Set<ClientSocket> sockets = new HashSet<>();
+
+  /** The sum of all bytes that sockets have taken so far, which serves as a clock. */
+  private long age;
+
   private volatile long socketBytes;
   private volatile long requestBytes;
 
@@ -54,31 +59,37 @@ final class ClientMemory {
   void addToSockets(long difference) {
     long now = socketBytes + difference;
     socketBytes = now;
+    age += Math.max(0, difference);
     if (difference > 0 && now > socketBytesMax) {
-      closeLargest();
+      closeWorst();
     }
   }
 
-  private void closeLargest() {
-    ClientSocket largest = null;
-    long most = 0;
+  /** Returns the present time for {@link ClientSocket#stalledSince}. */
+  long age() {
+    return age;
+  }
+
+  private void closeWorst() {
+    ClientSocket worst = null;
+    double most = 0;
     for (ClientSocket socket : sockets) {
-      long used = socket.usedBytes();
-      if (used > most) {
-        most = used;
-        largest = socket;
+      double burden = (double) socket.usedBytes() * (age - socket.stalledSince() + 1);
+      if (burden > most) {
+        most = burden;
+        worst = socket;
       }
     }
-    if (largest != null) {
-      largest.cutOff(
-          "the server has %d bytes for data in transit to and from its clients; this client used the most, %d"
-              .formatted(socketBytesMax, most));
+    if (worst != null) {
+      worst.cutOff(
+          "the server has %d bytes for data in transit to and from its clients; this client held %d for the longest time"
+              .formatted(socketBytesMax, worst.usedBytes()));
     }
   }
 
-  /** Whether a client has to read one reply before it gets the next. */
-  boolean isScarce() {
-    return socketBytes > socketBytesMax / 2;
+  /** Whether a client may have so many unread bytes. Its share is small while memory is scarce. */
+  boolean allows(long unreadBytes) {
+    return socketBytes <= socketBytesMax / 2 || unreadBytes * sockets.size() <= socketBytesMax / 4;
   }
 
   /** Counts so many more bytes of waiting requests, or fewer if negative. */
@@ -91,11 +102,18 @@ final class ClientMemory {
    * Whether a client is not read because of waiting requests.
    *
    * @param ownBytes of its requests
+   * @param isStuck whether the node skips this client, so that a new request would stay
    * @param already whether it is not read now
    */
-  boolean holdsBack(long ownBytes, boolean already) {
+  boolean holdsBack(long ownBytes, boolean isStuck, boolean already) {
     long bytesMax = already ? requestBytesMax / 2 : requestBytesMax;
-    return ownBytes > 0 && (requestBytes > bytesMax || ownBytes > bytesMax / CONNECTION_PART);
+    return ((ownBytes > 0 || isStuck) && requestBytes > bytesMax)
+        || ownBytes > bytesMax / CONNECTION_PART;
+  }
+
+  /** Whether the waiting requests of all clients are above their limit. */
+  boolean hasTooManyRequests() {
+    return requestBytes > requestBytesMax;
   }
 
   /** Whether a request of this size would take the waiting ones far beyond their limit. */

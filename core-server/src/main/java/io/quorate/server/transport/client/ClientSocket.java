@@ -22,6 +22,7 @@ import io.quorate.server.transport.Unwatched;
 import io.quorate.server.transport.client.PortMeters.Cause;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.ScheduledFuture;
 import java.util.stream.Stream;
@@ -92,6 +93,14 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
 
   /** Memory of unfinished frames and requests, as of the last {@link #noteHeld}. */
   private int heldBytes;
+
+  /** The {@link ClientMemory#age} at which this client last freed memory or had none. */
+  private long stalledSince;
+
+  /** Input that is not cut into frames yet, because messages take much more memory than bytes. */
+  private final ArrayDeque<ByteBuf> unparsed = new ArrayDeque<>();
+
+  private int unparsedBytes;
 
   /** Unanswered messages of the client. Events are no answers. */
   private int unanswered;
@@ -209,9 +218,12 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
   @Override
   public final boolean takesMore() {
     long expected = unreadBytes + (long) underWay * answerBytes;
-    return finishing
-        || (expected <= config.outboundBytesMax() / ENOUGH
-            && (expected == 0 || !memory.isScarce()));
+    return finishing || (expected <= config.outboundBytesMax() / ENOUGH && memory.allows(expected));
+  }
+
+  @Override
+  public final boolean isListening() {
+    return !finishing;
   }
 
   @Override
@@ -275,8 +287,19 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
 
   /** Counts more bytes for the client, or fewer if negative. */
   private void noteUnread(long difference) {
+    noteProgress(difference);
     unreadBytes += difference;
     memory.addToSockets(difference);
+  }
+
+  private void noteProgress(long difference) {
+    if (difference < 0 || usedBytes() == 0) {
+      stalledSince = memory.age();
+    }
+  }
+
+  final long stalledSince() {
+    return stalledSince;
   }
 
   /** Memory that this client uses, in bytes. */
@@ -309,6 +332,9 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
         .addListener(
             written -> {
               noteUnread(-size);
+              if (heldBack) {
+                updateReading();
+              }
               resume();
             });
   }
@@ -346,6 +372,9 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
       out = null;
     }
     frames.release();
+    unparsed.forEach(ByteBuf::release);
+    unparsed.clear();
+    unparsedBytes = 0;
     ended();
     countHeld(0);
   }
@@ -456,11 +485,30 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
   @Override
   public final void channelRead(ChannelHandlerContext context, Object message) {
     ByteBuf in = (ByteBuf) message;
+    unparsed.add(in);
+    unparsedBytes += in.capacity();
+    parse();
+  }
+
+  /** Whether the next frame may become a message. */
+  final boolean takesFrames() {
+    return !finishing && (untakenBytes == 0 || !memory.hasTooManyRequests());
+  }
+
+  private void parse() {
     long before = messages;
-    try {
-      frames.read(context.alloc(), in);
-    } finally {
-      in.release();
+    while (!unparsed.isEmpty() && (finishing || takesFrames())) {
+      ByteBuf in = unparsed.remove();
+      unparsedBytes -= in.capacity();
+      try {
+        frames.read(channel.alloc(), in);
+        if (in.isReadable() && !finishing) {
+          unparsed.addFirst(in.retain());
+          unparsedBytes += in.capacity();
+        }
+      } finally {
+        in.release();
+      }
     }
     noteHeld();
     if (messages > before) {
@@ -471,11 +519,12 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
 
   /** Counts the memory of unfinished frames and requests. Call it when that has changed. */
   protected final void noteHeld() {
-    countHeld(frames.unfinishedBytes() + heldBytes());
+    countHeld(unparsedBytes + frames.unfinishedBytes() + heldBytes());
   }
 
   private void countHeld(int bytes) {
     int difference = bytes - heldBytes;
+    noteProgress(difference);
     heldBytes = bytes;
     memory.addToSockets(difference);
   }
@@ -500,11 +549,6 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
               + config.connectionsPerAddressMax()
               + " from one address");
     }
-  }
-
-  /** Whether the last message to the client has not been sent. */
-  final boolean isOpen() {
-    return !finishing;
   }
 
   /** Whether the client has a session. */
@@ -565,8 +609,13 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
       return;
     }
     throttled = unanswered > (throttled ? unansweredMax / 2 : unansweredMax);
-    heldBack = memory.holdsBack(untakenBytes, heldBack);
+    heldBack =
+        !unparsed.isEmpty()
+            || memory.holdsBack(untakenBytes, unreadBytes > 0 && !takesMore(), heldBack);
     channel.config().setAutoRead(channel.isWritable() && !throttled && !heldBack && wantsMore());
+    if (!unparsed.isEmpty() && untakenBytes == 0) {
+      Unwatched.later(channel, this::parse); // the caller may be the node
+    }
   }
 
   @Override

@@ -29,13 +29,13 @@ final class FrameReader {
     magicSeen = !magic;
   }
 
-  /** Takes all bytes of {@code in}, unless the connection ends meanwhile. Does not release it. */
+  /** Takes the bytes of {@code in} as long as the socket takes frames. Does not release it. */
   void read(ByteBufAllocator allocator, ByteBuf in) {
-    while (in.isReadable() && socket.isOpen()) {
+    while (in.isReadable() && socket.takesFrames()) {
       if (length < 0) {
         readHeader(in);
       }
-      if (length >= 0 && socket.isOpen()) {
+      if (length >= 0 && socket.isListening()) {
         readBody(allocator, in);
       }
     }

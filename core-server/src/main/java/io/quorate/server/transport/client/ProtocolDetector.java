@@ -1,6 +1,5 @@
 package io.quorate.server.transport.client;
 
-import java.util.function.Supplier;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,7 +91,8 @@ final class ProtocolDetector {
           }
         };
     // The bytes are decrypted then, so no second handshake may follow.
-    Runnable succeeded = () -> channel.pipeline().addLast(new FirstBytes(() -> admission, Need.OFF));
+    Runnable succeeded =
+        () -> channel.pipeline().addLast(new FirstBytes(() -> admission, Need.OFF));
     port.security().clientTls().accept(channel, succeeded, failed);
     Duration timeout = port.config().handshakeTimeout();
     Unwatched.after(

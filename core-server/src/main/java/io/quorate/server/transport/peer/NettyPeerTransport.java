@@ -52,7 +52,6 @@ import org.jspecify.annotations.Nullable;
  * #start}, {@link #mute} and {@link #close}, which wait for the loop.
  */
 public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
-  
 
   /** Links with servers that this one does not know. */
   static final int STRANGERS_MAX = 16;
@@ -111,7 +110,9 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     this.faults = faults;
     int handshakesMax = security.config().client().pendingConnectionsMax();
     String crowded = "more than " + handshakesMax + " handshakes are in progress";
-    this.unauthenticated = new PendingConnections(handshakesMax, channel -> refused(LinkRefusal.CROWDED, 0, channel, crowded));
+    this.unauthenticated =
+        new PendingConnections(
+            handshakesMax, channel -> refused(LinkRefusal.CROWDED, 0, channel, crowded));
     this.dialler = new PeerDialler(self, loop, loops.channelType());
     this.channels = new DefaultChannelGroup("peer connections", loop, true);
   }

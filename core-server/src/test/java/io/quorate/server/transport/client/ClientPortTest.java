@@ -1,6 +1,5 @@
 package io.quorate.server.transport.client;
 
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +7,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.OpResult;
 import io.quorate.data.WatchKind;
+import io.quorate.data.WriteOp;
 import io.quorate.protocol.Framing;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
@@ -21,7 +21,9 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -443,6 +445,55 @@ class ClientPortTest {
       assertThat(most).isBetween((double) (1 << 20), (double) (1 << 20) + 300_000);
       assertThat(port.untakenBytes()).isZero();
     }
+  }
+
+  @Test
+  void tinyRequestsAboveTheLimit_stayBytesUntilTheNodeTakesEarlierOnes() throws IOException {
+    try (TestClientPort port = new TestClientPort("client.pending.bytes.max", 2_000L);
+        RawClient client = port.connect()) {
+      open(port, client);
+      ClientMessage[] requests = new ClientMessage[500];
+      Arrays.setAll(requests, ClientMessage.Sync::new);
+      client.send(requests);
+
+      for (ClientMessage request : requests) {
+        assertThat(port.inbox.nextMessage()).isEqualTo(request);
+        assertThat(port.untakenBytes()).isLessThan(3_000);
+      }
+    }
+  }
+
+  @Test
+  void largeRequest_outlivesSmallerOnesThatHaveStalled() throws IOException {
+    List<RawClient> stalled = new ArrayList<>();
+    try (TestClientPort port = new TestClientPort("client.socket.bytes.max", 4L << 20);
+        RawClient client = port.connect()) {
+      open(port, client);
+      byte[] frame = RawClient.frames(setData(250_000));
+      for (int i = 0; i < 16; i++) {
+        RawClient sender = port.connect();
+        stalled.add(sender);
+        open(port, sender);
+        sender.write(Arrays.copyOf(frame, frame.length - 1));
+      }
+      Await.until("the memory to be almost used up", () -> port.waitingBytes() >= 4_000_000);
+
+      client.send(setData(900_000));
+
+      RecordingInbox.Event event = port.inbox.next();
+      while (event.kind().equals("closed")) {
+        event = port.inbox.next();
+      }
+      assertThat(event.message()).isInstanceOf(ClientMessage.Write.class);
+    } finally {
+      for (RawClient sender : stalled) {
+        sender.close();
+      }
+    }
+  }
+
+  private static ClientMessage setData(int bytes) {
+    return new ClientMessage.Write(1, 1, 0, new WriteOp.SetData("/a", new byte[bytes], -1));
   }
 
   /** Small messages take more memory than their bytes: the bound is to hold for that. */

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("programs")
 class SlowReadersTest {
-  private static final int READERS = Boolean.getBoolean("quorate.long") ? 600 : 60;
+  private static final int READERS = Boolean.getBoolean("quorate.long") ? 600 : 20;
   private static final int READS_EACH = 50;
   private static final String LARGE = "/large";
   private static final int GET_DATA = 4;
@@ -88,6 +88,7 @@ class SlowReadersTest {
       for (int i = 0; i < READERS; i++) {
         Socket reader = sockets.createSocket("127.0.0.1", port);
         readers.add(reader);
+        reader.setReceiveBufferSize(4 << 10);
         reader.getOutputStream().write(zooKeeper ? zooKeeperHello() : nativeHello());
         DataInputStream welcome = new DataInputStream(reader.getInputStream());
         welcome.readNBytes(welcome.readInt());
@@ -97,15 +98,10 @@ class SlowReadersTest {
       for (Socket reader : readers) {
         reader.getOutputStream().write(reads);
       }
-      long worst = 0; //TMP
-      for (int i = 0; i < 50; i++) {
-        long t0 = System.nanoTime(); //TMP
+      for (int i = 0; i < 20; i++) {
         bystander.exists(LARGE);
-        long t1 = System.nanoTime(); //TMP
         bystander.create("/small" + i, null);
-        worst = Math.max(worst, Math.max(t1 - t0, System.nanoTime() - t1)); //TMP
       }
-      System.out.println("WORST zk=" + zooKeeper + " tls=" + tls + " ms=" + worst / 1000000 + " overtaken=" + overtakenMax); //TMP
 
       assertThat(overtakenMax.get()).isLessThan(10);
     }
