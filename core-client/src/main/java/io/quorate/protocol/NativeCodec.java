@@ -255,7 +255,8 @@ public final class NativeCodec {
               .setZxid(opened.zxid())
               .setMaxInFlight(opened.maxInFlight())
               .setServerId(opened.serverId())
-              .setClusterId(opened.clusterId()));
+              .setClusterId(opened.clusterId())
+              .setInheritsAcls(opened.inheritsAcls()));
     } else if (message instanceof ServerMessage.SessionAttached attached) {
       frame.setSessionAttached(
           Wire.SessionAttached.newBuilder()
@@ -264,7 +265,8 @@ public final class NativeCodec {
               .setZxid(attached.zxid())
               .setMaxInFlight(attached.maxInFlight())
               .setServerId(attached.serverId())
-              .setLastWrite(attached.lastWrite()));
+              .setLastWrite(attached.lastWrite())
+              .setInheritsAcls(attached.inheritsAcls()));
     } else if (message instanceof ServerMessage.Refused refused) {
       frame.setRefused(
           Wire.Refused.newBuilder()
@@ -311,7 +313,8 @@ public final class NativeCodec {
         WireValues.atLeast(0, opened.getZxid(), "zxid"),
         (int) WireValues.atLeast(1, opened.getMaxInFlight(), "max_in_flight"),
         opened.getServerId(),
-        opened.getClusterId());
+        opened.getClusterId(),
+        opened.getInheritsAcls());
   }
 
   private static ServerMessage.SessionAttached fromWire(Wire.SessionAttached attached)
@@ -322,7 +325,8 @@ public final class NativeCodec {
         WireValues.atLeast(0, attached.getZxid(), "zxid"),
         (int) WireValues.atLeast(1, attached.getMaxInFlight(), "max_in_flight"),
         attached.getServerId(),
-        WireValues.atLeast(0, attached.getLastWrite(), "last_write"));
+        WireValues.atLeast(0, attached.getLastWrite(), "last_write"),
+        attached.getInheritsAcls());
   }
 
   private static Wire.Events toWire(ServerMessage.Events events) {

@@ -360,7 +360,7 @@ public final class SessionMachine {
     released = false;
     unreadable = 0;
     safe.begin(timeoutNanos, link.handshakeSentNanos());
-    connectionUp(opened.zxid(), now);
+    connectionUp(opened.zxid(), opened.inheritsAcls(), now);
     out.add(new SessionOutput.SessionBegan(sessionId, timeoutNanos / MILLI));
     changeState(SessionState.CONNECTED, link.server());
     requests.sessionOpened(opened, now);
@@ -388,7 +388,7 @@ public final class SessionMachine {
       serverFault("it is behind the last zxid that this client has seen", now);
       return;
     }
-    connectionUp(attached.zxid(), now);
+    connectionUp(attached.zxid(), attached.inheritsAcls(), now);
     if (!released) {
       changeState(SessionState.CONNECTED, link.server());
     }
@@ -396,7 +396,10 @@ public final class SessionMachine {
     ping(now);
   }
 
-  private void connectionUp(long zxid, long now) {
+  private void connectionUp(long zxid, boolean inheritsAcls, long now) {
+    if (!inheritsAcls) {
+      out.add(new SessionOutput.NoInheritance(link.server()));
+    }
     link.up();
     safe.connectionUp(now);
     lastZxid = zxid;

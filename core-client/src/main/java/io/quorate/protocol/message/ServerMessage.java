@@ -21,6 +21,8 @@ public sealed interface ServerMessage {
    * @param zxid the zxid at which the session was opened
    * @param maxInFlight how many unconfirmed writes the session may have
    * @param clusterId identifies the ensemble; 0 if the server does not name it
+   * @param inheritsAcls false for a server of an older release, at which a znode that is created
+   *     without an access control list is open to everyone
    */
   record SessionOpened(
       long sessionId,
@@ -29,8 +31,21 @@ public sealed interface ServerMessage {
       long zxid,
       int maxInFlight,
       int serverId,
-      long clusterId)
+      long clusterId,
+      boolean inheritsAcls)
       implements ServerMessage {
+    /** For a server of this release. */
+    public SessionOpened(
+        long sessionId,
+        byte[] secret,
+        long timeoutMillis,
+        long zxid,
+        int maxInFlight,
+        int serverId,
+        long clusterId) {
+      this(sessionId, secret, timeoutMillis, zxid, maxInFlight, serverId, clusterId, true);
+    }
+
     /** For a session that does not name its ensemble. */
     public SessionOpened(
         long sessionId,
@@ -50,10 +65,28 @@ public sealed interface ServerMessage {
    * @param zxid the zxid at which the session was attached
    * @param lastWrite the number of the last write with a result. A client that has lost its numbers
    *     continues after it
+   * @param inheritsAcls as in {@link SessionOpened}
    */
   record SessionAttached(
-      long sessionId, long timeoutMillis, long zxid, int maxInFlight, int serverId, long lastWrite)
-      implements ServerMessage {}
+      long sessionId,
+      long timeoutMillis,
+      long zxid,
+      int maxInFlight,
+      int serverId,
+      long lastWrite,
+      boolean inheritsAcls)
+      implements ServerMessage {
+    /** For a server of this release. */
+    public SessionAttached(
+        long sessionId,
+        long timeoutMillis,
+        long zxid,
+        int maxInFlight,
+        int serverId,
+        long lastWrite) {
+      this(sessionId, timeoutMillis, zxid, maxInFlight, serverId, lastWrite, true);
+    }
+  }
 
   /**
    * The server refuses the session or the last request, and closes the connection. Another server

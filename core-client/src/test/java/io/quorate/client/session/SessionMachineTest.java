@@ -101,6 +101,23 @@ final class SessionMachineTest {
     receive(new ServerMessage.SessionAttached(machine.sessionId(), 10_000, zxid, 3, 2, 0));
   }
 
+  @Test
+  void serverWithoutInheritance_isReported_whenASessionOpensOrMovesThere() {
+    tick();
+    connected();
+    zxid++;
+    receive(new ServerMessage.SessionOpened(zxid, SECRET, 10_000, zxid, 3, 1, 0, false));
+    disconnect();
+    waitForConnect();
+    attach();
+    disconnect();
+    waitForConnect();
+    connected();
+    receive(new ServerMessage.SessionAttached(machine.sessionId(), 10_000, ++zxid, 3, 3, 0, false));
+
+    assertThat(all).filteredOn(SessionOutput.NoInheritance.class::isInstance).hasSize(2);
+  }
+
   private void write(Object handle) {
     write(handle, NEVER);
   }
