@@ -208,11 +208,14 @@ final class ReadPath {
 
   private @Nullable OpResult problemWith(
       ClientState connection, ClientMessage.ResumeWatches resume) {
+    long bytes = 0;
     for (ClientMessage.Registration watch : resume.watches()) {
+      bytes += WatchRegistry.bytesOf(watch.path(), watch.kind());
       if (!ZnodePath.isValid(watch.path())) {
         return OpResult.Failure.of(ErrorCode.BAD_ARGUMENTS);
       }
     }
-    return resume.watches().isEmpty() ? null : refusedWatch(connection);
+    Shortage shortage = bytes == 0 ? null : resources.shortageForResumption(connection, bytes);
+    return shortage == null ? null : shortage.refusal();
   }
 }

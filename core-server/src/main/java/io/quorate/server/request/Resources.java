@@ -97,6 +97,13 @@ final class Resources {
     return shortage(memoryBytesMax, memoryBytesMax, usedBytes(), own);
   }
 
+  /** For many watches at once. They exist twice while their missed events are searched. */
+  @Nullable Shortage shortageForResumption(ClientState connection, long watchBytes) {
+    long more = Math.max(0, 2 * watchBytes - memoryBytesMax / PARTS / PARTS);
+    long own = watches.bytesOf(connection.connectionId());
+    return shortage(memoryBytesMax, memoryBytesMax, usedBytes() + more, own + more);
+  }
+
   /** For requests that wait for their answer. */
   @Nullable Shortage shortageForWaiting(ClientState connection) {
     long used = connections.traffic().pendingBytes();

@@ -26,6 +26,11 @@ public final class WriteCost {
   /** Lists up to this size cost no more than the rest of an operation. */
   private static final int USUAL_ACL_BYTES = 256;
 
+  private static final int USUAL_PATH_CHARS = 2 << 10;
+
+  /** An operation walks its path several times, and every second character may be a slash. */
+  private static final int PATH_WORK_PER_CHAR = 256;
+
   private static final int USUAL_ACL_ENTRIES = 64;
 
   /** The work to decode, validate and store one entry of a list in a request. */
@@ -52,6 +57,10 @@ public final class WriteCost {
         work += Math.max(AclRules.BYTES_MAX, workAtWorst(each));
       }
       return Math.min(work, WORK_MAX);
+    }
+    if (op.path().length() > USUAL_PATH_CHARS) {
+      return Math.min(
+          WORK_MAX, DataLimits.DATA_BYTES_MAX + (long) PATH_WORK_PER_CHAR * op.path().length());
     }
     if (op.acl().size() > USUAL_ACL_ENTRIES) {
       return DataLimits.DATA_BYTES_MAX + (long) ACL_WORK_PER_ENTRY * op.acl().size();

@@ -106,8 +106,7 @@ public final class WatchRegistry {
       this.path = path;
       this.kind = kind;
       this.order = order;
-      long own = WATCH_BYTES + (long) Character.BYTES * path.length();
-      bytes = isInTrie(this) ? own + PathTrie.bytesMax(path) : own;
+      bytes = bytesOf(path, kind);
     }
   }
 
@@ -164,13 +163,19 @@ public final class WatchRegistry {
     Watch watch = new Watch(holder, watchId, path, kind, ++lastOrder);
     holder.watches.put(watchId, watch);
     NavigableMap<Long, Watch> ofPath = index(kind).computeIfAbsent(path, key -> new TreeMap<>());
-    if (ofPath.isEmpty() && isInTrie(watch)) {
+    if (ofPath.isEmpty() && isInTrie(watch.path, watch.kind)) {
       recursive.put(path, ofPath);
     }
     ofPath.put(watch.order, watch);
     count++;
     holder.bytes += watch.bytes;
     bytes += watch.bytes;
+  }
+
+  /** Approximate memory of one watch. */
+  public static long bytesOf(String path, WatchKind kind) {
+    long own = WATCH_BYTES + (long) Character.BYTES * path.length();
+    return isInTrie(path, kind) ? own + PathTrie.bytesMax(path) : own;
   }
 
   /** Approximate memory of the watches of all connections. */
@@ -371,8 +376,8 @@ public final class WatchRegistry {
     return overhead;
   }
 
-  private static boolean isInTrie(Watch watch) {
-    return watch.kind == WatchKind.PERSISTENT_RECURSIVE && TreeLimits.isPathPossible(watch.path);
+  private static boolean isInTrie(String path, WatchKind kind) {
+    return kind == WatchKind.PERSISTENT_RECURSIVE && TreeLimits.isPathPossible(path);
   }
 
   private void forgetHeard(Holder holder) {
@@ -576,7 +581,7 @@ public final class WatchRegistry {
             watch.path,
             (path, watches) -> {
               watches.remove(watch.order);
-              if (watches.isEmpty() && isInTrie(watch)) {
+              if (watches.isEmpty() && isInTrie(watch.path, watch.kind)) {
                 recursive.put(path, null);
               }
               return watches.isEmpty() ? null : watches;

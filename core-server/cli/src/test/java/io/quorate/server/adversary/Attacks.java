@@ -12,6 +12,7 @@ import io.quorate.data.WriteOp;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.server.adversary.Attacker.Protocol;
 import io.quorate.server.cli.ServerProcesses;
+import io.quorate.server.zookeeper.protocol.OpCode;
 import io.quorate.server.zookeeper.protocol.ZooKeeperRequest;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -148,6 +149,20 @@ final class Attacks {
   // --- state that fills the memory, and its end --------------------------------------------------
 
   private void addHoards() {
+    all.add(
+        new Attack(
+            "a listing of long names",
+            arena -> {
+              Attacker attacker = arena.connect(Protocol.ZOOKEEPER);
+              for (int i = 0; i < arena.budgetBytes / 170_000; i++) {
+                prepare(attacker, ROOT + "/" + i + "n".repeat(60_000), null, Acl.OPEN);
+              }
+              strike(
+                  arena,
+                  "getChildren",
+                  attacker,
+                  new ZooKeeperRequest.Read(OpCode.GET_CHILDREN, ROOT, false));
+            }));
     addHoard(
         "ephemerals with large ACLs",
         i -> create(ROOT + "/" + i, CreateMode.EPHEMERAL, Requests.largeAcl(i)));
@@ -281,6 +296,28 @@ final class Attacks {
   // --- many watches and many changes -------------------------------------------------------------
 
   private void addWatchers() {
+    add(
+        "resumed watches on deep paths",
+        (arena, protocol) -> {
+          List<String> paths = many(100, i -> "/" + i + "/a".repeat(4_000));
+          List<String> none = List.of();
+          Object resume =
+              protocol == Protocol.ZOOKEEPER
+                  ? new ZooKeeperRequest.SetWatches(
+                      OpCode.SET_WATCHES2, 0, none, none, none, none, paths)
+                  : new ClientMessage.ResumeWatches(
+                      1,
+                      0,
+                      many(
+                          100,
+                          i ->
+                              new ClientMessage.Registration(
+                                  i + 1, paths.get(i), WatchKind.PERSISTENT_RECURSIVE)));
+          for (int i = 0; i < 3; i++) {
+            arena.connect(protocol).send(List.of(resume));
+          }
+          arena.checkHeap("after the resumption");
+        });
     addWatchers("on a long path", LONG, Acl.OPEN, 200, 15);
     addWatchers("on a large ACL", TARGET, Requests.largeAcl(0), 5_000, 100);
     addWatchers(

@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -127,6 +128,7 @@ final class Requests {
           };
       case "boolean" -> code != OpCode.CHECK_WATCHES && !name.equals("inheritsAcl");
       case "OpCode" -> Objects.requireNonNull(code);
+      case "OptionalInt" -> OptionalInt.empty();
       case "CreateMode" -> CreateMode.PERSISTENT_SEQUENTIAL;
       case "WatchKind" -> WatchKind.PERSISTENT_RECURSIVE;
       case "List<Acl>" -> Acl.OPEN;
@@ -166,6 +168,7 @@ final class Requests {
       case "int" -> List.of(1, Integer.MAX_VALUE);
       case "long" -> List.of(1L, Long.MAX_VALUE);
       case "boolean" -> List.of(false);
+      case "OptionalInt" -> List.of(OptionalInt.of(0), OptionalInt.of(Integer.MAX_VALUE));
       case "OpCode" -> List.of();
       case "CreateMode" -> List.of(CreateMode.values());
       case "WatchKind" -> List.of(WatchKind.values());

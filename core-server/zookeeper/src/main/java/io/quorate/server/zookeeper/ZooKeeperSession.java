@@ -205,7 +205,7 @@ final class ZooKeeperSession {
   /** Counts the memory of names or paths that are kept until the answer is complete. */
   void gather(List<String> names) {
     for (String name : names) {
-      gatheredBytes += OBJECT_BYTES + name.length();
+      gatheredBytes += OBJECT_BYTES + 3 * name.length(); // encoding the answer makes copies
     }
   }
 
