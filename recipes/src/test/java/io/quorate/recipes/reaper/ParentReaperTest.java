@@ -133,7 +133,7 @@ class ParentReaperTest extends EnsembleFixture {
             .withAcl(List.of(new Acl(Acl.READ | Acl.CREATE, Identity.ANYONE)));
     String closed = path + "/closed";
     admin.create(closed, null, noDelete);
-    admin.create(closed + "/parent", null);
+    admin.create(closed + "/parent", null, CreateOptions.DEFAULT.withAcl(Acl.OPEN));
     admin.create(closed + "/parent/child", null);
     admin.delete(closed + "/parent/child");
     BlockingQueue<QuorateException> problems = new LinkedBlockingQueue<>();
