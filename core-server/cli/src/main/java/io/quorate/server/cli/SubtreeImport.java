@@ -53,6 +53,12 @@ final class SubtreeImport {
     final String path;
     final ZnodeContent content;
 
+    /** The line of the parent; null if the input has none. */
+    @Nullable Target parent;
+
+    /** The final list; empty if the servers choose it. */
+    List<Acl> acl;
+
     /** The permissions on this znode that the rest of the import needs. */
     int needed;
 
@@ -65,6 +71,7 @@ final class SubtreeImport {
       this.line = line;
       this.path = path;
       this.content = content;
+      acl = content.acl();
       needsExpiry = content.lifetime().expiresAtMillis() != 0;
       needed = needsExpiry ? Acl.WRITE : 0;
     }
@@ -134,7 +141,13 @@ final class SubtreeImport {
     }
     window.drain();
     for (Target target : targets.values()) {
-      writeExpiryAndAcl(client, target);
+      writeExpiry(client, target);
+    }
+    // The lists come last, because they can forbid the other writes.
+    for (Target target : targets.values()) {
+      if (target.needsAcl) {
+        send(client, target, () -> client.setAclAsync(target.path, target.acl));
+      }
     }
     window.drain();
     List<String> report = new ArrayList<>();
@@ -161,6 +174,7 @@ final class SubtreeImport {
       String path = ZnodePath.parent(target.path);
       Target parent = targets.get(path);
       if (parent != null && parent.line < target.line) {
+        target.parent = parent;
         parent.needed |= Acl.CREATE | (target.needsExpiry ? Acl.DELETE : 0);
       } else if (existing.add(path) && client.exists(path).isEmpty()) {
         throw new CommandFailure(
@@ -229,7 +243,10 @@ final class SubtreeImport {
       throws InterruptedException {
     ZnodeContent content = target.content;
     if (target.needsCreate) {
-      List<Acl> acl = new ArrayList<>(content.acl());
+      if (target.acl.isEmpty() && target.parent != null) {
+        target.acl = target.parent.acl; // the parent may have a temporary entry at the moment
+      }
+      List<Acl> acl = new ArrayList<>(target.acl);
       if (!acl.isEmpty() && (target.needed & ~granted(acl, identities)) != 0) {
         acl.add(new Acl(Acl.ALL, ownIdentity(identities)));
         target.needsAcl = true;
@@ -263,8 +280,8 @@ final class SubtreeImport {
             .orElseThrow();
   }
 
-  /** These come last, because both can keep the children of a znode from being created. */
-  private void writeExpiryAndAcl(QuorateClient client, Target target) throws InterruptedException {
+  /** This comes after all creates, because a znode could expire before its children exist. */
+  private void writeExpiry(QuorateClient client, Target target) throws InterruptedException {
     if (target.needsExpiry) {
       Duration left = untilExpiry(target);
       send(
@@ -274,9 +291,6 @@ final class SubtreeImport {
               left.isZero()
                   ? client.clearExpiryAsync(target.path)
                   : client.setExpiryAsync(target.path, left));
-    }
-    if (target.needsAcl) {
-      send(client, target, () -> client.setAclAsync(target.path, target.content.acl()));
     }
   }
 

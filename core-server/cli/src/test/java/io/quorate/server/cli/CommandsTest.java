@@ -153,7 +153,7 @@ class CommandsTest {
     run("create", "/quota");
     CommandRun shared = run("quota", "set", "--count-hard", "2", "/quota");
     assertThat(shared.exitCode()).isEqualTo(ExitCodes.FAILED);
-    assertThat(shared.err()).contains("or the role operator for a hard limit");
+    assertThat(shared.err()).contains("expected the role operator");
     run("set-acl", "--auth", "digest:ann:1", "/quota", "world:anyone:cdrw,auth::a");
     CommandRun own = run("quota", "set", "--auth", "digest:ann:1", "--count-hard", "2", "/quota");
     assertThat(own.exitCode()).as(own.err()).isZero();

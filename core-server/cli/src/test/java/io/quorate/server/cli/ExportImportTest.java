@@ -81,6 +81,21 @@ class ExportImportTest {
   }
 
   @Test
+  void lineWithoutAList_getsTheFinalListOfItsParent() throws InterruptedException {
+    String text =
+        """
+        {"path":"/","acl":["world:anyone:r"]}
+        {"path":"/a"}
+        {"path":"/a/b"}
+        """;
+
+    assertThat(importText(text, "/inheriting", "-").exitCode()).isZero();
+
+    assertThat(client.getAcl("/inheriting/a").acl()).isEqualTo(Acl.READ_ONLY);
+    assertThat(client.getAcl("/inheriting/a/b").acl()).isEqualTo(Acl.READ_ONLY);
+  }
+
+  @Test
   void expiry_isKept_andAPassedOneDeletesTheZnode() throws InterruptedException {
     Instant at = Instant.now().plus(Duration.ofDays(1)).truncatedTo(ChronoUnit.SECONDS);
     String text =
