@@ -51,6 +51,13 @@ public final class AdversaryMain implements Callable<Integer> {
   @CommandLine.Option(names = "--only", description = "Regular expression for names of attacks.")
   private Pattern only = Pattern.compile("");
 
+  @CommandLine.Option(
+      names = "--backups",
+      description =
+          "Runs slow backups and the attacks on sockets. The login for backups closes /zookeeper,"
+              + " which the other attacks need.")
+  private boolean backups;
+
   private final List<String> problems = new ArrayList<>();
   private final List<Bystander.Wait> waits = new ArrayList<>();
   private volatile String present = "";
@@ -64,7 +71,8 @@ public final class AdversaryMain implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     Path directory = Files.createTempDirectory("quorate-adversary");
     System.out.println("seed " + seed + ", data and logs in " + directory);
-    try (ServerProcesses servers = new ServerProcesses(directory, JVM_OPTIONS, CONFIGURATION);
+    String configuration = CONFIGURATION + (backups ? SocketAttacks.addOperator(directory) : "");
+    try (ServerProcesses servers = new ServerProcesses(directory, JVM_OPTIONS, configuration);
         MachineStalls machine = new MachineStalls(directory)) {
       servers.awaitAllServing();
       List<Bystander> bystanders = new ArrayList<>();
@@ -93,7 +101,8 @@ public final class AdversaryMain implements Callable<Integer> {
       throws InterruptedException {
     Random random = new Random(seed);
     Arena arena = new Remote(servers, random);
-    List<Attacks.Attack> all = new ArrayList<>(Attacks.all());
+    List<Attacks.Attack> all = new ArrayList<>(SocketAttacks.all(servers, random));
+    all.addAll(backups ? List.of(SocketAttacks.slowBackup(servers, random)) : Attacks.all());
     all.removeIf(attack -> !only.matcher(attack.name()).find());
     long endNanos = System.nanoTime() + (long) (minutes * Duration.ofMinutes(1).toNanos());
     try (QuorateClient janitor = QuorateClient.builder(servers.connectString()).build()) {

@@ -14,6 +14,7 @@ import io.quorate.server.zookeeper.protocol.Handshake;
 import io.quorate.server.zookeeper.protocol.OpCode;
 import io.quorate.server.zookeeper.protocol.ReplyCodec;
 import io.quorate.server.zookeeper.protocol.ZooKeeperRequest;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -21,6 +22,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -86,6 +88,15 @@ final class Attacker implements AutoCloseable {
     } catch (IOException e) {
       drop();
       return new Outcome(bytes(frames), 1);
+    }
+  }
+
+  /** Sends operations on the open connection except for their last bytes, and reads nothing. */
+  void sendOnly(List<?> ops, int missingBytes) {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    ops.forEach(op -> all.writeBytes(frame(op, writes)));
+    if (socket != null) {
+      write(socket, List.of(Arrays.copyOf(all.toByteArray(), all.size() - missingBytes)));
     }
   }
 
@@ -230,7 +241,8 @@ final class Attacker implements AutoCloseable {
     return (ZooKeeperRequest) op;
   }
 
-  private void drop() {
+  /** Closes the connection without the end of the session. */
+  void drop() {
     try {
       if (socket != null) {
         socket.close();

@@ -346,7 +346,7 @@ final class Attacks {
   }
 
   /** An attack whose preparation has failed would prove nothing. */
-  private static void require(Attacker attacker, List<?> ops) {
+  static void require(Attacker attacker, List<?> ops) {
     if (attacker.send(ops).failed() > 0) {
       throw new IllegalStateException("The server has refused the preparation of an attack.");
     }
