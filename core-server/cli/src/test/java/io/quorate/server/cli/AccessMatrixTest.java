@@ -1,0 +1,801 @@
+package io.quorate.server.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
+import io.quorate.Quorate;
+import io.quorate.client.NoAuthException;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateClientBuilder;
+import io.quorate.client.QuorateException;
+import io.quorate.data.Acl;
+import io.quorate.data.ZnodePath;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.Grant;
+import io.quorate.recipes.cache.LocalCopy;
+import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.group.PersistentNode;
+import io.quorate.recipes.group.SetPartitioner;
+import io.quorate.recipes.leader.LeaderLatch;
+import io.quorate.recipes.queue.WorkQueue;
+import io.quorate.recipes.reaper.ParentReaper;
+import io.quorate.server.config.FourLetterWord;
+import io.quorate.server.transport.Await;
+import io.quorate.tls.TlsFiles;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/**
+ * Follows {@code docs/security.md}, and then lets each kind of client try every recipe, command,
+ * console view and four-letter word on the data of the application billing. A new one fails this
+ * test until it has a row. Needs bash and OpenSSL.
+ */
+@Tag("programs")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class AccessMatrixTest {
+  /** Appears in billing's data and in the names of its znodes, but in no request of the others. */
+  private static final String SECRET = "s3cr3t";
+
+  private static final Duration PATIENT = Duration.ofSeconds(30);
+  private static final Pattern REFUSAL =
+      Pattern.compile("not permitted|requires an identity|needs the role|expected a token");
+
+  private enum Actor {
+    OWNER("billing"),
+    READER("reports"),
+    NEIGHBOUR("shipping"),
+    VIEWER("ca.crt"),
+    ANONYMOUS("ca.crt"),
+    ADMIN("ops");
+
+    private final String tls;
+
+    Actor(String tls) {
+      this.tls = tls;
+    }
+  }
+
+  /** The clients that may do something. All are on loopback. */
+  private enum Allowed {
+    ALL,
+    IDENTIFIED,
+    READERS,
+    OWNER,
+    ADMIN;
+
+    boolean includes(Actor actor) {
+      return switch (actor) {
+        case ADMIN -> true;
+        case OWNER -> this != ADMIN;
+        case READER -> compareTo(READERS) <= 0;
+        case NEIGHBOUR, VIEWER -> compareTo(IDENTIFIED) <= 0;
+        case ANONYMOUS -> this == ALL;
+      };
+    }
+  }
+
+  private record Outcome(boolean succeeded, String text) {}
+
+  private interface Attempt {
+    Outcome make(Actor actor, Duration patience) throws Exception;
+  }
+
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final Map<Actor, Quorate> clients = new EnumMap<>(Actor.class);
+  private Path directory;
+  private SecuredServer server;
+  private Quorate owner;
+  private Grant held;
+
+  @BeforeAll
+  void followThePage(@TempDir Path temporary) throws Exception {
+    directory = temporary;
+    server = new SecuredServer(directory);
+    for (Actor actor : Actor.values()) {
+      QuorateClientBuilder builder =
+          QuorateClient.builder(server.connectString())
+              .tls(directory.resolve(actor.tls))
+              .clientName("client-" + actor)
+              .sessionTimeout(Duration.ofSeconds(40))
+              .requestTimeout(actor == Actor.ANONYMOUS ? Duration.ofMillis(50) : PATIENT);
+      clients.put(
+          actor,
+          Quorate.on((actor == Actor.VIEWER ? builder.tokenFile(token()) : builder).build()));
+    }
+    owner = clients.get(Actor.OWNER);
+    owner.config("/billing/config", Codec.TEXT).history(5).set(SECRET + "-old");
+    owner.config("/billing/config", Codec.TEXT).history(5).set(SECRET);
+    owner
+        .config("/billing/" + SECRET + "-watched", Codec.TEXT)
+        .initially("")
+        .start()
+        .await(PATIENT);
+    owner.config("/billing/config", Codec.TEXT).start().await(PATIENT);
+    owner.register("billing", Instance.at(SECRET, 80).id("one")).start().await(PATIENT);
+    owner.leader("/billing/election", SECRET).start().await(PATIENT);
+    held = owner.lock("/billing/lock").acquire(PATIENT);
+    owner.lock("/billing/" + SECRET).acquire(PATIENT);
+    var unused = owner.lock("/billing/" + SECRET).acquireAsync();
+    Await.until("a waiter", () -> owner.requestsAsync("/billing/" + SECRET).join().size() == 2);
+  }
+
+  @AfterAll
+  void closeAndCheckThatOthersHaveChangedNothing() throws IOException {
+    threads.shutdownNow();
+    clients.values().forEach(Quorate::close);
+    server.close();
+    assertThat(Files.readAllLines(directory.resolve("audit.log")))
+        .filteredOn(line -> line.matches(".*\"operation\":\"(create|set\\w*|delete)\".*"))
+        .filteredOn(
+            line ->
+                line.contains("\"address\"")
+                    && !line.matches(".*CN=(billing|ops)\"],\"operation.*"))
+        .filteredOn(line -> !line.contains("super:"))
+        .isNotEmpty()
+        .noneMatch(line -> line.contains("\"result\":\"ok\""));
+  }
+
+  private Path token() {
+    return directory.resolve("prometheus.token");
+  }
+
+  private List<String> tree() {
+    QuorateClient admin = clients.get(Actor.ADMIN).client();
+    List<String> paths = new ArrayList<>(List.of(ZnodePath.ROOT));
+    for (int i = 0; i < paths.size(); i++) {
+      String parent = paths.get(i);
+      admin
+          .childrenAsync(parent)
+          .join()
+          .names()
+          .forEach(name -> paths.add(ZnodePath.child(parent, name)));
+    }
+    return paths;
+  }
+
+  /** Checks that all other clients are refused and learn nothing. */
+  private void assertRefusesOthers(Allowed allowed, Attempt attempt) throws Exception {
+    Map<Actor, Future<Outcome>> outcomes = new EnumMap<>(Actor.class);
+    for (Actor actor : Actor.values()) {
+      if (!allowed.includes(actor)) {
+        outcomes.put(actor, threads.submit(() -> untilAnswered(actor, attempt)));
+      }
+    }
+    for (Actor actor : outcomes.keySet()) {
+      Outcome outcome = outcomes.get(actor).get();
+      assertThat(outcome.succeeded()).as("%s: %s", actor, outcome.text()).isFalse();
+      assertThat(outcome.text()).as("%s", actor).containsPattern(REFUSAL);
+      if (!Allowed.READERS.includes(actor)) {
+        assertThat(outcome.text()).as("%s", actor).doesNotContain(SECRET);
+      }
+    }
+  }
+
+  /** Some refusals are retried until a timeout, so this begins with a short one. */
+  private static Outcome untilAnswered(Actor actor, Attempt attempt) throws Exception {
+    for (Duration patience = Duration.ofMillis(150); ; patience = patience.multipliedBy(3)) {
+      Outcome outcome = attempt.make(actor, patience);
+      if (outcome.succeeded()
+          || REFUSAL.matcher(outcome.text()).find()
+          || patience.compareTo(Duration.ofSeconds(10)) > 0) {
+        return outcome;
+      }
+    }
+  }
+
+  /** The admin takes part only where nobody else may succeed. */
+  private static void assertAdmits(Allowed allowed, Attempt attempt) throws Exception {
+    for (Actor actor : Actor.values()) {
+      if (allowed.includes(actor) && (actor == Actor.ADMIN) == (allowed == Allowed.ADMIN)) {
+        Outcome outcome = attempt.make(actor, PATIENT);
+        assertThat(outcome.succeeded()).as("%s: %s", actor, outcome.text()).isTrue();
+      }
+    }
+  }
+
+  // ---- the attacks that once worked
+
+  @Test
+  void monitoring_canNeitherOverwriteAConfigurationNorDeleteALock() throws Exception {
+    Quorate prometheus = clients.get(Actor.VIEWER);
+    String holder = "/billing/lock/" + owner.client().children("/billing/lock").names().get(0);
+
+    assertThatThrownBy(() -> prometheus.config("/billing/config", Codec.TEXT).set("overwritten"))
+        .isInstanceOf(NoAuthException.class);
+    assertThatThrownBy(() -> prometheus.client().delete(holder))
+        .isInstanceOf(NoAuthException.class);
+    assertThat(owner.client().exists(holder)).isPresent();
+    assertThat(held.isHeld()).isTrue();
+  }
+
+  @Test
+  void nobodyElse_canChangeARegisteredInstance() throws Exception {
+    assertRefusesOthers(
+        Allowed.OWNER,
+        use("/services/billing/one", (q, path, time) -> q.client().set(path, new byte[1])));
+  }
+
+  // ---- recipes
+
+  private interface Use {
+    void run(Quorate quorate, String path, Duration patience) throws Exception;
+  }
+
+  /**
+   * @param name of the method of {@link Quorate}
+   * @param uses the first one leaves the owner's znodes in place for the others to attack
+   */
+  private record Recipe(String name, List<Map.Entry<Allowed, Use>> uses) {}
+
+  @SafeVarargs
+  @SuppressWarnings("varargs") // List.of copies the array
+  private static Recipe recipe(String name, Map.Entry<Allowed, Use>... uses) {
+    return new Recipe(name, List.of(uses));
+  }
+
+  private static Map.Entry<Allowed, Use> write(Use use) {
+    return Map.entry(Allowed.OWNER, use);
+  }
+
+  private static Map.Entry<Allowed, Use> read(Use use) {
+    return Map.entry(Allowed.READERS, use);
+  }
+
+  private interface Wait {
+    void run() throws Exception;
+  }
+
+  /** Keeps a recipe open if it gets ready. */
+  private static void keep(AutoCloseable recipe, Wait ready) throws Exception {
+    try {
+      ready.run();
+    } catch (QuorateException e) {
+      recipe.close();
+      throw e;
+    }
+  }
+
+  private static void load(LocalCopy<?> copy, Duration patience) throws InterruptedException {
+    try (copy) {
+      copy.await(patience);
+    }
+  }
+
+  private static void publish(PersistentNode<?> node, Duration patience) throws Exception {
+    keep(node, () -> node.await(patience));
+  }
+
+  private static void createKey(Quorate quorate, String path, Duration patience) throws Exception {
+    quorate.atomicValue(path + "/key", Codec.TEXT, "").set(SECRET);
+  }
+
+  private static List<Recipe> recipes() {
+    return List.of(
+        recipe(
+            "lock",
+            write((q, path, time) -> q.lock(path + "/a/b").acquire(time)),
+            read((q, path, time) -> q.lock(path + "/a/b").holder()),
+            write((q, path, time) -> q.lock(path + "/a/b").recall())),
+        recipe(
+            "lockAll", write((q, path, time) -> q.lockAll(path + "/a", path + "/b").acquire(time))),
+        recipe(
+            "readWriteLock",
+            write((q, path, time) -> q.readWriteLock(path).readLock().acquire(time)),
+            write((q, path, time) -> q.readWriteLock(path + "/w").writeLock().acquire(time))),
+        recipe(
+            "semaphore",
+            write((q, path, time) -> q.semaphore(path, 2).acquire(time)),
+            read((q, path, time) -> q.semaphore(path, 2).available()),
+            write((q, path, time) -> q.semaphore(path, 2).setLimit(3))),
+        recipe("requests", read((q, path, time) -> q.requests("/billing/lock"))),
+        recipe(
+            "leader",
+            write(
+                (q, path, time) -> {
+                  LeaderLatch latch = q.leader(path, "one").start();
+                  keep(latch, () -> latch.await(time));
+                }),
+            read((q, path, time) -> q.leader(path, "two").participants())),
+        recipe(
+            "config",
+            write((q, path, time) -> q.config(path, Codec.TEXT).history(3).set("one")),
+            write((q, path, time) -> q.config(path, Codec.TEXT).history(3).set("two")),
+            read((q, path, time) -> load(q.config(path, Codec.TEXT).start(), time)),
+            read((q, path, time) -> q.config(path, Codec.TEXT).versions()),
+            write((q, path, time) -> q.config(path, Codec.TEXT).history(3).rollBackTo(0))),
+        recipe(
+            "configTree",
+            write((q, path, time) -> q.configTree(path).update(Map.of("a", SECRET))),
+            read((q, path, time) -> load(q.configTree(path).start(), time))),
+        recipe(
+            "treeCache",
+            write(AccessMatrixTest::createKey),
+            read((q, path, time) -> load(q.treeCache(path).start(), time))),
+        recipe(
+            "nearCache",
+            write(AccessMatrixTest::createKey),
+            read(
+                (q, path, time) -> {
+                  try (var cache = q.nearCache(path, Codec.TEXT).start()) {
+                    cache.get("key");
+                  }
+                })),
+        recipe(
+            "queue",
+            write((q, path, time) -> q.queue(path, Codec.TEXT).putAll(List.of(SECRET, SECRET))),
+            write((q, path, time) -> q.queue(path, Codec.TEXT).delay(Duration.ofHours(1)).put("")),
+            read((q, path, time) -> q.queue(path, Codec.TEXT).sizes()),
+            read((q, path, time) -> q.queue(path, Codec.TEXT).deadLetters())),
+        recipe(
+            "register",
+            write(
+                (q, path, time) ->
+                    publish(q.register("billing", Instance.at("host", 80)).start(), time))),
+        recipe("discover", read((q, path, time) -> load(q.discover("billing").start(), time))),
+        recipe("services", Map.entry(Allowed.IDENTIFIED, (q, path, time) -> q.services())),
+        recipe(
+            "persistentNode",
+            write(
+                (q, path, time) -> publish(q.persistentNode(path, Codec.TEXT, "").start(), time))),
+        recipe(
+            "group",
+            write(
+                (q, path, time) -> {
+                  var group = q.group(path, Codec.TEXT).join("one", SECRET).start();
+                  keep(group, () -> group.await(time));
+                }),
+            read((q, path, time) -> load(q.group(path, Codec.TEXT).start(), time))),
+        recipe(
+            "partitioner",
+            write(
+                (q, path, time) -> {
+                  SetPartitioner member = q.partitioner(path, "one", List.of("a")).start();
+                  keep(member, () -> member.await(time));
+                  Await.until("the item", () -> !member.owned().isEmpty());
+                })),
+        recipe(
+            "reaper",
+            write(
+                (q, path, time) -> {
+                  q.client().create(path, null);
+                  q.client().create(path + "/empty", null);
+                  q.client().create(path + "/empty/child", null);
+                  q.client().delete(path + "/empty/child");
+                }),
+            write(
+                (q, path, time) -> {
+                  CompletableFuture<String> reaped = new CompletableFuture<>();
+                  try (ParentReaper reaper = q.reaper(path).emptyFor(Duration.ofMillis(1))) {
+                    reaper.onReaped(reaped::complete).onProblem(reaped::completeExceptionally);
+                    reaper.start();
+                    reaped.get(time.toMillis(), TimeUnit.MILLISECONDS);
+                  }
+                })),
+        recipe(
+            "atomicLong",
+            write((q, path, time) -> q.atomicLong(path).incrementAndGet()),
+            read((q, path, time) -> q.atomicLong(path).get())),
+        recipe(
+            "atomicValue",
+            write((q, path, time) -> q.atomicValue(path, Codec.TEXT, "").set(SECRET)),
+            read((q, path, time) -> q.atomicValue(path, Codec.TEXT, "").get())),
+        recipe("ids", write((q, path, time) -> q.ids(path, 10).next())),
+        recipe(
+            "countDownLatch",
+            write((q, path, time) -> q.countDownLatch(path, 1).countDown()),
+            read((q, path, time) -> q.countDownLatch(path, 1).await(time))),
+        recipe(
+            "barrier",
+            write((q, path, time) -> q.barrier(path).set()),
+            write((q, path, time) -> q.barrier(path).remove())),
+        recipe("doubleBarrier", write((q, path, time) -> q.doubleBarrier(path, 1).enter(time))));
+  }
+
+  private Attempt use(String path, Use use) {
+    return (actor, patience) -> {
+      try {
+        use.run(clients.get(actor), path, patience);
+        return new Outcome(true, "");
+      } catch (QuorateException | ExecutionException | TimeoutException e) {
+        // Some recipes only say that they have no connection.
+        return new Outcome(false, e + " " + clients.get(actor).client().describeConnection());
+      }
+    };
+  }
+
+  @TestFactory
+  Stream<DynamicTest> everyRecipe() {
+    Set<String> local = Set.of("client", "close", "grants", "onGrantLost");
+    assertThat(recipes())
+        .extracting(Recipe::name)
+        .hasSameElementsAs(
+            Stream.of(Quorate.class.getDeclaredMethods())
+                .filter(each -> Modifier.isPublic(each.getModifiers()))
+                .filter(each -> !Modifier.isStatic(each.getModifiers()))
+                .map(Method::getName)
+                .filter(name -> !name.endsWith("Async") && !local.contains(name))
+                .toList());
+    return recipes().stream().map(recipe -> dynamicTest(recipe.name(), () -> check(recipe)));
+  }
+
+  private void check(Recipe recipe) throws Exception {
+    List<String> existing = tree();
+    for (Map.Entry<Allowed, Use> use : recipe.uses()) {
+      Attempt attempt = use("/billing/recipes/" + recipe.name(), use.getValue());
+      assertRefusesOthers(use.getKey(), attempt);
+      assertAdmits(use.getKey(), attempt);
+    }
+    for (String created : tree()) {
+      if (!existing.contains(created)) {
+        assertProtected(created);
+      }
+    }
+  }
+
+  /** Attacks a znode with the plain client, which ignores the rules of its recipe. */
+  private void assertProtected(String znode) throws Exception {
+    assertThat(owner.client().getAcl(znode).acl())
+        .as(znode)
+        .isEqualTo(owner.client().getAcl("/billing").acl());
+    for (Actor actor : EnumSet.of(Actor.READER, Actor.NEIGHBOUR, Actor.VIEWER)) {
+      QuorateClient client = clients.get(actor).client();
+      List<Future<?>> attacks =
+          List.of(
+              client.setAsync(znode, new byte[1]),
+              client.deleteAsync(znode),
+              client.createAsync(znode + "/child", null),
+              client.setAclAsync(znode, Acl.OPEN),
+              client.setExpiryAsync(znode, Duration.ofMillis(1)));
+      for (Future<?> attack : attacks) {
+        assertThatThrownBy(attack::get, "%s at %s", actor, znode)
+            .hasCauseInstanceOf(NoAuthException.class);
+      }
+    }
+  }
+
+  // ---- commands
+
+  /** The rows run in this order. A row with ! is not run for the allowed clients. */
+  private static final String COMMANDS =
+      """
+      ALL        status
+      ALL        top
+      IDENTIFIED whoami
+      IDENTIFIED sync
+      IDENTIFIED member list
+      OWNER      create -p /billing/cli/a data
+      OWNER      set /billing/cli/a new
+      READERS    get /billing/config
+      READERS    ls -R /billing
+      READERS    stat /billing/config
+      READERS    count /billing
+      READERS    get-acl /billing/config
+      READERS    export /billing/cli
+      READERS    watch -R /billing
+      READERS    shell
+      OWNER      set-acl /billing/cli/a x509:CN=billing:cdrwa
+      OWNER      import /billing/cli/imported $EXPORT
+      OWNER      rm -r /billing/cli
+      OWNER      lock /billing/job -- true
+      READERS    who /billing/lock
+      OWNER    ! recall /billing/lock
+      READERS    leader ls /billing/election
+      OWNER    ! leader depose /billing/election
+      OWNER      queue put /billing/mail data
+      READERS    queue stat /billing/mail
+      READERS    queue dead /billing/mail
+      OWNER      queue requeue /billing/mail $DEAD1
+      OWNER      queue discard /billing/mail $DEAD2
+      READERS    service ls billing
+      READERS    config get /billing/config
+      READERS    config history /billing/config
+      READERS    config diff /billing/config
+      OWNER      config set /billing/limit 1
+      OWNER      config set /billing/limit 2
+      OWNER      config rollback /billing/limit 0
+      IDENTIFIED quota ls /billing
+      ADMIN    ! quota set /billing --count-hard 1000000
+      ADMIN    ! quota rm /billing
+      ADMIN      tenant add guest --owner user:guest
+      ADMIN      tenant list
+      ADMIN      tenant show billing
+      ADMIN      tenant remove guest
+      ADMIN      member add 2@127.0.0.1:1:observer
+      ADMIN    ! member promote 2
+      ADMIN    ! member replace 2 3@127.0.0.1:2
+      ADMIN      member remove 2
+      ADMIN      backup $URL $BACKUP
+      ADMIN    ! diff $URL $BACKUP
+      """;
+
+  /** These commands use no running server. */
+  private static final List<String> LOCAL_COMMANDS =
+      List.of("check", "completion", "demo", "ensemble", "recover", "restore", "server", "user");
+
+  private static Stream<String> leaves(String prefix, CommandLine command) {
+    return command.getSubcommands().isEmpty()
+        ? Stream.of(prefix.strip())
+        : command.getSubcommands().entrySet().stream()
+            .flatMap(each -> leaves(prefix + " " + each.getKey(), each.getValue()));
+  }
+
+  @TestFactory
+  Stream<DynamicTest> everyCommand() throws Exception {
+    CliContext none =
+        new CliContext(System.out, System.err, System.in, "", "", "", "", false, new StopSignal());
+    assertThat(leaves("", Cli.parser(new QuorateCommand(none))))
+        .filteredOn(name -> !LOCAL_COMMANDS.contains(name))
+        .allSatisfy(name -> assertThat(COMMANDS).containsPattern("(?m)^.{11}" + name + "( |$)"));
+
+    WorkQueue<String> mail = owner.queue("/billing/mail", Codec.TEXT).maxAttempts(1);
+    for (String item : List.of("first", "second")) {
+      mail.put(SECRET + item);
+      Objects.requireNonNull(mail.poll(PATIENT)).retry("failed");
+    }
+    Path export = directory.resolve("export");
+    owner.client().create("/billing/exported", new byte[1]);
+    String[] exporting = arguments(Actor.OWNER, "export /billing/exported", PATIENT);
+    Files.writeString(export, CommandRun.of(server.connectString(), exporting).out());
+    return COMMANDS
+        .replace("$DEAD1", mail.deadLetters().get(0).id())
+        .replace("$DEAD2", mail.deadLetters().get(1).id())
+        .replace("$EXPORT", export.toString())
+        .replace("$BACKUP", directory.resolve("backup").toString())
+        .replace("$URL", "https://127.0.0.1:" + server.adminPort())
+        .lines()
+        .map(row -> dynamicTest(row, () -> checkCommand(row)));
+  }
+
+  private void checkCommand(String row) throws Exception {
+    Allowed allowed = Allowed.valueOf(row.split(" ", 2)[0]);
+    String line = row.substring(11);
+    if (line.startsWith("watch") || line.startsWith("top")) {
+      checkEndlessCommand(allowed, line);
+      return;
+    }
+    assertRefusesOthers(allowed, command(line));
+    if (row.charAt(9) != '!') {
+      assertAdmits(allowed, command(line));
+    }
+  }
+
+  private String[] arguments(Actor actor, String line, Duration patience) {
+    List<String> words = new ArrayList<>(List.of(line.split(" ")));
+    List<String> options =
+        new ArrayList<>(List.of("--tls", directory.resolve(actor.tls).toString()));
+    options.addAll(
+        List.of(line.startsWith("lock") ? "--wait" : "--timeout", patience.toMillis() + "ms"));
+    if (actor == Actor.VIEWER) {
+      options.addAll(List.of("--token-file", token().toString()));
+    }
+    words.addAll(words.contains("--") ? words.indexOf("--") : words.size(), options);
+    return words.toArray(String[]::new);
+  }
+
+  private Attempt command(String line) {
+    return (actor, patience) -> {
+      // Only an anonymous client has to wait for its refusal.
+      Duration timeout = actor == Actor.ANONYMOUS ? patience : PATIENT;
+      CommandRun run =
+          CommandRun.withInput(
+              "get /billing/config\n", server.connectString(), arguments(actor, line, timeout));
+      return new Outcome(run.exitCode() == ExitCodes.OK, run.out() + run.err());
+    };
+  }
+
+  /** Changes a znode until the allowed clients have printed something. */
+  private void checkEndlessCommand(Allowed allowed, String line) throws Exception {
+    String expected = line.startsWith("top") ? "leader" : SECRET;
+    Map<Actor, CommandRun> runs = new EnumMap<>(Actor.class);
+    for (Actor actor : Actor.values()) {
+      Duration timeout = allowed.includes(actor) ? PATIENT : Duration.ofSeconds(1);
+      runs.put(actor, CommandRun.begin(server.connectString(), arguments(actor, line, timeout)));
+    }
+    for (Actor actor : Actor.values()) {
+      Await.until(
+          () -> actor + " to print " + expected + ": " + runs.get(actor).err(),
+          () -> {
+            owner.client().setAsync("/billing/" + SECRET, null).join();
+            return !allowed.includes(actor) || runs.get(actor).out().contains(expected);
+          });
+    }
+    for (Actor actor : Actor.values()) {
+      assertThat(runs.get(actor).stop().out().contains(expected))
+          .as("%s", actor)
+          .isEqualTo(allowed.includes(actor));
+    }
+  }
+
+  // ---- the admin port and the console
+
+  private String exchange(Actor actor, int port, String request) throws IOException {
+    try (Socket socket =
+        TlsFiles.at(directory.resolve(actor.tls))
+            .load()
+            .get()
+            .context()
+            .getSocketFactory()
+            .createSocket("127.0.0.1", port)) {
+      socket.setSoTimeout((int) PATIENT.toMillis());
+      socket.getOutputStream().write(request.getBytes(UTF_8));
+      return new String(socket.getInputStream().readAllBytes(), UTF_8);
+    }
+  }
+
+  /**
+   * @param remote whether the console takes the client for one on another machine
+   * @param body empty for GET
+   */
+  private String http(Actor actor, boolean remote, String path, String body) throws IOException {
+    String token = "Authorization: Bearer " + Files.readString(token()).strip() + "\r\n";
+    return exchange(
+        actor,
+        server.adminPort(),
+        (body.isEmpty() ? "GET " : "POST ")
+            + path
+            + " HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
+            + (actor == Actor.VIEWER ? token : "")
+            + (remote ? "X-Forwarded-For: 10.0.0.7\r\n" : "")
+            + "Content-Length: %d\r\n\r\n%s".formatted(body.length(), body));
+  }
+
+  @TestFactory
+  Stream<DynamicTest> everyConsoleView() throws Exception {
+    long changed = owner.client().get("/billing/config").stat().mzxid();
+    // The query of each view, and a text that only the readers of /billing may see.
+    Map<String, List<String>> views = new TreeMap<>();
+    views.put("me", List.of("", ""));
+    views.put("overview", List.of("", ""));
+    views.put("sessions", List.of("", ""));
+    views.put("session", List.of("id=" + owner.client().sessionId(), SECRET));
+    views.put("watchers", List.of("path=/billing/config", "client-OWNER"));
+    views.put("contention", List.of("", SECRET));
+    views.put("recipes", List.of("", SECRET));
+    views.put("recipe", List.of("path=/billing/election", SECRET));
+    views.put("znode", List.of("path=/billing/config", SECRET));
+    views.put("children", List.of("path=/billing", SECRET));
+    views.put("search", List.of("path=/&q=s3c", SECRET));
+    views.put("largest", List.of("path=/", "\"/billing"));
+    views.put("changes", List.of("path=/billing/config", SECRET));
+    views.put("change", List.of("path=/billing/config&zxid=" + changed, SECRET));
+    List<String> edits = List.of("editing", "preview", "edit");
+    String api =
+        Files.readString(Path.of("../console/src/main/java/io/quorate/server/console/Api.java"));
+    assertThat(
+            Pattern.compile("(?:case |method\\.equals\\()\"(\\w+)\"")
+                .matcher(api)
+                .results()
+                .map(name -> name.group(1)))
+        .hasSameElementsAs(Stream.concat(views.keySet().stream(), edits.stream()).toList());
+    return Stream.concat(
+        views.entrySet().stream()
+            .map(
+                view ->
+                    dynamicTest(view.getKey(), () -> checkView(view.getKey(), view.getValue()))),
+        edits.stream().map(edit -> dynamicTest(edit, () -> checkEdit(edit))));
+  }
+
+  private void checkView(String name, List<String> row) throws IOException {
+    String path = "/console/api/" + name + "?" + row.get(0);
+    String confidential = row.get(1);
+    for (Actor actor : EnumSet.complementOf(EnumSet.of(Actor.ADMIN))) {
+      for (boolean remote : List.of(false, true)) {
+        String answer = http(actor, remote, path, "");
+        boolean signedIn = remote ? actor == Actor.VIEWER : actor != Actor.ANONYMOUS;
+        var assertion = assertThat(answer).as("%s, remote: %s", actor, remote);
+        if (!signedIn && !name.equals("me")) {
+          assertion.startsWith("HTTP/1.1 403").doesNotContain(SECRET);
+        } else if (confidential.isEmpty()) {
+          assertion.startsWith("HTTP/1.1 200").doesNotContain(SECRET);
+        } else if (Allowed.READERS.includes(actor)) {
+          assertion.contains(confidential);
+        } else {
+          assertion.doesNotContain(SECRET, confidential);
+        }
+      }
+    }
+  }
+
+  private void checkEdit(String name) throws IOException {
+    String edit = "{\"action\":\"SET\",\"path\":\"/billing/config\"}";
+    for (Actor actor : Actor.values()) {
+      String answer = http(actor, false, "/console/api/" + name, edit);
+      assertThat(answer.matches("(?s)HTTP/1.1 403.*the role (operator|viewer).*"))
+          .as("%s: %s", actor, answer)
+          .isEqualTo(actor != Actor.ADMIN);
+    }
+  }
+
+  @Test
+  void pagesForMonitoring_showNoZnodes() throws IOException {
+    for (String page : List.of("/live", "/ready", "/metrics", "/status")) {
+      assertThat(http(Actor.VIEWER, false, page, ""))
+          .startsWith("HTTP/1.1 200")
+          .doesNotContain(SECRET);
+    }
+  }
+
+  @Test
+  void adminCommandsOfZooKeeper_showZnodesOnlyToOperators() throws IOException {
+    List<String> showingZnodes = new ArrayList<>();
+    for (MatchResult link :
+        Pattern.compile("href=\"(.*?)\"")
+            .matcher(http(Actor.ADMIN, false, "/commands", ""))
+            .results()
+            .toList()) {
+      if (http(Actor.ADMIN, false, link.group(1), "").contains(SECRET)) {
+        showingZnodes.add(link.group(1));
+        for (Actor actor : EnumSet.complementOf(EnumSet.of(Actor.ADMIN))) {
+          assertThat(http(actor, false, link.group(1), ""))
+              .as("%s", actor)
+              .matches("(?s)HTTP/1.1 40[13].*");
+        }
+      }
+    }
+    assertThat(showingZnodes)
+        .containsExactlyInAnyOrder(
+            "/commands/dump", "/commands/watches", "/commands/watches_by_path");
+  }
+
+  // ---- four-letter words
+
+  @TestFactory
+  Stream<DynamicTest> everyFourLetterWord() {
+    return Stream.of(FourLetterWord.values())
+        .map(word -> dynamicTest(word.text(), () -> checkWord(word)));
+  }
+
+  private void checkWord(FourLetterWord word) throws Exception {
+    Allowed allowed =
+        switch (word) {
+          case RUOK, ISRO, CONF, CONS, DIRS, ENVI, GTMK, HASH, MNTR, SRVR, STAT, WCHS ->
+              Allowed.ALL;
+          case DUMP, WCHC, WCHP, CRST, SRST, STMK -> Allowed.ADMIN;
+        };
+    String request = word.text() + (word == FourLetterWord.STMK ? "\0".repeat(Long.BYTES) : "");
+    Attempt attempt =
+        (actor, patience) -> {
+          String answer = exchange(actor, server.clientPort(), request);
+          if (!Allowed.READERS.includes(actor)) {
+            assertThat(answer).as("%s", actor).doesNotContain(SECRET);
+          }
+          return new Outcome(!answer.isEmpty() && !answer.contains("is not executed"), answer);
+        };
+    assertRefusesOthers(allowed, attempt);
+    assertAdmits(allowed, attempt);
+  }
+}
