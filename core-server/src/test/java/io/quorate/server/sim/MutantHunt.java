@@ -198,8 +198,8 @@ record MutantHunt(Mutant mutant, Preset preset) {
           hunt(
               "multi-in-parts",
               STATE + "Operations.java",
-              "context.takeBack();",
-              "context.keep();",
+              "failure) {\n        context.takeBack();",
+              "failure) {\n        context.keep();",
               Preset.CALM),
           hunt(
               "purge-by-name",
@@ -336,7 +336,7 @@ record MutantHunt(Mutant mutant, Preset preset) {
           hunt(
               "names-forgotten",
               STATE + "StateMachine.java",
-              "new Caller(write.sessionId(), write.identities())",
+              "new Caller(write.sessionId(), identities)",
               "new Caller(write.sessionId(), List.of())",
               Preset.CALM),
           hunt(

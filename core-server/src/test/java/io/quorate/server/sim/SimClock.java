@@ -7,7 +7,7 @@ import io.quorate.server.base.NodeClock;
  * ahead. The wall clock runs at the true rate with an error that may jump either way.
  */
 final class SimClock implements NodeClock {
-  private static final long WALL_ORIGIN_MILLIS = 1_700_000_000_000L;
+  static final long WALL_ORIGIN_MILLIS = 1_700_000_000_000L;
   private static final long MILLION = 1_000_000L;
   private static final long NANOS_PER_MILLI = 1_000_000L;
 

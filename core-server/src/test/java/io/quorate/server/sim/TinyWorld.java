@@ -353,7 +353,8 @@ final class TinyWorld {
     List<Effect> found;
     try {
       long now = clocksNanos[server.id()];
-      found = server.replica().step(input, now, now / SimConfig.MILLI);
+      found =
+          server.replica().step(input, now, SimClock.WALL_ORIGIN_MILLIS + now / SimConfig.MILLI);
     } catch (RuntimeException e) {
       throw new Violation("R34 AssertionsHold", server.id(), e.toString(), e);
     }
