@@ -1,7 +1,6 @@
 package io.quorate.server.replication;
 
 import io.quorate.server.base.Invariant;
-import java.time.Instant;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -128,8 +127,8 @@ final class Unfounded implements Role {
     long epoch = EpochClock.epochAt(wallMillis);
     return epoch > 0 && epoch <= EpochClock.FIRST_EPOCH_MAX
         ? null
-        : "founds no ensemble, because the first fencing token comes from the clock: expected a time from 2020 to 2087, found %s. Set the clock"
-            .formatted(Instant.ofEpochMilli(wallMillis));
+        : "founds no ensemble, because the first fencing token comes from the clock: expected a time from 2020 to 2087, found %d s since 1970. Set the clock"
+            .formatted(wallMillis / 1_000);
   }
 
   private boolean isClockRight() {
