@@ -32,6 +32,9 @@ final class WritePath {
   /** After a larger write that finds no memory, its connection waits for the refusal. */
   private static final int SMALL_BYTES_MAX = 4 << 10;
 
+  /** Below this number in flight, the work of a single operation is not worth a lookup. */
+  private static final int FEW_REQUESTS = 8;
+
   private final ServerState server;
   private final Resources resources;
   private final Proposals proposals;
@@ -90,7 +93,7 @@ final class WritePath {
             ? PendingRequest.local(request, connection.identities())
             : PendingRequest.proposed(request, payloadOf(connection, request, crowded, shortage));
     boolean holdsMuch = crowded != null && connection.arrivedBytes() > SMALL_BYTES_MAX;
-    pending.setWork(holdsMuch ? Resources.WORK_IN_FLIGHT_MAX : WriteCost.workAtWorst(request.op()));
+    pending.setWork(holdsMuch ? Resources.WORK_IN_FLIGHT_MAX : workOf(connection, request.op()));
     if (connection.isReadOnly() || (shortage != null && shortage.logsNothing())) {
       // The refusal cannot be logged either, and the following reads must not wait for it.
       OpResult.Failure failure =
@@ -100,6 +103,13 @@ final class WritePath {
       pending.setAnswer(new ServerMessage.Response(request.xid(), Zxid.NONE, failure));
     }
     propose(connection, pending, request);
+  }
+
+  private long workOf(ClientState connection, WriteOp op) {
+    long work = WriteCost.workAtWorst(op);
+    return work == 0 && connection.requestCount() >= FEW_REQUESTS && server.serves()
+        ? WriteCost.workNow(server.state(), op, connection.identities())
+        : work;
   }
 
   /** Whether the write was applied before, through another connection. */

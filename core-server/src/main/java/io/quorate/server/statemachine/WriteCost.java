@@ -1,5 +1,7 @@
 package io.quorate.server.statemachine;
 
+import io.quorate.server.tree.PackedAcl;
+import io.quorate.server.tree.FoundZnode;
 import io.quorate.data.DataLimits;
 import io.quorate.data.Identity;
 import io.quorate.data.WriteOp;
@@ -69,6 +71,16 @@ public final class WriteCost {
       case SET_ACL, SET_EXPIRY, READ -> DataLimits.DATA_BYTES_MAX;
       case CREATE, DELETE, SET_DATA, CHECK_VERSION, CHECK_CZXID, MULTI -> 0;
     };
+  }
+
+  /** Estimates the work of a single operation with the access control lists of the present tree. */
+  public static long workNow(StateMachine state, WriteOp op, List<Identity> identities) {
+    String path = op.path();
+    boolean checksParent = op instanceof WriteOp.Create || op instanceof WriteOp.Delete;
+    FoundZnode checked =
+        state.tree.at(checksParent ? path.substring(0, Math.max(Math.min(1, path.length()), path.lastIndexOf('/'))) : path);
+    long work = checked != null && checked.acl() instanceof PackedAcl acl ? ofAcl(acl.bytes()) : 0;
+    return work + (namesCreator(op) ? (long) ACL_WORK_PER_ENTRY * identities.size() : 0);
   }
 
   /** Whether a write may add much more than its size to the state. It needs a {@link #ceiling}. */

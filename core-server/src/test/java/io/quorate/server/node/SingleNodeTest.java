@@ -2,6 +2,7 @@ package io.quorate.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.data.Identity;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.ErrorCode;
@@ -385,6 +386,31 @@ class SingleNodeTest {
     assertThat(client.result(first)).isInstanceOf(OpResult.Created.class);
     assertThat(client.failure(second)).isEqualTo(ErrorCode.OVERLOADED);
     assertThat(client.result(third)).isInstanceOf(OpResult.Created.class);
+  }
+
+  @Test
+  void expensiveWritesInFlight_letTheWriteOfAnotherClientPass() {
+    startWith("client.writes.in.flight.max", 1_024);
+    TestClient greedy = open();
+    TestClient other = open();
+    List<Acl> large = new ArrayList<>(Acl.OPEN);
+    large.add(new Acl(Acl.READ, new Identity(Identity.USER, "u".repeat(60_000))));
+    greedy.write(new WriteOp.Create("/a", null, CreateMode.PERSISTENT, large, 0, 0));
+    ensemble.settle();
+
+    ensemble.server(1).holdDisk(true);
+    long last = 0;
+    for (int i = 0; i < 400; i++) {
+      last = greedy.write(TestClient.set("/a", "x"));
+    }
+    ensemble.settle();
+    long small = other.write(TestClient.create("/b", "x"));
+    ensemble.settle();
+    ensemble.server(1).holdDisk(false);
+    ensemble.settle();
+
+    assertThat(greedy.result(last)).isInstanceOf(OpResult.DataSet.class);
+    assertThat(greedy.response(last).zxid() - other.response(small).zxid()).isGreaterThan(200);
   }
 
   @Test
