@@ -1,11 +1,11 @@
 package io.quorate.server.statemachine;
 
-import io.quorate.server.tree.PackedAcl;
-import io.quorate.server.tree.FoundZnode;
 import io.quorate.data.DataLimits;
 import io.quorate.data.Identity;
 import io.quorate.data.WriteOp;
 import io.quorate.server.access.AclRules;
+import io.quorate.server.tree.FoundZnode;
+import io.quorate.server.tree.PackedAcl;
 import java.util.List;
 
 /**
@@ -78,7 +78,10 @@ public final class WriteCost {
     String path = op.path();
     boolean checksParent = op instanceof WriteOp.Create || op instanceof WriteOp.Delete;
     FoundZnode checked =
-        state.tree.at(checksParent ? path.substring(0, Math.max(Math.min(1, path.length()), path.lastIndexOf('/'))) : path);
+        state.tree.at(
+            checksParent
+                ? path.substring(0, Math.max(Math.min(1, path.length()), path.lastIndexOf('/')))
+                : path);
     long work = checked != null && checked.acl() instanceof PackedAcl acl ? ofAcl(acl.bytes()) : 0;
     return work + (namesCreator(op) ? (long) ACL_WORK_PER_ENTRY * identities.size() : 0);
   }

@@ -1,19 +1,24 @@
 package io.quorate.server.adversary;
 
 import io.quorate.client.Consistency;
+import io.quorate.client.NoNodeException;
+import io.quorate.client.NotEmptyException;
 import io.quorate.client.QuorateClient;
 import io.quorate.server.cli.ServerProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -118,7 +123,7 @@ public final class AdversaryMain implements Callable<Integer> {
           present = "the cleanup after " + attack;
           for (String root : List.of(Arena.QUOTA_ROOT, Arena.ROOT)) {
             if (janitor.exists(root, Consistency.LINEARIZABLE).isPresent()) {
-              servers.command("rm", "-r", root);
+              deleteSubtree(janitor, root);
             }
           }
         } catch (AssertionError | RuntimeException e) { // thread top: the report names the cause
@@ -130,6 +135,34 @@ public final class AdversaryMain implements Callable<Integer> {
             Duration.ofNanos(System.nanoTime() - startNanos).toSeconds(), longest, attack);
         if (!servers.members().stream().allMatch(servers::isAlive)) {
           return;
+        }
+      }
+    }
+  }
+
+  /** Deletes in small batches, because the paths may be long. A sweep may delete znodes too. */
+  private static void deleteSubtree(QuorateClient client, String root) throws InterruptedException {
+    Deque<String> parents = new ArrayDeque<>(List.of(root));
+    while (!parents.isEmpty()) {
+      String parent = parents.element();
+      List<String> batch;
+      try {
+        batch =
+            client.childrenPage(parent, "", 100).names().stream()
+                .map(name -> parent + "/" + name)
+                .toList();
+      } catch (NoNodeException e) {
+        batch = List.of();
+      }
+      batch = batch.isEmpty() ? List.of(parents.pop()) : batch;
+      List<CompletableFuture<Void>> deletions = batch.stream().map(client::deleteAsync).toList();
+      for (int i = 0; i < batch.size(); i++) {
+        try {
+          client.join(deletions.get(i));
+        } catch (NotEmptyException e) {
+          parents.push(batch.get(i));
+        } catch (NoNodeException e) {
+          // It is gone already.
         }
       }
     }
