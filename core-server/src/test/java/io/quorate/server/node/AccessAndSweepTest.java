@@ -147,8 +147,12 @@ class AccessAndSweepTest {
     TestClient other = TestClient.open(guarded, guarded.leader());
     auth(root, "digest", "root:pw");
     guarded.settle();
+    guarded.leader().holdDisk(true);
     root.write(new WriteOp.SetAcl("/zookeeper/config", Acl.OPEN, WriteOp.ANY_VERSION));
+    guarded.settle();
     long unchecked = other.write(TestClient.set("/zookeeper/config", "x"));
+    guarded.settle();
+    guarded.leader().holdDisk(false);
     guarded.settle();
     assertThat(other.failure(unchecked)).isEqualTo(ErrorCode.BAD_VERSION);
   }
