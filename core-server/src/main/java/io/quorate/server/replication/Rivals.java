@@ -69,9 +69,43 @@ final class Rivals {
     return ClusterId.isOlder(rival.clusterId(), node.hardState.current().clusterId());
   }
 
+  /**
+   * Whether the call was meant for another machine with the same id. A name can resolve to an
+   * address that has been given away, and an operator can add a server at a wrong address.
+   */
+  private boolean isWrongNumber(int peer, Membership rival) {
+    Membership own = node.committed();
+    Member called = rival.member(node.id());
+    Member self = own.member(node.id());
+    if (self == null || own.members().size() == 1) {
+      return false;
+    }
+    if (called != null && areDifferentNames(called.host(), self.host())) {
+      return true;
+    }
+    Member caller = rival.member(peer);
+    Member namesake = own.member(peer);
+    return !rival.isVoter(node.id())
+        && caller != null
+        && namesake != null
+        && !namesake.equals(namesake.withAddressOf(caller));
+  }
+
+  /** A name and an IP address may stand for the same machine. */
+  private static boolean areDifferentNames(String host, String other) {
+    return isName(host) && isName(other) && !host.equalsIgnoreCase(other);
+  }
+
+  private static boolean isName(String host) {
+    return !host.contains(":") && host.chars().anyMatch(Character::isLetter);
+  }
+
   private void dissolve(int peer, Message.Hello rival) {
     if (node.role().leaderId() == Member.NOBODY) {
       return; // this may be one misplaced disk, which must not stop its ensemble when it returns
+    }
+    if (isWrongNumber(peer, rival.membership())) {
+      return;
     }
     node.notice(
         "server %d shows that this server belongs to the ensemble %x with the members %s"
