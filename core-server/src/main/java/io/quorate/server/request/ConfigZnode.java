@@ -20,6 +20,7 @@ import io.quorate.server.replication.Input;
 import io.quorate.server.replication.Member;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.session.Refusal;
+import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.status.ServerState;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -265,7 +266,7 @@ public final class ConfigZnode {
     }
     boolean enabled = !connection.client().speaksZooKeeper() || config.zooKeeper().allowsReconfig();
     ServerList list = enabled ? listIn(op) : null;
-    if (list == null || (!config.authenticatesPeers() && !list.isLocal())) {
+    if (list == null || (!config.authenticatesPeers() && !list.isLocal()) || isTooNew(list)) {
       throw new Refusal(ErrorCode.BAD_ARGUMENTS, 0, 0);
     }
     long version = list().version();
@@ -273,6 +274,14 @@ public final class ConfigZnode {
     requireQuorum(membershipOf(list.peers()));
     return new WriteOp.SetData(
         ServerList.PATH, (header() + list).getBytes(UTF_8), znode().stat().version());
+  }
+
+  /** Whether the list adds an id that a member of an earlier release could not read. */
+  private boolean isTooNew(ServerList list) {
+    return server.state().version() < StateMachine.SECOND_VERSION
+        && list.servers().stream()
+            .map(ServerLine::id)
+            .anyMatch(id -> !Member.fitsOneByte(id) && server.membership().member(id) == null);
   }
 
   /**

@@ -247,4 +247,25 @@ class TenantRulesTest {
     assertThat(write(open("ann"), new WriteOp.SetAcl("/n1", OF_ANN, -1)))
         .isEqualTo(ErrorCode.OVERLOADED);
   }
+
+  @ParameterizedTest
+  @ValueSource(ints = {StateMachine.FIRST_VERSION, StateMachine.VERSION})
+  void idThatAnEarlierReleaseCannotRead_isRefusedUntilTheUpgradeIsDone(int oldestVersion) {
+    start(3);
+    TestServer oldest = ensemble.server(3);
+    oldest.crash();
+    oldest.stateMachineVersionMax = oldestVersion;
+    oldest.restart();
+    String members =
+        """
+        server.1=127.0.0.1:1
+        server.2=127.0.0.1:2
+        server.3=127.0.0.1:3
+        server.1003=127.0.0.1:1003:observer
+        version=0\
+        """;
+
+    assertThat(write(open("admin"), TestClient.set("/zookeeper/config", members)))
+        .isEqualTo(oldestVersion == StateMachine.VERSION ? null : ErrorCode.BAD_ARGUMENTS);
+  }
 }

@@ -256,7 +256,8 @@ final class MemberCommand {
     } catch (BadArgumentsException e) {
       throw new CommandFailure(
           ExitCodes.FAILED,
-          "members on other machines need peer.secret or peer.tls on all servers");
+          "members on other machines need peer.secret or peer.tls on all servers, and the id 0"
+              + " and ids above 255 need a finished upgrade");
     }
   }
 
