@@ -77,8 +77,8 @@ final class SignedTokens {
     for (Map<String, Object> entry : entries) {
       try {
         valid.add(JWK.parse(entry));
-      } catch (ParseException e) {
-        // The status shows that the file is invalid.
+      } catch (ParseException | RuntimeException e) {
+        // The library throws both for a damaged key. The status shows that the file is invalid.
       }
     }
     return valid;

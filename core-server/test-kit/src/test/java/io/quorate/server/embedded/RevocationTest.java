@@ -51,6 +51,10 @@ import org.junit.jupiter.params.provider.EnumSource;
  * PeerTlsTest} cover SASL and the peer port.
  */
 class RevocationTest extends SecurityFixture {
+  /** The library throws an unchecked exception for it. */
+  private static final String KEY_THAT_BREAKS_THE_PARSER =
+      "{\"kty\":\"RSA\",\"n\":\"AQAB\",\"e\":\"AQAB\",\"oth\":[{}]}";
+
   private static final Duration SHORT = Duration.ofSeconds(3);
   private static final Duration LONG = Duration.ofHours(1);
 
@@ -228,7 +232,7 @@ class RevocationTest extends SecurityFixture {
       write(
           directory.resolve("jwks"),
           damaged
-              ? keySet("{\"kty\":\"EC\"}", keptKey.toPublicJWK())
+              ? keySet("{\"kty\":\"EC\"}", KEY_THAT_BREAKS_THE_PARSER, keptKey.toPublicJWK())
               : keySet(keptKey.toPublicJWK()));
       write(
           directory.resolve("trust"),
