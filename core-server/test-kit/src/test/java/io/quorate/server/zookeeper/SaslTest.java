@@ -161,7 +161,8 @@ class SaslTest {
       delimiter = '|',
       value = {
         "Server { Any required user_ann=\"pl4nted-a\" user_bob=\"changed\"; };   | false",
-        "Server { Any user_ann=\"pl4nted-a\" /* user_bob=\"pl4nted-b\" */ };     | true"
+        "Server { Any user_ann=\"pl4nted-a\" /* user_bob=\"pl4nted-b\" */ };     | true",
+        "'Server { Any required user_ann=\"pl4nted-a\"\n# user_bob=\"pl4nted-b\"\n; };' | true"
       })
   void revokedUser_losesItsConnection_alsoIfTheFileIsBroken(String text, boolean broken)
       throws Exception {

@@ -128,6 +128,7 @@ final class Jaas {
       StreamTokenizer tokens =
           new StreamTokenizer(new StringReader(new String(Reloadable.read(file), UTF_8)));
       "$_-*".chars().forEach(character -> tokens.wordChars(character, character));
+      tokens.commentChar('#'); // a syntax error in JAAS, but it is meant to remove the line
       tokens.slashSlashComments(true);
       tokens.slashStarComments(true);
       while (tokens.nextToken() != StreamTokenizer.TT_EOF) {
