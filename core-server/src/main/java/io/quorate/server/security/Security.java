@@ -38,7 +38,7 @@ public final class Security implements AutoCloseable {
   private static final Duration WARNING_INTERVAL = Duration.ofDays(1);
 
   private static final String PEER_HAZARD =
-      "the peer port trusts %s, the authority of the clients, so a client could join the ensemble"
+      "the peer port trusts %s could join the ensemble"
           + " and no new link is accepted. Set the same peer.secret.file on each server, or give"
           + " the servers their own authority in peer.tls.trust (in a zoo.cfg:"
           + " quorate.peer.secret.file or ssl.quorum.trustStore.location)";
@@ -130,22 +130,25 @@ public final class Security implements AutoCloseable {
         : certificates.computeIfAbsent(files, TlsFiles::loadForServer);
   }
 
-  /** Returns why the certificate of a client would pass for that of a server; empty if not. */
+  /** Returns why the certificate of an outsider would pass for that of a server; empty if not. */
   private String peerHazard() {
     TlsConfig tls = config.tls();
     Reloadable<Certificates> clients = certificates.get(tls.files());
     Reloadable<Certificates> peers = certificates.get(tls.peerFiles());
-    if (config.ensemble().hasSecret()
-        || tls.peerMode() == Need.OFF
-        || tls.trust() == null
-        || clients == null
-        || peers == null) {
+    if (config.ensemble().hasSecret() || tls.peerMode() == Need.OFF || peers == null) {
+      return "";
+    }
+    if (tls.peerFiles().trust() == null) {
+      return PEER_HAZARD.formatted("every public authority, so a stranger");
+    }
+    if (tls.trust() == null || clients == null) {
       return "";
     }
     return peers
         .get()
         .acceptedAuthorityOf(clients.get())
-        .map(authority -> PEER_HAZARD.formatted(authority.getSubjectX500Principal().getName()))
+        .map(authority -> authority.getSubjectX500Principal().getName())
+        .map(name -> PEER_HAZARD.formatted(name + ", the authority of the clients, so a client"))
         .orElse("");
   }
 

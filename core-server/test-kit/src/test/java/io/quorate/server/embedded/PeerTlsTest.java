@@ -131,6 +131,25 @@ class PeerTlsTest extends SecurityFixture {
     }
   }
 
+  /** An unknown server needs no particular host, and its greeting can stop the ensemble. */
+  @Test
+  void peerPortThatWouldAdmitEveryPublicCertificate_preventsTheStart() throws Exception {
+    Path own = authority.issue(files(1), "CN=server", HOST);
+    ServerConfig local = ServerConfig.of("tls.certificate", own.resolve("tls-combined.pem"));
+    ServerConfig reachable = local.with("peer.bind", "0.0.0.0").requireConsistent();
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> new Security(reachable).close())
+        .withMessageContainingAll("every public authority", "peer.secret.file", "peer.tls.trust");
+    for (ServerConfig safe :
+        List.of(
+            local,
+            reachable.with("peer.secret", SECRET),
+            reachable.with("peer.tls.trust", own.resolve("ca.crt")))) {
+      new Security(safe).close();
+    }
+  }
+
   @Test
   void clientsAuthorityThatIsAddedToThePeersLater_admitsNobody() throws Exception {
     CertificateAuthority servers = new CertificateAuthority("CN=Servers");
