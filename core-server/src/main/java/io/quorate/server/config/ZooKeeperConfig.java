@@ -19,8 +19,9 @@ public record ZooKeeperConfig(
             name = "zookeeper.commands.path",
             doc =
                 "Path at which the admin port serves the commands of ZooKeeper's AdminServer, such"
-                    + " as /commands. They need the same role as the four-letter words, but"
-                    + " zookeeper.words does not limit them.")
+                    + " as /commands. They need the same role as the four-letter words. With"
+                    + " auth.required, insecure opens those that show paths only if they are in"
+                    + " zookeeper.words.")
         @Nullable String commandsPath,
     @Setting(
             name = "zookeeper.metrics.bind",

@@ -9,6 +9,7 @@ import io.quorate.server.admin.MonitorPage;
 import io.quorate.server.admin.Page;
 import io.quorate.server.admin.ResponseInParts;
 import io.quorate.server.config.FourLetterWord;
+import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UserRole;
 import io.quorate.server.request.ServerView;
 import io.quorate.server.transport.client.ClientPort;
@@ -142,7 +143,15 @@ public final class HttpMonitors implements Monitors {
 
     @Override
     public boolean admits(List<Identity> client) {
-      return info.config().grants(role(), client);
+      ServerConfig config = info.config();
+      // The commands are on by default in a zoo.cfg, and must not undo auth.required.
+      boolean hidesPaths =
+          role() == UserRole.OPERATOR
+              && config.auth().required()
+              && !config.zooKeeper().words().contains(word);
+      return hidesPaths
+          ? config.auth().roleOf(client).includes(role())
+          : config.grants(role(), client);
     }
 
     @Override

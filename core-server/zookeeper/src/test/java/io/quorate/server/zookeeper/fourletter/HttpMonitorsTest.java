@@ -43,6 +43,30 @@ class HttpMonitorsTest {
     assertThat(page(command, true).acceptsPlainText()).isFalse();
   }
 
+  /** A zoo.cfg is always insecure, and opens the commands on all addresses by default. */
+  @ParameterizedTest
+  @EnumSource(AdminCommand.class)
+  void serverThatRequiresIdentities_showsPathsToStrangersOnlyIfTheWordIsListed(
+      AdminCommand command) {
+    List<Identity> operator = List.of(REMOTE, new Identity(Identity.USER, "ops"));
+    boolean showsPaths = Set.of("dump", "watches", "watches_by_path").contains(command.text());
+
+    assertThat(insecurePage(command, "srvr").admits(List.of(REMOTE))).isEqualTo(!showsPaths);
+    assertThat(insecurePage(command, "srvr").admits(operator)).isTrue();
+    assertThat(insecurePage(command, command.word.text()).admits(List.of(REMOTE))).isTrue();
+  }
+
+  private static MonitorPage insecurePage(AdminCommand command, String words) {
+    Object[] settings = {
+      "zookeeper.commands.path", "/commands",
+      "zookeeper.words", words,
+      "insecure", "yes",
+      "auth.required", "on",
+      "auth.operators", "user:ops"
+    };
+    return monitors(settings).atAdminPort("/commands/" + command.text());
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void metrics_needAViewerAndTls_unlessTheServerIsInsecure(boolean insecure) {
