@@ -175,9 +175,14 @@ public record ServerConfig(
 
   private boolean canVerify(Identity identity) {
     return switch (identity.scheme()) {
-      case Identity.USER -> auth.usersFile() != null || auth.jwtKeys() != null;
+      // Only the identity of a signed token has a colon.
+      case Identity.USER ->
+          (identity.id().contains(":") ? auth.jwtKeys() : auth.usersFile()) != null;
       case Identity.SASL -> zooKeeper.jaas() != null;
-      default -> tls.clientMode() != Need.OFF || tls.clientPort() >= 0;
+      default ->
+          (tls.clientMode() != Need.OFF || tls.clientPort() >= 0)
+              && tls.trust() != null
+              && tls.clientCertificates() != Need.OFF;
     };
   }
 }

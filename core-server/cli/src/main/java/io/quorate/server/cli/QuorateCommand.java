@@ -2,11 +2,15 @@ package io.quorate.server.cli;
 
 import io.quorate.Quorate;
 import io.quorate.client.Consistency;
+import io.quorate.client.NoAuthException;
+import io.quorate.client.NoNodeException;
+import io.quorate.client.QuorateClient;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchListener;
 import io.quorate.client.WatchScope;
 import io.quorate.client.ZnodeAcl;
 import io.quorate.data.WriteOp;
+import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.LockHolder;
@@ -172,8 +176,31 @@ final class QuorateCommand {
                   "Expected version of the list (aversion). The exit code is 1 if it differs.")
           @Nullable Integer expected)
       throws InterruptedException {
-    ZnodeStat changed = client.connect().setAcl(path, AclText.parse(acl), version(expected));
+    QuorateClient connected = client.connect();
+    ZnodeStat changed = connected.setAcl(path, AclText.parse(acl), version(expected));
     print("aversion = " + changed.aversion());
+    if (losesItsList(connected, path)) {
+      context
+          .err()
+          .println(
+              ("warning: %s is a container. It is deleted after its last child, and a new one gets"
+                      + " the list of its parent. Keep it with: quorate create %s")
+                  .formatted(path, ZnodePath.child(path, ".kept")));
+    }
+  }
+
+  /** Whether a znode is a container whose successor may inherit another list. */
+  private static boolean losesItsList(QuorateClient client, String path)
+      throws InterruptedException {
+    boolean isContainer = false;
+    try {
+      isContainer = client.getLifetime(path).container();
+      return isContainer
+          && (path.equals(ZnodePath.ROOT) // of a namespace
+              || !client.getAcl(path).acl().equals(client.getAcl(ZnodePath.parent(path)).acl()));
+    } catch (NoAuthException | NoNodeException e) {
+      return isContainer;
+    }
   }
 
   @Command(name = "stat", description = "Prints the stat of a znode, one field per line.")

@@ -11,11 +11,13 @@ import io.quorate.client.NoAuthException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuotaExceededException;
 import io.quorate.data.Acl;
+import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.InvalidValueException;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.discovery.Instance;
+import io.quorate.server.config.ServerConfig;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.security.Users;
 import java.io.IOException;
@@ -34,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Everything that a tenant creates is as protected as its subtree, below a closed root. */
@@ -309,5 +312,37 @@ class TenantTest {
                     .start()
                     .close())
         .hasStackTraceContaining("nobody could create a znode");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "user:ann, auth.users.file, users, true",
+    "user:ann, auth.jwt.keys, keys, false",
+    "user:jwt:ann, auth.users.file, users, false",
+    "user:jwt:ann, auth.jwt.keys, keys, true",
+    "x509:CN=ops, client.tls.auth, optional, false",
+    "x509:CN=ops, tls.trust, ca.crt, true"
+  })
+  void admin_countsOnlyWithTheSourceOfItsIdentity(
+      String identity, String setting, String value, boolean counts) {
+    ServerConfig config =
+        ServerConfig.of("tls.certificate", "tls.crt", "auth.admins", identity, setting, value);
+
+    assertThat(config.hasAdmin()).isEqualTo(counts);
+  }
+
+  /** Recipes create their parents as containers, and an upgrade tells admins to protect them. */
+  @Test
+  void setAcl_warnsIfTheListEndsWithAContainer() throws InterruptedException {
+    admin.create("/old", null, CreateMode.CONTAINER);
+    admin.create("/old/locks", null, CreateMode.CONTAINER);
+    admin.create("/old/locks/plain", null);
+
+    assertThat(run("admin", "set-acl /old user:ann:cdrwa").err())
+        .contains("warning: /old is a container", "quorate create /old/.kept");
+    assertThat(run("admin", "set-acl /old/locks user:ann:cdrwa").err()).isEmpty();
+    assertThat(run("admin", "set-acl /old/locks/plain user:bob:cdrwa").err()).isEmpty();
+    // A client that gives its permissions away cannot look at the znode afterwards.
+    assertThat(run("ann", "set-acl /old/locks user:bob:cdrwa").exitCode()).isZero();
   }
 }
