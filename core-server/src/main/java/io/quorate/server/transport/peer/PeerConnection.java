@@ -32,7 +32,8 @@ final class PeerConnection extends ByteToMessageDecoder {
   /** Hears what happens to a connection. */
   interface Owner {
     /**
-     * The other side has sent a message of the handshake, so its id is known.
+     * The other side has sent a message of the handshake, so its id is known. Called for each
+     * message, because the membership can change between them.
      *
      * @throws LinkRefusedException if its certificate does not fit this id
      */
@@ -57,6 +58,9 @@ final class PeerConnection extends ByteToMessageDecoder {
   private boolean begun;
   private boolean preambleSeen;
   private boolean ended;
+
+  /** Whether the handshake is complete and the owner has accepted its last message. */
+  private boolean authenticated;
 
   /** Whether a complete frame has arrived since the last beat. */
   private boolean heard;
@@ -87,7 +91,7 @@ final class PeerConnection extends ByteToMessageDecoder {
   }
 
   boolean isAuthenticated() {
-    return handshake.isAuthenticated();
+    return authenticated;
   }
 
   /** See {@link PeerHandshake#peer}. */
@@ -198,7 +202,7 @@ final class PeerConnection extends ByteToMessageDecoder {
       }
     } catch (LinkRefusedException e) {
       // A peer in its handshake is told why, unless it has refused itself.
-      boolean tell = preambleSeen && !isAuthenticated() && e.why() != LinkRefusal.BY_PEER;
+      boolean tell = preambleSeen && !handshake.isAuthenticated() && e.why() != LinkRefusal.BY_PEER;
       end(e.why(), String.valueOf(e.getMessage()), tell);
     }
   }
@@ -211,9 +215,8 @@ final class PeerConnection extends ByteToMessageDecoder {
       return;
     }
     byte[] answer = handshake.received(body);
-    if (!isAuthenticated()) {
-      owner.identified(this);
-    }
+    owner.identified(this);
+    authenticated = handshake.isAuthenticated();
     if (answer != null) {
       send(answer);
       flush();

@@ -26,9 +26,14 @@ class PeerConnectionTest implements PeerConnection.Owner {
   private final List<LinkRefusal> ends = new ArrayList<>();
   private final EmbeddedChannel channel = new EmbeddedChannel();
   private int authenticated;
+  private boolean certificateFits = true;
 
   @Override
-  public void identified(PeerConnection connection) {}
+  public void identified(PeerConnection connection) {
+    if (!certificateFits) {
+      throw new LinkRefusedException(LinkRefusal.TLS, "another host");
+    }
+  }
 
   @Override
   public void authenticated(PeerConnection connection) {
@@ -106,6 +111,28 @@ class PeerConnectionTest implements PeerConnection.Owner {
     int length = PeerFrames.BODY_BYTES_BEFORE_AUTHENTICATION_MAX + 1;
     hear(Arrays.copyOf(RawPeer.frames(new byte[length]), PeerFrames.HEADER_BYTES));
     assertThat(ends).containsExactly(LinkRefusal.FRAME_SIZE);
+  }
+
+  /** A link dials again only if its attempt has ended without authentication. */
+  @Test
+  void diallerThatRefusesTheLastMessage_isNotAuthenticated() {
+    PeerHandshake handshake = RawPeer.dialler(2, 1, TestPeer.SECRET, 5);
+    PeerHandshake acceptor =
+        PeerHandshake.acceptor(1, TestPeer.SECRET, new byte[PeerHandshake.NONCE_BYTES], id -> true);
+    PeerHandshake twin = RawPeer.dialler(2, 1, TestPeer.SECRET, 5);
+    byte[] challenge = acceptor.received(twin.opening());
+    byte[] accept = acceptor.received(twin.received(challenge));
+    PeerConnection dialler =
+        new PeerConnection(channel, this, handshake, true, TestPeer.config(2).ensemble());
+    channel.pipeline().replace(PeerConnection.class, "dialler", dialler);
+    hear(RawPeer.preamble());
+    hear(RawPeer.frames(challenge));
+
+    certificateFits = false;
+    hear(RawPeer.frames(accept));
+
+    assertThat(ends).containsExactly(LinkRefusal.TLS);
+    assertThat(dialler.isAuthenticated()).isFalse();
   }
 
   @Test

@@ -21,7 +21,12 @@ final class RawPeer implements AutoCloseable {
   private final DataInputStream in;
 
   RawPeer(InetSocketAddress address) throws IOException {
-    socket = new Socket();
+    this(address, new Socket());
+  }
+
+  /** Dials with an unconnected socket, which may use TLS. */
+  RawPeer(InetSocketAddress address, Socket socket) throws IOException {
+    this.socket = socket;
     socket.connect(address, TIMEOUT_MILLIS);
     socket.setSoTimeout(TIMEOUT_MILLIS);
     socket.setTcpNoDelay(true);

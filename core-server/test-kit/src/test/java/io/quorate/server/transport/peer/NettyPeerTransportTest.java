@@ -6,19 +6,25 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.server.base.InvariantViolation;
 import io.quorate.server.config.Secret;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.embedded.CertificateAuthority;
 import io.quorate.server.embedded.FreePorts;
 import io.quorate.server.replication.Member;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.transport.Await;
 import io.quorate.server.transport.RecordedFaults;
+import io.quorate.tls.Certificates;
+import io.quorate.tls.TlsFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -234,6 +240,40 @@ class NettyPeerTransportTest {
                   List.of(TestPeer.member(callerId, caller.address.getPort()))));
 
       wiped.expect("down " + callerId, "up " + callerId);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"127.0.0.1, true", "127.0.0.2, false"})
+  void strangerThatBecomesKnownInItsHandshake_needsTheCertificateOfItsHost(
+      String host, boolean links, @TempDir Path directory) throws IOException {
+    CertificateAuthority authority = new CertificateAuthority("CN=Servers");
+    Path own = authority.issue(directory.resolve("1"), "CN=server", "127.0.0.1");
+    Path other = authority.issue(directory.resolve("2"), "CN=stranger", host);
+    SSLContext tls = Certificates.read(TlsFiles.at(other)).context();
+    ServerConfig config =
+        TestPeer.config(
+            1, "tls.certificate", own.resolve("tls-combined.pem"), "tls.trust", own.resolve("ca.crt"));
+    try (TestPeer one = new TestPeer(config, faults)) {
+      one.start(new Membership(0, List.of()));
+      try (RawPeer stranger = new RawPeer(one.address, tls.getSocketFactory().createSocket())) {
+        PeerHandshake handshake = RawPeer.dialler(2, 1, TestPeer.SECRET, 1);
+        stranger.write(RawPeer.preamble());
+        stranger.write(RawPeer.frames(handshake.opening()));
+        stranger.readPreamble();
+        byte[] proof = handshake.received(stranger.readFrame());
+
+        one.onLoop(() -> one.transport.connect(List.of(TestPeer.member(2, 1))));
+        stranger.write(RawPeer.frames(proof));
+
+        if (links) {
+          one.expect("up 2");
+        } else {
+          assertThatThrownBy(stranger::readFrame).isInstanceOf(IOException.class);
+          one.awaitRefusal(LinkRefusal.TLS);
+          assertThat(one.isQuiet()).isTrue();
+        }
+      }
     }
   }
 
