@@ -253,7 +253,11 @@ class NettyPeerTransportTest {
     SSLContext tls = Certificates.read(TlsFiles.at(other)).context();
     ServerConfig config =
         TestPeer.config(
-            1, "tls.certificate", own.resolve("tls-combined.pem"), "tls.trust", own.resolve("ca.crt"));
+            1,
+            "tls.certificate",
+            own.resolve("tls-combined.pem"),
+            "tls.trust",
+            own.resolve("ca.crt"));
     try (TestPeer one = new TestPeer(config, faults)) {
       one.start(new Membership(0, List.of()));
       try (RawPeer stranger = new RawPeer(one.address, tls.getSocketFactory().createSocket())) {
