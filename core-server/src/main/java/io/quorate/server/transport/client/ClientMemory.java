@@ -3,6 +3,8 @@ package io.quorate.server.transport.client;
 import io.netty.util.internal.PlatformDependent;
 import io.quorate.server.config.ClientConfig;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -15,7 +17,8 @@ import java.util.Set;
  * <p>Requests wait until the node handles them. A client with too many of them is not read until
  * half are handled. While all clients together have too many, no client with a waiting request is
  * read. Neither is a client that does not read its answers. So the limit is exceeded by at most one
- * frame for each connection.
+ * frame for each connection. At twice the limit, a large frame also waits for the answers of its
+ * client.
  *
  * <p>Confined to the event loop, except for the two sums.
  */
@@ -32,6 +35,7 @@ final class ClientMemory {
   private final long socketBytesMax;
   private final long requestBytesMax;
   private final Set<ClientSocket> sockets = new HashSet<>();
+  private final Set<ClientSocket> awaitingRoom = new LinkedHashSet<>();
 
   /** The sum of all bytes that sockets have taken so far, which serves as a clock. */
   private long age;
@@ -53,6 +57,7 @@ final class ClientMemory {
 
   void leave(ClientSocket socket) {
     sockets.remove(socket);
+    awaitingRoom.remove(socket);
   }
 
   /** Counts so many more bytes of sockets, or fewer if negative. */
@@ -96,6 +101,16 @@ final class ClientMemory {
   void addToRequests(long difference) {
     long now = requestBytes + difference;
     requestBytes = now;
+    if (!awaitingRoom.isEmpty() && !hasTooManyRequests()) {
+      List<ClientSocket> resumed = List.copyOf(awaitingRoom);
+      awaitingRoom.clear();
+      resumed.forEach(ClientSocket::updateReading);
+    }
+  }
+
+  /** Lets a socket read again when the waiting requests are within their limit. */
+  void awaitRoom(ClientSocket socket) {
+    awaitingRoom.add(socket);
   }
 
   /**

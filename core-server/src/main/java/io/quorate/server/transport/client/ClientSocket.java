@@ -64,6 +64,9 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
   /** Memory of a decoded operation, watch or ACL entry in addition to its bytes. */
   private static final int PART_BYTES = 128;
 
+  /** Even ten thousand frames of this size may wait for the node. */
+  private static final int SMALL_FRAME_BYTES = 4 << 10;
+
   /** Stands for a number of messages if the client waited for an answer. */
   private static final long NEVER_SILENT = -1;
 
@@ -492,7 +495,13 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
 
   /** Whether the next frame may become a message. */
   final boolean takesFrames() {
-    return !finishing && (untakenBytes == 0 || !memory.hasTooManyRequests());
+    return !finishing && (untakenBytes == 0 || !memory.hasTooManyRequests()) && !wouldFlood();
+  }
+
+  /** The node may skip a client until its answer is there, and keeps the next message so long. */
+  private boolean wouldFlood() {
+    int length = frames.announcedBytes();
+    return underWay > 0 && length > SMALL_FRAME_BYTES && memory.isFlooded(length);
   }
 
   private void parse() {
@@ -614,7 +623,11 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
             || memory.holdsBack(untakenBytes, unreadBytes > 0 && !takesMore(), heldBack);
     channel.config().setAutoRead(channel.isWritable() && !throttled && !heldBack && wantsMore());
     if (!unparsed.isEmpty() && untakenBytes == 0) {
-      Unwatched.later(channel, this::parse); // the caller may be the node
+      if (wouldFlood()) {
+        memory.awaitRoom(this);
+      } else {
+        Unwatched.later(channel, this::parse); // the caller may be the node
+      }
     }
   }
 

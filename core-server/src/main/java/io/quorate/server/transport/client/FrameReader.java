@@ -35,7 +35,7 @@ final class FrameReader {
       if (length < 0) {
         readHeader(in);
       }
-      if (length >= 0 && socket.isListening()) {
+      if (length >= 0 && socket.takesFrames()) {
         readBody(allocator, in);
       }
     }
@@ -86,6 +86,11 @@ final class FrameReader {
         whole.release();
       }
     }
+  }
+
+  /** The whole length of an unfinished frame; -1 if it is not known yet. */
+  int announcedBytes() {
+    return length;
   }
 
   /** Memory of an unfinished frame. */

@@ -463,6 +463,39 @@ class ClientPortTest {
     }
   }
 
+  /** The node may skip every client that waits for the log, so each could add a megabyte. */
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void largeRequestBehindAnUnansweredOne_staysBytesDuringAFlood(boolean isAnswered)
+      throws IOException {
+    try (TestClientPort port = new TestClientPort("client.pending.bytes.max", 2_000L);
+        RawClient flooder = port.connect();
+        RawClient client = port.connect()) {
+      open(port, flooder);
+      ClientConnection connection = open(port, client);
+      client.send(setData(0));
+      port.inbox.nextMessage();
+      flooder.send(setData(8_000));
+      RecordingInbox.Event flood = port.inbox.next();
+
+      client.send(setData(8_000));
+
+      Await.until("a read", () -> port.waitingBytes() > 0 || !port.inbox.isQuiet());
+      for (int i = 0; i < 10; i++) {
+        connection.flush(); // lets the event loop read
+      }
+      assertThat(port.untakenBytes()).isEqualTo(flood.bytes());
+
+      if (isAnswered) {
+        connection.send(answer(1));
+        connection.flush();
+      } else {
+        flood.connection().taken(flood.bytes());
+      }
+      assertThat(port.inbox.next().connection()).isSameAs(connection);
+    }
+  }
+
   @Test
   void largeRequest_outlivesSmallerOnesThatHaveStalled() throws IOException {
     List<RawClient> stalled = new ArrayList<>();
