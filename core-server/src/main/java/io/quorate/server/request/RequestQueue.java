@@ -175,9 +175,11 @@ final class RequestQueue {
 
   private void enqueue(Lane lane) {
     lane.order = ++lastOrder;
-    boolean isLarge =
-        lane.answerBytes >= LARGE_BYTES && lane.requests.element().bytes() <= WAITING_BYTES_MAX;
-    (isLarge ? large : small).add(lane);
+    (waitsForRoom(lane) ? large : small).add(lane);
+  }
+
+  private static boolean waitsForRoom(Lane lane) {
+    return lane.answerBytes >= LARGE_BYTES && lane.requests.element().bytes() <= WAITING_BYTES_MAX;
   }
 
   /** Removes the next message; null if there is none that may be handled in this turn. */
@@ -216,8 +218,8 @@ final class RequestQueue {
     long cost = cost(lane);
     share = Math.max(share + cost / (small.size() + large.size() + 1), lane.due - cost);
     lane.paid = lane.due;
-    lastAnswerBytes = lane.answerBytes >= LARGE_BYTES ? lane.answerBytes : 0;
-    turnBytes += lastAnswerBytes;
+    lastAnswerBytes = waitsForRoom(lane) ? lane.answerBytes : 0;
+    turnBytes += lane.answerBytes >= LARGE_BYTES ? lane.answerBytes : 0;
     currentMessages++;
     currentBytes += cost;
     Request next = lane.requests.remove();
@@ -232,7 +234,10 @@ final class RequestQueue {
     return next;
   }
 
-  /** The expected size of the answer to the message that {@link #next} returned; 0 unless large. */
+  /**
+   * The expected size of the answer to the message that {@link #next} returned; 0 unless large. It
+   * is also 0 for a request that cannot wait for room, because such requests could keep all room.
+   */
   long largeAnswerBytes() {
     return lastAnswerBytes;
   }

@@ -135,4 +135,27 @@ final class RequestQueueTest {
 
     assertThat(handled()).containsExactly(1L, END);
   }
+
+  @Test
+  void largeRequestsThatCannotWait_leaveRoomForTheLargeAnswersOfOthers() {
+    long[] expectedBytes = {0};
+    RequestQueue gated =
+        new RequestQueue(client -> false, request -> 1 << 20, () -> expectedBytes[0] < 8 << 20);
+    Reader writer = new Reader(1);
+    Reader bystander = new Reader(2);
+    gated.open(writer);
+    gated.open(bystander);
+    for (int xid = 1; xid <= 20; xid++) { // none of them is answered
+      gated.add(new RequestQueue.Request(writer, new ClientMessage.Sync(xid), 200_000, 0));
+      assertThat(gated.next()).isNotNull();
+      expectedBytes[0] += gated.largeAnswerBytes();
+      gated.endTurn();
+    }
+
+    RequestQueue.Request read =
+        new RequestQueue.Request(bystander, new ClientMessage.Sync(1), 1, 0);
+    gated.add(read);
+
+    assertThat(gated.next()).isEqualTo(read);
+  }
 }
