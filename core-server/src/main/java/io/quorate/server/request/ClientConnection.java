@@ -40,6 +40,15 @@ public interface ClientConnection {
     return false;
   }
 
+  /**
+   * Whether the reads that are answered now belong together. They all show the state at the first
+   * one, or fail with OVERLOADED. The node keeps that state until it answers a request, other than
+   * a write, while this is false.
+   */
+  default boolean readsOneState() {
+    return false;
+  }
+
   /** Whether this client logs in only after its session has begun, as ZooKeeper's clients do. */
   default boolean logsInLate() {
     return false;

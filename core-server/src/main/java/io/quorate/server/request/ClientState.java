@@ -84,6 +84,8 @@ final class ClientState {
   /** Null if each page of a listing shows the present children. */
   private final @Nullable Listing listing;
 
+  private final HeldState heldState = new HeldState();
+
   ClientState(ClientConnection connection, Traffic allTraffic) {
     traffic = new Traffic(allTraffic);
     this.connection = connection;
@@ -103,6 +105,11 @@ final class ClientState {
   /** The listing under way; null if each page shows the present children. */
   @Nullable Listing listing() {
     return listing;
+  }
+
+  /** See {@link ClientConnection#readsOneState}. */
+  HeldState heldState() {
+    return heldState;
   }
 
   /** A message is handled now, which arrived at that time. */
@@ -323,14 +330,14 @@ final class ClientState {
   /** The connection loses its session. {@link #end} follows, after the client was told why. */
   void leave() {
     phase = Phase.OVER;
-    endListing();
+    endViews();
   }
 
   /** As {@link #end}, for a connection that is closed already. */
   void gone() {
     phase = Phase.OVER;
     holdIdentities(0);
-    endListing();
+    endViews();
     while (!requests.isEmpty()) {
       removeOldest();
     }
@@ -339,7 +346,12 @@ final class ClientState {
     }
   }
 
-  private void endListing() {
+  private void endViews() {
+    heldState.end();
+    endListing();
+  }
+
+  void endListing() {
     if (listing != null) {
       listing.end();
     }

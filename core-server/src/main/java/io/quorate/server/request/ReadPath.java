@@ -57,6 +57,9 @@ final class ReadPath {
    */
   ServerMessage.Response answer(
       ClientState connection, ClientMessage request, List<Identity> identities) {
+    if (!connection.client().readsOneState()) {
+      connection.heldState().end();
+    }
     if (request instanceof ClientMessage.Read read) {
       return response(read.xid(), read(connection, read, identities));
     }
@@ -153,16 +156,23 @@ final class ReadPath {
       return OpResult.Failure.of(ErrorCode.CLOSING); // nobody would get the copy of the data
     }
     Caller caller = new Caller(connection.sessionId(), identities);
-    Listing listing = connection.listing();
-    OpResult found =
-        listing != null && read.op() instanceof ReadOp.Children children
-            ? listing.page(server.state(), children, caller)
-            : server.state().read(read.op(), caller);
+    OpResult found = find(connection, read.op(), caller);
     OpResult result = configZnode.shown(connection.client(), read.op(), found);
     WatchKind kind = read.watchId() == 0 ? null : WatchKind.setBy(read.op(), result);
     return kind == null
         ? result
         : leave(connection, read.watchId(), read.op().path(), kind, result);
+  }
+
+  private OpResult find(ClientState connection, ReadOp op, Caller caller) {
+    if (connection.client().readsOneState()) {
+      connection.endListing();
+      return connection.heldState().read(server.state(), op, caller);
+    }
+    Listing listing = connection.listing();
+    return listing != null && op instanceof ReadOp.Children children
+        ? listing.page(server.state(), children, caller)
+        : server.state().read(op, caller);
   }
 
   private OpResult addWatch(ClientState connection, ClientMessage.AddWatch add) {

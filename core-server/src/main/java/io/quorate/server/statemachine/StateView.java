@@ -44,7 +44,12 @@ public record StateView(
 
   /** Like {@link StateMachine#read(ReadOp)}, but finds no ephemeral znodes of a session. */
   public OpResult read(ReadOp op) {
-    return Reads.answer(tree, new EphemeralIndex(), op, Caller.ENSEMBLE);
+    return read(op, Caller.ENSEMBLE);
+  }
+
+  /** Like {@link #read(ReadOp)}, with the permissions that the caller had in this state. */
+  public OpResult read(ReadOp op, Caller caller) {
+    return Reads.answer(tree, new EphemeralIndex(), op, caller);
   }
 
   /** Frees the copies that only this view needs. May be called repeatedly. */

@@ -79,6 +79,26 @@ class ListingTest {
   }
 
   @Test
+  void heldStateThatRetainsTooMuch_failsUntilItsEnd() {
+    HeldState held = new HeldState();
+    ReadOp count = new ReadOp.SubtreeCount("/wide");
+    OpResult first = held.read(machine, count, Caller.ENSEMBLE);
+    write(create("/wide/z"));
+    assertThat(held.read(machine, count, Caller.ENSEMBLE)).isEqualTo(first);
+
+    machine.views().limitTo(0);
+    assertThat(held.read(machine, count, Caller.ENSEMBLE))
+        .isEqualTo(OpResult.Failure.of(ErrorCode.OVERLOADED));
+
+    held.end();
+    assertThat(held.read(machine, count, Caller.ENSEMBLE))
+        .isEqualTo(new OpResult.Count(CHILDREN + 1));
+    write(create("/wide/zz"));
+    held.end();
+    assertThat(machine.views().retainedBytes()).isZero();
+  }
+
+  @Test
   void pagesWithALimit_areOfNow() {
     String last = page("", 1).names().get(0);
     write(create(NAME + "10000-"));

@@ -20,15 +20,19 @@ final class ReadRequests {
   /** The results of one multi that reads. ZooKeeper's clients accept 1 MiB by default. */
   private static final int RESULT_BYTES_MAX = 8 << 20;
 
-  /** How often the reads of a multi are tried, if writes come between them. */
-  private static final int ATTEMPTS_MAX = 32;
-
   private final ZooKeeperSession session;
   private final WatchRequests watches;
+
+  /** Whether the node has to keep its state for the reads of a multi. */
+  private boolean needOneState;
 
   ReadRequests(ZooKeeperSession session, WatchRequests watches) {
     this.session = session;
     this.watches = watches;
+  }
+
+  boolean needOneState() {
+    return needOneState;
   }
 
   void begin(Request request, ZooKeeperRequest.Read read) {
@@ -156,8 +160,9 @@ final class ReadRequests {
   }
 
   /**
-   * Reads several znodes at one zxid. If the zxid changes in between, it repeats the reads. Only
-   * the children after the first page of a large listing can be newer.
+   * Reads several znodes at one zxid. If the zxid changes in between, it repeats the reads once,
+   * from a view. Events of later changes then follow the answer. Without a view, the children after
+   * the first page of a large listing can be newer.
    */
   private final class ReadsTogether {
     private final Request request;
@@ -165,10 +170,12 @@ final class ReadRequests {
     private final List<OpResult> results = new ArrayList<>();
     private long zxid;
 
-    private int attempts;
+    private boolean isRepeated;
     private int asked;
     private int answered;
-    private boolean isTooLarge;
+
+    /** Why the whole multi fails; null if it does not. */
+    private @Nullable ErrorCode failure;
 
     ReadsTogether(Request request, ZooKeeperRequest.MultiRead multi) {
       this.request = request.partOf(multi.ops().size());
@@ -178,12 +185,11 @@ final class ReadRequests {
     void begin() {
       session.setBusy(true);
       results.clear();
-      attempts++;
       asked = 0;
       answered = 0;
       zxid = 0;
       if (ops.isEmpty()) {
-        session.takePlace(request, this::done);
+        session.takePlace(request, response -> reply(response.zxid()));
       }
       askNext();
     }
@@ -196,18 +202,25 @@ final class ReadRequests {
     }
 
     private void take(ServerMessage.Response response) {
-      zxid = answered++ == 0 || response.zxid() == zxid ? response.zxid() : -1;
-      if (fits(response.result())) {
+      if (answered++ == 0) {
+        zxid = response.zxid();
+        if (isRepeated) {
+          session.holdBack();
+        }
+      } else if (!isRepeated && response.zxid() != zxid) {
+        zxid = -1;
+      }
+      if (accepts(response.result())) {
         results.add(response.result());
       }
       if (answered < asked) {
         return;
       }
-      if (isTooLarge) {
-        fail(response, ErrorCode.RESULT_TOO_LARGE);
-      } else if (zxid < 0 && attempts == ATTEMPTS_MAX) {
-        fail(response, ErrorCode.OVERLOADED);
+      if (failure != null) {
+        done(response);
       } else if (zxid < 0) {
+        isRepeated = true;
+        needOneState = true;
         begin();
       } else if (asked < ops.size()) {
         askNext();
@@ -216,14 +229,22 @@ final class ReadRequests {
       }
     }
 
-    private boolean fits(OpResult result) {
-      isTooLarge = isTooLarge || session.gather(result.bytes()) > RESULT_BYTES_MAX;
-      return !isTooLarge;
-    }
-
-    private void fail(ServerMessage.Response last, ErrorCode code) {
-      session.setBusy(false);
-      session.reply(request.xid(), last.zxid(), Results.error(OpResult.Failure.of(code)));
+    private boolean accepts(OpResult result) {
+      if (failure != null) {
+        return false;
+      }
+      if (isRepeated
+          && result instanceof OpResult.Failure refusal
+          && refusal.code() == ErrorCode.OVERLOADED) {
+        failure = ErrorCode.OVERLOADED; // the view was revoked
+      } else if (session.gather(result.bytes()) > RESULT_BYTES_MAX) {
+        failure = ErrorCode.RESULT_TOO_LARGE;
+      } else {
+        return true;
+      }
+      // The node paces reads by their size in the present state, so the rest must not use the view.
+      needOneState = false;
+      return false;
     }
 
     /** Reads the remaining pages of the listings, beginning with the operation {@code from}. */
@@ -240,11 +261,11 @@ final class ReadRequests {
                       rest,
                       null,
                       next -> {
-                        if (fits(next.result())) {
+                        if (accepts(next.result())) {
                           results.set(index, joined(names, next.result()));
                           complete(index, next);
                         } else {
-                          fail(next, ErrorCode.RESULT_TOO_LARGE);
+                          done(next);
                         }
                       }));
           return;
@@ -262,13 +283,27 @@ final class ReadRequests {
       return new OpResult.ChildNames(all, page.more(), names.stat());
     }
 
-    private void done(ServerMessage.Response response) {
+    private void done(ServerMessage.Response last) {
+      if (isRepeated) {
+        needOneState = false;
+        // The node closes the view at this message.
+        session.takePlace(request, response -> session.answerHeldBack(() -> reply(zxid)));
+      } else {
+        reply(last.zxid());
+      }
+    }
+
+    private void reply(long shownZxid) {
+      session.setBusy(false);
+      if (failure != null) {
+        session.reply(request.xid(), shownZxid, Results.error(OpResult.Failure.of(failure)));
+        return;
+      }
       List<ZooKeeperReply.Result> replies = new ArrayList<>();
       for (int i = 0; i < results.size(); i++) {
         replies.add(Results.ofOperation(ops.get(i), results.get(i)));
       }
-      session.setBusy(false);
-      session.reply(request.xid(), response.zxid(), new ZooKeeperReply.Results(replies));
+      session.reply(request.xid(), shownZxid, new ZooKeeperReply.Results(replies));
     }
   }
 }

@@ -152,6 +152,11 @@ public final class ZooKeeperConnection extends ClientSocket {
   }
 
   @Override
+  public boolean readsOneState() {
+    return session.readsOneState();
+  }
+
+  @Override
   public boolean skipsAcl() {
     return security.config().zooKeeper().skipsAcl();
   }

@@ -215,6 +215,11 @@ final class ZooKeeperSession {
     return gatheredBytes;
   }
 
+  /** Returns whether the node must answer the present reads from one state. */
+  boolean readsOneState() {
+    return reads.needOneState();
+  }
+
   /** Returns whether to read more requests of the client. */
   boolean wantsMore() {
     return waiting.isEmpty();
@@ -384,10 +389,15 @@ final class ZooKeeperSession {
 
   /** Sends an answer, and then the frames that were held back. */
   void answerHeldBack(Request request, long zxid, OpResult result) {
+    answerHeldBack(() -> answer(request, zxid, result));
+  }
+
+  /** As above, for an answer that the argument sends. */
+  void answerHeldBack(Runnable answer) {
     List<byte[]> later = heldBack == null ? List.of() : heldBack;
     heldBack = null;
     heldBackBytes = 0;
-    answer(request, zxid, result);
+    answer.run();
     later.forEach(this::send);
   }
 

@@ -25,6 +25,7 @@ import io.quorate.server.transport.client.PortMeters;
 import io.quorate.server.zookeeper.protocol.ClientFrames;
 import io.quorate.server.zookeeper.protocol.Handshake;
 import io.quorate.server.zookeeper.protocol.OpCode;
+import io.quorate.server.zookeeper.protocol.ReplyCodec;
 import io.quorate.server.zookeeper.protocol.ZooKeeperReply;
 import io.quorate.server.zookeeper.protocol.ZooKeeperRequest;
 import java.util.ArrayDeque;
@@ -157,14 +158,56 @@ class ZooKeeperConnectionTest implements ClientInbox {
     answer(new ServerMessage.Events(6, List.of(change)));
     answer(new ServerMessage.Response(0, 7, new OpResult.ChildNames(List.of("b"), false, STAT)));
 
-    List<Long> zxids = new ArrayList<>();
+    assertThat(sentHeaders()).extracting(ReplyCodec.Header::zxid).containsExactly(5L, 6L);
+  }
+
+  private List<ReplyCodec.Header> sentHeaders() {
+    List<ReplyCodec.Header> headers = new ArrayList<>();
     for (ByteBuf out = channel.readOutbound(); out != null; out = channel.readOutbound()) {
       while (out.isReadable()) {
-        zxids.add(ClientFrames.readHeader(out.readSlice(out.readInt()).nioBuffer()).zxid());
+        headers.add(ClientFrames.readHeader(out.readSlice(out.readInt()).nioBuffer()));
       }
       out.release();
     }
-    assertThat(zxids).containsExactly(5L, 6L);
+    return headers;
+  }
+
+  /** Disturbs a multi of two reads, and fires a watch during its repetition. */
+  private void repeatMultiOfReads(OpResult last) {
+    OpResult data = new OpResult.Data(null, STAT);
+    send(ClientFrames.encode(1, new ZooKeeperRequest.Read(OpCode.GET_DATA, "/", true)));
+    long watch = ((ClientMessage.Read) messages.remove()).watchId();
+    answer(response(data));
+    assertThat(sentHeaders()).hasSize(1);
+    ZooKeeperRequest read = new ZooKeeperRequest.Read(OpCode.GET_DATA, "/", false);
+    send(ClientFrames.encode(2, new ZooKeeperRequest.MultiRead(List.of(read, read))));
+    answer(new ServerMessage.Response(0, 5, data));
+    assertThat(connection.readsOneState()).isFalse();
+    answer(new ServerMessage.Response(0, 6, data));
+    assertThat(connection.readsOneState()).isTrue();
+    answer(new ServerMessage.Response(0, 7, data));
+    ServerMessage.Fired change =
+        new ServerMessage.Fired(watch, WatchEvent.Type.NODE_DATA_CHANGED, "/");
+    answer(new ServerMessage.Events(8, List.of(change)));
+    answer(new ServerMessage.Response(0, 8, last));
+    assertThat(connection.readsOneState()).isFalse();
+    assertThat(messages).hasSize(5).last().isInstanceOf(ClientMessage.RemoveWatch.class);
+    answer(new ServerMessage.Response(0, 9, new OpResult.Done()));
+  }
+
+  @Test
+  void whatHappensDuringARepeatedMultiOfReads_isToldAfterIt() {
+    repeatMultiOfReads(new OpResult.Data(null, STAT));
+    assertThat(sentHeaders()).extracting(ReplyCodec.Header::zxid).containsExactly(7L, 8L);
+  }
+
+  @Test
+  void multiOfReadsThatLosesItsView_failsAsAWhole() {
+    OpResult refusal = OpResult.Failure.of(ErrorCode.OVERLOADED);
+    repeatMultiOfReads(refusal);
+    assertThat(sentHeaders())
+        .extracting(ReplyCodec.Header::error)
+        .containsExactly(Results.error(refusal), 0);
   }
 
   /** The node keeps everything that it receives from a connection until the connection closes. */
