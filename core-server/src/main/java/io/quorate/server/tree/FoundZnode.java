@@ -12,9 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A znode of a tree. After a change of the tree it is invalid, unless it is from a view. */
 public final class FoundZnode {
-  /** The names from which the size of a page of children is estimated. */
-  private static final int SAMPLE_NAMES = 32;
-
   /** The work for a name in addition to its text, in bytes. */
   private static final int NAME_BYTES = 32;
 
@@ -111,18 +108,17 @@ public final class FoundZnode {
     return record.length;
   }
 
-  /** Estimates the size of a page of {@link #children} from its first names. */
+  /** Estimates the size of a page of {@link #children} from the lengths of all its names. */
   public long childrenBytes(String afterName, int limit) {
     byte[] after = afterName.getBytes(UTF_8);
     OrderedPages.Cursor<Object> cursor =
         pages.after(inner == null ? null : inner.children, after, 0, after.length);
-    int names = Math.min(Math.min(limit, childCount()), TreeLimits.PAGE_MAX);
+    int names = Math.min(limit, TreeLimits.PAGE_MAX);
     long bytes = 0;
-    for (int i = 0; i < Math.min(names, SAMPLE_NAMES) && cursor.hasNext(); i++) {
+    for (int i = 0; i < names && bytes < TreeLimits.PAGE_BYTES_MAX && cursor.hasNext(); i++) {
       bytes += NAME_BYTES + ZnodeRecord.nameLength(ZnodePages.record(cursor.next()));
     }
-    long all = names > SAMPLE_NAMES && cursor.hasNext() ? bytes * names / SAMPLE_NAMES : bytes;
-    return Math.min(all, TreeLimits.PAGE_BYTES_MAX);
+    return Math.min(bytes, TreeLimits.PAGE_BYTES_MAX);
   }
 
   /**

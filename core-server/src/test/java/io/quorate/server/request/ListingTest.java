@@ -10,6 +10,7 @@ import io.quorate.data.WriteOp;
 import io.quorate.server.statemachine.Caller;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.statemachine.StateMachine;
+import io.quorate.server.tree.TreeLimits;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -96,6 +97,18 @@ class ListingTest {
     write(create("/wide/zz"));
     held.end();
     assertThat(machine.views().retainedBytes()).isZero();
+  }
+
+  @Test
+  void sizeOfAPage_countsLongNamesAfterShortOnes() {
+    for (int i = 0; i < 600; i++) {
+      write(create("/wide/a" + i));
+    }
+    for (int limit : new int[] {600, 700, Integer.MAX_VALUE}) {
+      long bytes = page("", limit).names().stream().mapToLong(String::length).sum();
+      assertThat(machine.answerBytes(new ReadOp.Children("/wide", "", limit)))
+          .isBetween(Math.min(bytes, TreeLimits.PAGE_BYTES_MAX), bytes + 32L * limit);
+    }
   }
 
   @Test
