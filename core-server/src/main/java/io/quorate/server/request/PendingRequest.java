@@ -19,6 +19,7 @@ final class PendingRequest {
   private long arrivedNanos;
   private long bytes;
   private long work;
+  private long expectedWork;
   private ServerMessage.@Nullable Response answer;
 
   private PendingRequest(
@@ -57,8 +58,14 @@ final class PendingRequest {
     return work;
   }
 
-  void setWork(long work) {
+  /** The work that was expected on arrival, see {@link ExpensiveWrites}. */
+  long expectedWork() {
+    return expectedWork;
+  }
+
+  void setWork(long work, long expectedWork) {
     this.work = work;
+    this.expectedWork = expectedWork;
   }
 
   ClientMessage message() {

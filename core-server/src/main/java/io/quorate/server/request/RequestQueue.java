@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Large answers also have a limit for each turn of the node, because the turn has to copy and
  * encrypt them. A client that does not read its answers is skipped until it does. Pings go first,
  * because a session must not expire while its ping waits.
+ *
+ * <p>Expensive writes wait while the server has too much work in flight. Their clients get equal
+ * shares of that work, in the same way as of the bytes.
  *
  * <p>The queue has no limit of its own. The transport stops reading from a client while too many of
  * its messages wait here.
@@ -38,8 +42,7 @@ final class RequestQueue {
   /** A larger request never waits for a turn with room, because it occupies memory itself. */
   private static final int WAITING_BYTES_MAX = 128 << 10;
 
-  private static final Comparator<Lane> EARLIEST =
-      Comparator.<Lane>comparingLong(lane -> lane.due).thenComparingLong(lane -> lane.order);
+  private static final Comparator<Lane> EARLIEST = earliest(lane -> lane.bytes);
 
   /**
    * A message, or the end of the connection.
@@ -51,6 +54,29 @@ final class RequestQueue {
   record Request(
       ClientConnection connection, @Nullable ClientMessage message, int bytes, long arrivedNanos) {}
 
+  /** What one client has used of a resource that all share equally. */
+  private static final class Account {
+    /** The share at which its handled requests are paid for. */
+    private long paid;
+
+    /** The share at which its first request is paid for. */
+    private long due;
+
+    private long cost;
+
+    /** Finds out when a request of this cost is due. */
+    void weigh(long share, long firstCost) {
+      cost = firstCost;
+      due = Math.max(share, paid) + cost;
+    }
+
+    /** The first request is handled while so many other clients wait. Returns the new share. */
+    long pay(long share, int others) {
+      paid = due;
+      return Math.max(share + cost / (others + 1), due - cost);
+    }
+  }
+
   /** The messages of one client, in their order. */
   private static final class Lane {
     private final ClientConnection connection;
@@ -59,11 +85,8 @@ final class RequestQueue {
     /** The expected size of the answer to the first request. */
     private long answerBytes;
 
-    /** The {@link #share} at which its handled requests are paid for. */
-    private long paid;
-
-    /** The {@link #share} at which its first request is paid for. */
-    private long due;
+    private final Account bytes = new Account();
+    private final Account work = new Account();
 
     /** Decides between lanes that are due together. */
     private long order;
@@ -84,6 +107,9 @@ final class RequestQueue {
 
   private final PriorityQueue<Lane> large = new PriorityQueue<>(EARLIEST);
 
+  /** Open lanes whose next message is an expensive write, whatever the size of its answer. */
+  private final PriorityQueue<Lane> expensive = new PriorityQueue<>(earliest(lane -> lane.work));
+
   /** The lane whose turn continues. It is in no queue. */
   private @Nullable Lane current;
 
@@ -93,26 +119,48 @@ final class RequestQueue {
   /** The bytes that a client with waiting requests all the time would have got so far. */
   private long share;
 
+  /** The same for the work of expensive writes. */
+  private long workShare;
+
   private long lastOrder;
   private long turnBytes;
   private long lastAnswerBytes;
+  private long lastWork;
 
   private final Predicate<ClientConnection> isOverLimit;
   private final ToLongFunction<Request> answerBytes;
   private final BooleanSupplier takesLarge;
+  private final ToLongFunction<Request> work;
+  private final BooleanSupplier takesExpensive;
 
   /**
    * @param isOverLimit whether a client is skipped until {@link #resume}, because it is too fast
    * @param answerBytes estimates the size of the answer to a request
    * @param takesLarge whether requests with large answers may be handled now
+   * @param work estimates the work that a request causes in the state machine
+   * @param takesExpensive whether expensive writes may be handled now
    */
   RequestQueue(
       Predicate<ClientConnection> isOverLimit,
       ToLongFunction<Request> answerBytes,
-      BooleanSupplier takesLarge) {
+      BooleanSupplier takesLarge,
+      ToLongFunction<Request> work,
+      BooleanSupplier takesExpensive) {
     this.isOverLimit = isOverLimit;
     this.answerBytes = answerBytes;
     this.takesLarge = takesLarge;
+    this.work = work;
+    this.takesExpensive = takesExpensive;
+  }
+
+  private static Comparator<Lane> earliest(Function<Lane, Account> account) {
+    return Comparator.<Lane>comparingLong(lane -> account.apply(lane).due)
+        .thenComparingLong(lane -> lane.order);
+  }
+
+  /** Whether a write with this expected work waits while the server has too much in flight. */
+  static boolean isExpensive(long work) {
+    return work >= LARGE_BYTES;
   }
 
   /** A client connected. */
@@ -141,7 +189,10 @@ final class RequestQueue {
   void close(ClientConnection connection) {
     add(new Request(connection, null, 0, 0));
     resume(connection);
-    lanes.remove(connection.id());
+    Lane lane = lanes.remove(connection.id());
+    if (lane != null && isExpensive(lane.work.cost) && expensive.remove(lane)) {
+      enqueue(lane); // closed connections must not pile up there
+    }
   }
 
   /**
@@ -165,17 +216,19 @@ final class RequestQueue {
 
   /** Finds out when the first request of a lane is due. */
   private void weigh(Lane lane) {
-    lane.answerBytes = answerBytes.applyAsLong(lane.requests.element());
-    lane.due = Math.max(share, lane.paid) + cost(lane);
-  }
-
-  private static long cost(Lane lane) {
-    return lane.requests.element().bytes() + lane.answerBytes;
+    Request first = lane.requests.element();
+    lane.answerBytes = answerBytes.applyAsLong(first);
+    lane.bytes.weigh(share, first.bytes() + lane.answerBytes);
+    lane.work.weigh(workShare, work.applyAsLong(first));
   }
 
   private void enqueue(Lane lane) {
     lane.order = ++lastOrder;
-    (waitsForRoom(lane) ? large : small).add(lane);
+    (waitsForWork(lane) ? expensive : waitsForRoom(lane) ? large : small).add(lane);
+  }
+
+  private boolean waitsForWork(Lane lane) {
+    return isExpensive(lane.work.cost) && isOpen(lane.connection);
   }
 
   private static boolean waitsForRoom(Lane lane) {
@@ -185,6 +238,7 @@ final class RequestQueue {
   /** Removes the next message; null if there is none that may be handled in this turn. */
   @Nullable Request next() {
     lastAnswerBytes = 0;
+    lastWork = 0;
     if (!pings.isEmpty()) {
       return pings.remove();
     }
@@ -206,26 +260,42 @@ final class RequestQueue {
     }
     currentMessages = 0;
     currentBytes = 0;
-    boolean largeIsNext =
-        !large.isEmpty()
-            && turnBytes < TURN_BYTES_MAX
-            && takesLarge.getAsBoolean()
-            && (small.isEmpty() || EARLIEST.compare(large.element(), small.element()) < 0);
-    return (largeIsNext ? large : small).poll();
+    return earlier(earlier(small, large), expensive).poll();
+  }
+
+  /** Returns the gated queue if its first lane may be handled in this turn, and is due first. */
+  private PriorityQueue<Lane> earlier(PriorityQueue<Lane> ready, PriorityQueue<Lane> gated) {
+    boolean gatedIsNext =
+        admitsFirst(gated)
+            && (turnBytes < TURN_BYTES_MAX || !waitsForRoom(gated.element()))
+            && (ready.isEmpty() || EARLIEST.compare(gated.element(), ready.element()) < 0);
+    return gatedIsNext ? gated : ready;
+  }
+
+  /** Whether the server has all that the first lane of a queue waits for. */
+  private boolean admitsFirst(PriorityQueue<Lane> gated) {
+    Lane first = gated.peek();
+    return first != null
+        && (!waitsForRoom(first) || takesLarge.getAsBoolean())
+        && (!waitsForWork(first) || takesExpensive.getAsBoolean());
   }
 
   private Request take(Lane lane) {
-    long cost = cost(lane);
-    share = Math.max(share + cost / (small.size() + large.size() + 1), lane.due - cost);
-    lane.paid = lane.due;
+    share = lane.bytes.pay(share, small.size() + large.size());
+    lastWork = lane.work.cost;
+    if (waitsForWork(lane)) {
+      workShare = lane.work.pay(workShare, expensive.size());
+    }
     lastAnswerBytes = waitsForRoom(lane) ? lane.answerBytes : 0;
     turnBytes += lane.answerBytes >= LARGE_BYTES ? lane.answerBytes : 0;
     currentMessages++;
-    currentBytes += cost;
+    currentBytes += lane.bytes.cost;
     Request next = lane.requests.remove();
     if (!lane.requests.isEmpty()) {
       weigh(lane);
-      if (currentMessages < CLIENTS_TURN && currentBytes + cost(lane) < LARGE_BYTES) {
+      if (currentMessages < CLIENTS_TURN
+          && currentBytes + lane.bytes.cost < LARGE_BYTES
+          && !waitsForWork(lane)) {
         current = lane;
       } else {
         enqueue(lane);
@@ -240,6 +310,16 @@ final class RequestQueue {
    */
   long largeAnswerBytes() {
     return lastAnswerBytes;
+  }
+
+  /** The expected work of the message that {@link #next} returned. */
+  long expectedWork() {
+    return lastWork;
+  }
+
+  /** For a closed connection: whether that message would have had to wait as an expensive write. */
+  boolean hasSkippedTheGate() {
+    return isExpensive(lastWork) && !(expensive.isEmpty() && takesExpensive.getAsBoolean());
   }
 
   /** The node ends its turn, and sends the answers. */
@@ -257,6 +337,7 @@ final class RequestQueue {
     return pings.isEmpty()
         && current == null
         && small.isEmpty()
-        && (large.isEmpty() || !takesLarge.getAsBoolean());
+        && !admitsFirst(large)
+        && !admitsFirst(expensive);
   }
 }

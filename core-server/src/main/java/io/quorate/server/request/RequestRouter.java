@@ -54,6 +54,7 @@ public final class RequestRouter {
   private final ReadOnlyMode readOnlyMode;
   private final SessionGate gate;
   private final ConfigZnode configZnode;
+  private final ExpensiveWrites expensive;
   private final WritePath writes;
   private final ReadPath reads;
   private final Resumptions resumptions;
@@ -120,7 +121,9 @@ public final class RequestRouter {
             confirmations,
             readOnlyMode);
     configZnode = new ConfigZnode(config, server);
-    writes = new WritePath(config, server, resources, proposals, connections, configZnode);
+    expensive = new ExpensiveWrites(server);
+    writes =
+        new WritePath(config, server, resources, proposals, connections, configZnode, expensive);
     authenticator = new Authenticator(config.auth());
     guesses = new GuessLimit(secrets);
     identityLimits = new IdentityLimits(config.auth(), server, clock);
@@ -128,7 +131,9 @@ public final class RequestRouter {
         new RequestQueue(
             client -> identityLimits.holdsBack(client) || isBusy(client),
             this::answerBytes,
-            resources::takesLargeAnswers);
+            resources::takesLargeAnswers,
+            this::expectedWork,
+            expensive::takesMore);
     resumptions = new Resumptions(server, connections, watches, history, this::mayRead);
     reads = new ReadPath(configZnode, server, resources, connections, watches, resumptions);
   }
@@ -162,6 +167,14 @@ public final class RequestRouter {
   private long answerBytes(RequestQueue.Request request) {
     ClientMessage message = request.message();
     return message == null || !request.connection().isListening() ? 0 : reads.answerBytes(message);
+  }
+
+  private long expectedWork(RequestQueue.Request request) {
+    if (!(request.message() instanceof ClientMessage.Write write)) {
+      return 0;
+    }
+    ClientState connection = connections.withId(request.connection().id());
+    return connection == null ? 0 : writes.expectedWork(connection, write.op());
   }
 
   /** Whether no request may be handled or answered now. */
@@ -205,9 +218,10 @@ public final class RequestRouter {
     return true;
   }
 
-  /** A client must not get around its rate by closing its connection while requests wait. */
+  /** A client must not get around a limit by closing its connection while requests wait. */
   private boolean evadesLimit(ClientConnection client) {
-    return !queue.isOpen(client) && (identityLimits.isOverdrawn(client) || isBusy(client));
+    return !queue.isOpen(client)
+        && (identityLimits.isOverdrawn(client) || isBusy(client) || queue.hasSkippedTheGate());
   }
 
   private boolean isBusy(ClientConnection client) {
@@ -311,7 +325,7 @@ public final class RequestRouter {
     } else if (connection.isReadOnly() && readOnlyMode.answer(connection, message)) {
       return;
     } else if (message instanceof ClientMessage.Write write) {
-      writes.write(connection, write);
+      writes.write(connection, write, queue.expectedWork());
       drain(connection);
     } else if (message instanceof ClientMessage.Ping ping) {
       confirmations.add(
@@ -560,6 +574,7 @@ public final class RequestRouter {
     proposals.take();
     gate.leaderLost();
     confirmations.askAgain();
+    expensive.recount(connections);
     if (server.serves()) {
       lost = false;
       readOnlyMode.end();
@@ -575,6 +590,7 @@ public final class RequestRouter {
   public void tick() {
     long nowNanos = clock.monotonicNanos();
     identityLimits.tick(queue);
+    expensive.tick();
     if (lost && nowNanos - lostAtNanos >= limits.suspendAfterNanos()) {
       readOnlyMode.begin();
       if (connections.count() > 0) {

@@ -32,9 +32,6 @@ final class WritePath {
   /** After a larger write that finds no memory, its connection waits for the refusal. */
   private static final int SMALL_BYTES_MAX = 4 << 10;
 
-  /** Below this number in flight, the work of a single operation is not worth a lookup. */
-  private static final int FEW_REQUESTS = 8;
-
   private final ServerState server;
   private final Resources resources;
   private final Proposals proposals;
@@ -43,6 +40,7 @@ final class WritePath {
   private final Connections connections;
   private final ConfigZnode configZnode;
   private final AdminWrites adminWrites;
+  private final ExpensiveWrites expensive;
 
   WritePath(
       ServerConfig config,
@@ -50,7 +48,8 @@ final class WritePath {
       Resources resources,
       Proposals proposals,
       Connections connections,
-      ConfigZnode configZnode) {
+      ConfigZnode configZnode,
+      ExpensiveWrites expensive) {
     this.server = server;
     this.resources = resources;
     this.proposals = proposals;
@@ -58,10 +57,11 @@ final class WritePath {
     writesInFlightMax = config.client().writesInFlightMax();
     this.connections = connections;
     this.configZnode = configZnode;
+    this.expensive = expensive;
     adminWrites = new AdminWrites(config.auth());
   }
 
-  void write(ClientState connection, ClientMessage.Write request) {
+  void write(ClientState connection, ClientMessage.Write request, long expectedWork) {
     String problem = problemWith(connection, request);
     if (problem != null) {
       connections.refuse(connection, ErrorCode.WRITE_GAP, problem);
@@ -93,7 +93,8 @@ final class WritePath {
             ? PendingRequest.local(request, connection.identities())
             : PendingRequest.proposed(request, payloadOf(connection, request, crowded, shortage));
     boolean holdsMuch = crowded != null && connection.arrivedBytes() > SMALL_BYTES_MAX;
-    pending.setWork(holdsMuch ? Resources.WORK_IN_FLIGHT_MAX : workOf(connection, request.op()));
+    long work = Math.max(WriteCost.workAtWorst(request.op()), expectedWork);
+    pending.setWork(holdsMuch ? Resources.WORK_IN_FLIGHT_MAX : work, expectedWork);
     if (connection.isReadOnly() || (shortage != null && shortage.logsNothing())) {
       // The refusal cannot be logged either, and the following reads must not wait for it.
       OpResult.Failure failure =
@@ -102,14 +103,18 @@ final class WritePath {
               : shortage.refusal();
       pending.setAnswer(new ServerMessage.Response(request.xid(), Zxid.NONE, failure));
     }
+    expensive.add(connection, pending);
     propose(connection, pending, request);
   }
 
-  private long workOf(ClientState connection, WriteOp op) {
-    long work = WriteCost.workAtWorst(op);
-    return work == 0 && connection.requestCount() >= FEW_REQUESTS && server.serves()
-        ? WriteCost.workNow(server.state(), op, connection.identities())
-        : work;
+  /** Estimates the work of a write before it is accepted. */
+  long expectedWork(ClientState connection, WriteOp op) {
+    if (connection.isReadOnly()) {
+      return 0;
+    }
+    return server.isLoading()
+        ? WriteCost.workAtWorst(op)
+        : WriteCost.workExpected(server.state(), op, connection.identities());
   }
 
   /** Whether the write was applied before, through another connection. */
@@ -281,6 +286,7 @@ final class WritePath {
    * there is none here, as for the second copy of a write.
    */
   @Nullable ClientState applied(long sessionId, long attachZxid, long number, ApplyResult result) {
+    expensive.applied(sessionId, attachZxid, number);
     ClientState connection = connections.ofSession(sessionId);
     if (connection == null || connection.attachZxid() != attachZxid) {
       return null;

@@ -19,6 +19,9 @@ public final class WriteCost {
   /** The work of one transaction. */
   public static final int WORK_MAX = 16 << 20;
 
+  /** Up to this worst case, an estimate relies on the present size of the znodes. */
+  private static final int SMALL_WORK_MAX = 4 << 20;
+
   /** The scheme of {@link #ceiling}. */
   private static final String CEILING = "memory";
 
@@ -73,8 +76,45 @@ public final class WriteCost {
     };
   }
 
+  /**
+   * Estimates the work of a write. Earlier writes in the log may still enlarge its znodes, so only
+   * a write with a small worst case is judged by the present tree.
+   */
+  public static long workExpected(StateMachine state, WriteOp op, List<Identity> identities) {
+    long worst = workAtWorst(op);
+    if (worst > SMALL_WORK_MAX) {
+      return worst;
+    }
+    long work = 0;
+    long writtenBytes = 0;
+    for (WriteOp each : op.ops()) {
+      long eachWorst = workAtWorst(each);
+      if (each instanceof WriteOp.Multi || eachWorst > DataLimits.DATA_BYTES_MAX) {
+        work += eachWorst; // the request itself is unusual
+      } else {
+        work += checkedNow(state, each, identities) + copiedNow(state, each, writtenBytes);
+      }
+      writtenBytes = Math.max(writtenBytes, each.bytes());
+    }
+    return work;
+  }
+
+  /**
+   * @param writtenBytes the largest earlier operation of the multi, which may have made the znode
+   */
+  private static long copiedNow(StateMachine state, WriteOp op, long writtenBytes) {
+    return switch (op.kind()) {
+      case READ -> Math.max(writtenBytes, state.answerBytes(((WriteOp.Read) op).op()));
+      case SET_ACL, SET_EXPIRY -> {
+        FoundZnode found = state.tree.at(op.path());
+        yield Math.max(writtenBytes, found == null ? 0 : found.recordBytes());
+      }
+      case CREATE, DELETE, SET_DATA, CHECK_VERSION, CHECK_CZXID, MULTI -> 0;
+    };
+  }
+
   /** Estimates the work of a single operation with the access control lists of the present tree. */
-  public static long workNow(StateMachine state, WriteOp op, List<Identity> identities) {
+  private static long checkedNow(StateMachine state, WriteOp op, List<Identity> identities) {
     String path = op.path();
     boolean checksParent = op instanceof WriteOp.Create || op instanceof WriteOp.Delete;
     FoundZnode checked =

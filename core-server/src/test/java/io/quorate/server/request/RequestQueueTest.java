@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 final class RequestQueueTest {
   private static final long END = -1;
 
-  private final RequestQueue queue = new RequestQueue(client -> false, request -> 0, () -> true);
+  private final RequestQueue queue =
+      new RequestQueue(client -> false, request -> 0, () -> true, request -> 0, () -> true);
 
   /** A client that reads its answers, or does not. */
   private static final class Reader implements ClientConnection {
@@ -140,7 +141,12 @@ final class RequestQueueTest {
   void largeRequestsThatCannotWait_leaveRoomForTheLargeAnswersOfOthers() {
     long[] expectedBytes = {0};
     RequestQueue gated =
-        new RequestQueue(client -> false, request -> 1 << 20, () -> expectedBytes[0] < 8 << 20);
+        new RequestQueue(
+            client -> false,
+            request -> 1 << 20,
+            () -> expectedBytes[0] < 8 << 20,
+            request -> 0,
+            () -> true);
     Reader writer = new Reader(1);
     Reader bystander = new Reader(2);
     gated.open(writer);

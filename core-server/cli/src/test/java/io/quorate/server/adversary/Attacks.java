@@ -270,6 +270,25 @@ final class Attacks {
               int count = arena.isFull ? 1_000 : 10;
               flood(arena, Protocol.NATIVE, 4, Collections.nCopies(count, renewal));
             }));
+    all.add(new Attack("a crowd with one expensive write each", Attacks::crowd));
+  }
+
+  /** All connections go to one server. A large write waits behind each expensive one. */
+  private static void crowd(Arena arena) {
+    Attacker owner = arena.connect(Protocol.NATIVE);
+    byte[] data = new byte[1_000_000];
+    prepare(owner, TARGET, data, Acl.OPEN);
+    int port = arena.port();
+    List<Attacker> crowd = many(arena.isFull ? 400 : 6, i -> new Attacker(Protocol.NATIVE, port));
+    try {
+      crowd.forEach(each -> each.send(List.of()));
+      WriteOp renewals = multi(16, i -> new WriteOp.SetExpiry(TARGET, 0));
+      crowd.forEach(each -> each.sendOnly(List.of(renewals), 0));
+      crowd.forEach(each -> each.sendOnly(List.of(new WriteOp.SetData(TARGET, data, -1)), 0));
+    } finally {
+      crowd.forEach(Attacker::drop);
+    }
+    require(arena.connect(Protocol.NATIVE), List.of(new WriteOp.SetExpiry(TARGET, 0)));
   }
 
   private void addFlood(String name, int count, WriteOp op) {
