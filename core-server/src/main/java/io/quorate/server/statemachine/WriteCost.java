@@ -22,6 +22,15 @@ public final class WriteCost {
   /** Up to this worst case, an estimate relies on the present size of the znodes. */
   private static final int SMALL_WORK_MAX = 4 << 20;
 
+  private static final int USUAL_COPY_BYTES = 64 << 10;
+
+  /**
+   * Large copies keep the garbage collector busy, so each further byte is expected to cost more.
+   */
+  private static final int LARGE_COPY_SURCHARGE = 4;
+
+  private static final long EXPECTED_WORK_MAX = (long) LARGE_COPY_SURCHARGE * WORK_MAX;
+
   /** The scheme of {@link #ceiling}. */
   private static final String CEILING = "memory";
 
@@ -82,17 +91,20 @@ public final class WriteCost {
    */
   public static long workExpected(StateMachine state, WriteOp op, List<Identity> identities) {
     long worst = workAtWorst(op);
-    if (worst > SMALL_WORK_MAX) {
-      return worst;
-    }
-    long work = 0;
+    boolean isSmall = worst <= SMALL_WORK_MAX;
+    long work = isSmall ? 0 : worst;
     long writtenBytes = 0;
     for (WriteOp each : op.ops()) {
       long eachWorst = workAtWorst(each);
       if (each instanceof WriteOp.Multi || eachWorst > DataLimits.DATA_BYTES_MAX) {
-        work += eachWorst; // the request itself is unusual
+        work += isSmall ? eachWorst : 0; // the request itself is unusual
       } else {
-        work += checkedNow(state, each, identities) + copiedNow(state, each, writtenBytes);
+        long copied = copiedNow(state, each, writtenBytes);
+        work += isSmall ? copied + checkedNow(state, each, identities) : 0;
+        work += LARGE_COPY_SURCHARGE * Math.max(0, copied - USUAL_COPY_BYTES);
+      }
+      if (work >= EXPECTED_WORK_MAX) {
+        return EXPECTED_WORK_MAX;
       }
       writtenBytes = Math.max(writtenBytes, each.bytes());
     }

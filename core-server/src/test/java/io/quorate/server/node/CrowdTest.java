@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CrowdTest {
   private static final int CROWD = 40;
 
-  /** So many of the most expensive writes may be in flight. */
+  /** So many writes like {@link #EXPENSIVE} may be in flight. */
   private static final int ADMITTED = 4;
 
   private static final WriteOp EXPENSIVE = renewals(16, "/large");
@@ -97,8 +97,16 @@ class CrowdTest {
   void fewOperationsOnAHugeZnode_areExpensiveToo() {
     attack(renewals(2, "/huge"));
 
-    assertThat(entriesBefore(TestClient.set("/small", ""))).isLessThanOrEqualTo(32);
+    assertThat(entriesBefore(TestClient.set("/small", ""))).isEqualTo(7);
     assertCrowdIsServed();
+  }
+
+  @Test
+  void writesWithTheMostWork_areInFlightOneAtATime() {
+    attack(renewals(16, "/huge"));
+    crowd.subList(2, CROWD).forEach(TestClient::drop); // saves their time
+
+    assertThat(entriesBefore(TestClient.set("/small", ""))).isEqualTo(1);
   }
 
   @Test
