@@ -2,6 +2,7 @@ package io.quorate.recipes.internal;
 
 import io.quorate.client.BadVersionException;
 import io.quorate.client.CzxidMismatchException;
+import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.NodeExistsException;
 import io.quorate.client.Op;
@@ -130,14 +131,19 @@ public final class Parents {
   }
 
   /**
-   * The failure of a parent counts only if its child finds it missing. A parent that exists may
-   * belong to somebody else.
+   * A missing permission for a parent counts only if its child finds it missing. A parent that
+   * exists may belong to somebody else.
    */
   private static CompletableFuture<@Nullable Void> below(
       CompletableFuture<@Nullable Void> parent, CompletableFuture<@Nullable Void> child) {
     return child.exceptionallyCompose(
         failure ->
-            Settled.unwrap(failure) instanceof NoNodeException ? after(parent, child) : child);
+            Settled.unwrap(failure) instanceof NoNodeException
+                ? after(parent, child)
+                : parent
+                    .exceptionallyCompose(
+                        first -> Settled.unwrap(first) instanceof NoAuthException ? child : parent)
+                    .thenCompose(created -> child));
   }
 
   /** The first failure counts, because it may have caused the others. */
