@@ -77,7 +77,7 @@ class EnsembleTest extends ConsoleFixture {
     servers.get(1).kill();
     servers.get(2).kill();
 
-    Await.until("no leader", () -> get("overview").path("leader").asInt() == 0);
+    Await.until("no leader", () -> get("overview").path("leader").asInt() == -1);
     assertThat(get("znode?path=/a").at("/value/text").asText()).isEqualTo("kept");
   }
 
