@@ -277,8 +277,7 @@ final class MemberCommand {
     while (true) {
       List<String> problems = new ArrayList<>();
       ServerStatus status = bestStatus(wanted, problems);
-      boolean isGone = status == null || status.reason().contains("was removed from the ensemble");
-      if (isGone && endsWithSilence) {
+      if (isGone(status) && endsWithSilence) {
         return null;
       }
       Members members = status != null && status.serving() ? new Members(wanted, status) : null;
@@ -297,8 +296,13 @@ final class MemberCommand {
     }
   }
 
+  private static boolean isGone(@Nullable ServerStatus status) {
+    return status == null || status.reason().contains("was removed from the ensemble");
+  }
+
   /**
-   * Asks all known servers. Prefers the leader, then a server that serves; null if none answers.
+   * Asks all known servers. Prefers the leader, then a server that serves, then any member; null if
+   * none answers.
    */
   private @Nullable ServerStatus bestStatus(ServerList wanted, List<String> problems)
       throws InterruptedException {
@@ -322,7 +326,7 @@ final class MemberCommand {
         } else if (status.role().equals("leader")) {
           return status;
         }
-        best = best == null || status.serving() ? status : best;
+        best = isGone(best) || status.serving() ? status : best;
       } catch (ExecutionException e) {
         problems.add(String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
       }
