@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.client.Created;
 import io.quorate.client.QuorateClient;
+import io.quorate.data.Zxid;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerOptions;
 import io.quorate.server.base.FaultHandler;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.embedded.FreePorts;
 import io.quorate.server.node.RealClock;
+import io.quorate.server.replication.EpochClock;
 import io.quorate.server.replication.LogEntry;
 import io.quorate.server.security.Users;
 import io.quorate.server.status.NodeObserver;
@@ -89,6 +91,11 @@ abstract class BackupFixture {
 
   /** Starts servers 1 to {@code count} on the directories NAME-1, NAME-2 and so on. */
   final void startEnsemble(String name, int count) {
+    // These young ensembles can have more elections than seconds, which ADR 0028 does not cover.
+    long usedEpoch = applied.isEmpty() ? 0 : Zxid.epoch(applied.lastKey());
+    Await.until(
+        "a clock beyond the earlier ensemble",
+        () -> EpochClock.epochAt(System.currentTimeMillis()) > usedEpoch);
     List<String> peers =
         IntStream.rangeClosed(1, count).mapToObj(id -> id + "@127.0.0.1:" + port(id, 0)).toList();
     settings = settings.with("ensemble.servers", String.join(",", peers));
