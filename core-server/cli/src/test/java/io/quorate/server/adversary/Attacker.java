@@ -45,6 +45,7 @@ final class Attacker implements AutoCloseable {
 
   private static final int SESSION_MILLIS = 30_000;
   private static final int PATIENCE_MILLIS = 120_000;
+  private static final int ZOOKEEPER_NO_NODE = -101;
 
   /** Marks the request that follows all others, so that its answer is the last one. */
   private static final int LAST_XID = Integer.MAX_VALUE;
@@ -80,7 +81,7 @@ final class Attacker implements AutoCloseable {
       // The server stops reading from a client that does not read, so another thread writes.
       CompletableFuture<Void> written =
           CompletableFuture.runAsync(() -> write(open, frames), task -> new Thread(task).start());
-      int failed = readAnswers(open);
+      int failed = readAnswers(open, ops.stream().allMatch(ReadOp.Exists.class::isInstance));
       written.join();
       return new Outcome(bytes(frames), failed);
     } catch (SocketTimeoutException e) {
@@ -136,7 +137,8 @@ final class Attacker implements AutoCloseable {
     }
   }
 
-  private int readAnswers(Socket open) throws IOException {
+  /** ZooKeeper's protocol answers an exists with NO_NODE, although it sets the watch. */
+  private int readAnswers(Socket open, boolean onlyExists) throws IOException {
     // Without a buffer, because events may follow the last answer.
     DataInputStream in = new DataInputStream(open.getInputStream());
     int failed = 0;
@@ -150,7 +152,8 @@ final class Attacker implements AutoCloseable {
           return failed;
         }
         boolean isFailedMulti = frame.remaining() > 12 && frame.getInt() == -1 && frame.get() == 0;
-        failed += header.error() != 0 || isFailedMulti ? 1 : 0;
+        boolean isAbsent = onlyExists && header.error() == ZOOKEEPER_NO_NODE;
+        failed += (header.error() != 0 && !isAbsent) || isFailedMulti ? 1 : 0;
       } else if (decode(body) instanceof ServerMessage.Response response) {
         if (response.xid() == LAST_XID) {
           return failed;
