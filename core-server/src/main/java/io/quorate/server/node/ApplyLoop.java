@@ -22,6 +22,9 @@ import java.util.function.Supplier;
  * before the next command is applied. While a state is loaded, entries wait.
  */
 final class ApplyLoop {
+  /** The log after a snapshot can be larger than the heap. */
+  private static final long WAITING_BYTES_MAX = 16 << 20;
+
   /** Time after which a slice ends. The last command may take longer if it is a large multi. */
   private static final long SLICE_NANOS_MAX = 3_000_000L;
 
@@ -42,6 +45,8 @@ final class ApplyLoop {
 
   /** Entries that are not applied completely. */
   private final ArrayDeque<LogEntry> waiting = new ArrayDeque<>();
+
+  private long waitingBytes;
 
   /** The rest of the first waiting entry, once it is applied in part. */
   private final ArrayDeque<Command> commands = new ArrayDeque<>();
@@ -78,6 +83,7 @@ final class ApplyLoop {
   /** Drops the waiting entries, because the history is replaced. */
   void clear() {
     waiting.clear();
+    waitingBytes = 0;
     commands.clear();
   }
 
@@ -88,6 +94,12 @@ final class ApplyLoop {
 
   void deliver(List<LogEntry> entries) {
     waiting.addAll(entries);
+    entries.forEach(entry -> waitingBytes += entry.payload().length);
+  }
+
+  /** Whether further entries should stay on disk, for example while a snapshot is loaded. */
+  boolean isFull() {
+    return waitingBytes >= WAITING_BYTES_MAX;
   }
 
   /** Applies a slice; returns whether more can be applied at once. */
@@ -159,7 +171,7 @@ final class ApplyLoop {
       appliedInTurn++;
       server.applied(live.digest());
       if (commands.isEmpty()) {
-        waiting.remove();
+        waitingBytes -= waiting.remove().payload().length;
         digests.applied(zxid, live.version(), live.digest());
         ports.observers().forEach(each -> each.applied(entry, live.digest()));
       }

@@ -49,6 +49,9 @@ final class ReplicaDriver {
   private final PeerOutbox outbox;
   private final List<Effect.Storage> storageWork = new ArrayList<>();
 
+  /** What the replica was told last, see {@link Input.Backlog}. */
+  private boolean backlogIsFull;
+
   /** Counts changes of the role, which make earlier proposals void. */
   private long roleChanges;
 
@@ -172,6 +175,11 @@ final class ReplicaDriver {
   /** Applies a slice of the committed entries; returns whether more can be applied at once. */
   boolean apply() {
     boolean more = applyLoop.run();
+    if (backlogIsFull != applyLoop.isFull()) {
+      backlogIsFull = applyLoop.isFull();
+      step(new Input.Backlog(backlogIsFull));
+      more |= !backlogIsFull; // the step may have delivered entries
+    }
     digests.advanced();
     if (replaying && !server.replays()) {
       replaying = false;

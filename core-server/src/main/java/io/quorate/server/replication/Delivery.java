@@ -7,13 +7,22 @@ import java.util.List;
 final class Delivery {
   private final NodeState node;
   private boolean reading;
+  private boolean paused;
 
   Delivery(NodeState node) {
     this.node = node;
   }
 
+  /** Stops or resumes the deliveries. A read that is under way is still delivered. */
+  void pause(boolean pause) {
+    paused = pause;
+  }
+
   /** Delivers one slice. The next step continues. */
   void pump() {
+    if (paused) {
+      return;
+    }
     LogView log = node.log;
     long until = Math.min(log.committedZxid(), log.durableZxid());
     if (log.deliveredZxid() >= until || reading) {

@@ -95,6 +95,9 @@ public sealed interface Input {
   /** Room of this server's disk, whether it is news or not. */
   record DiskMeasured(DiskSpace space) implements Input {}
 
+  /** Whether so many delivered entries wait to be applied that further ones must stay on disk. */
+  record Backlog(boolean full) implements Input {}
+
   /** What {@link Effect.MeasureSpace} found; for the driver, which judges it. */
   record SpaceMeasured(long usableBytes) implements Input {}
 

@@ -106,6 +106,8 @@ public final class Replica {
       onPeerDown(down.peer(), down.reason());
     } else if (input instanceof Input.DiskMeasured measured) {
       onDiskMeasured(measured.space());
+    } else if (input instanceof Input.Backlog backlog) {
+      node.delivery.pause(backlog.full());
     } else if (input instanceof Input.Reconfigure request) {
       if (node.role() instanceof Leader leader) {
         leader.reconfigure(request.wanted());

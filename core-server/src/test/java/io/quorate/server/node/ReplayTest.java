@@ -46,6 +46,32 @@ class ReplayTest {
   }
 
   @Test
+  void longLog_staysOnDisk_whileTheSnapshotLoads() {
+    TestEnsemble ensemble = new TestEnsemble(1, "snapshot.every.commands", "500");
+    ensemble.awaitServing();
+    TestServer server = ensemble.server(1);
+    TestClient client = TestClient.open(ensemble, server);
+    write(ensemble, client);
+    ensemble.await("a snapshot", () -> server.status().replica().snapshotZxid() > 0);
+    for (int i = 0; i < 40; i++) {
+      client.write(TestClient.set("/0", "x".repeat(1_000_000)));
+      ensemble.settle();
+    }
+    long digest = server.status().digest();
+    server.crash();
+    server.snapshotsHeld = true;
+    server.logReads = 0;
+    server.start();
+
+    ensemble.run(3_000);
+    assertThat(server.logReads).as("reads of at most one large entry").isBetween(1L, 20L);
+
+    server.snapshotsHeld = false;
+    ensemble.awaitServing();
+    assertThat(server.status().digest()).isEqualTo(digest);
+  }
+
+  @Test
   void restartedServer_servesOnceItHasReplayedItsLog_andTellsHowFarItIs() {
     TestEnsemble ensemble = TestEnsemble.serving(1);
     TestServer server = ensemble.server(1);

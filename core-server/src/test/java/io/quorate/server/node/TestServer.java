@@ -46,6 +46,12 @@ final class TestServer {
   private @Nullable Node node;
   private boolean diskHeld;
 
+  /** Whether snapshots are neither written nor loaded. */
+  boolean snapshotsHeld;
+
+  /** How often it has read entries from its log on disk. */
+  long logReads;
+
   /** Called after each command that this server applies; may alter its state. */
   Consumer<Command> afterCommand = command -> {};
 
@@ -205,10 +211,11 @@ final class TestServer {
     if (!storageWork.isEmpty() && !diskHeld) {
       List<Effect.Storage> batch = List.copyOf(storageWork);
       storageWork.clear();
+      logReads += batch.stream().filter(Effect.ReadLog.class::isInstance).count();
       running.storageDone(worker.execute(batch));
       busy = true;
     }
-    while (!snapshotWork.isEmpty()) {
+    while (!snapshotWork.isEmpty() && !snapshotsHeld) {
       snapshotWork.remove(0).run();
       busy = true;
     }
