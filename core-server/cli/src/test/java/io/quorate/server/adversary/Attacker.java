@@ -232,6 +232,8 @@ final class Attacker implements AutoCloseable {
       return new ZooKeeperRequest.SetData(set.path(), set.data(), set.expectedVersion());
     } else if (op instanceof WriteOp.Multi multi) {
       return new ZooKeeperRequest.Multi(multi.ops().stream().map(Attacker::translated).toList());
+    } else if (op instanceof ReadOp.Get get) {
+      return new ZooKeeperRequest.Read(OpCode.GET_DATA, get.path(), true);
     } else if (op instanceof ReadOp.Exists exists) {
       return new ZooKeeperRequest.Read(OpCode.EXISTS, exists.path(), true);
     } else if (op instanceof ClientMessage.AddWatch add) {
