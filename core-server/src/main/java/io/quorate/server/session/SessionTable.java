@@ -59,7 +59,9 @@ public final class SessionTable extends SessionsView {
 
   /** Approximate memory of all sessions, with the index of their ephemeral znodes. */
   public long bytes() {
-    return answerBytes + nameBytes + SESSION_BYTES * count + ephemerals.bytes();
+    // Between admit and settle, the sum lacks the answers of that session.
+    long changing = admitted == null ? 0 : admitted.answerBytes;
+    return answerBytes + nameBytes + changing + SESSION_BYTES * count + ephemerals.bytes();
   }
 
   public boolean isOpen(long id) {

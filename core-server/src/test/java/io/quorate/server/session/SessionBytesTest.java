@@ -1,0 +1,22 @@
+package io.quorate.server.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.server.base.Generations;
+import org.junit.jupiter.api.Test;
+
+/** Goal: a write is checked against a size of the state that includes its own session. */
+class SessionBytesTest {
+  @Test
+  void storedAnswers_countWhileTheNextWriteIsApplied() {
+    SessionTable sessions = new SessionTable(new Generations(), SessionLimits.STANDARD);
+    sessions.open(7, 10_000, new byte[SessionLimits.SECRET_HASH_BYTES], "client");
+    sessions.admit(7, 7, 1, 0, 1_000);
+    sessions.settle(new byte[1_000]);
+    long before = sessions.bytes();
+
+    sessions.admit(7, 7, 2, 0, 1_000);
+
+    assertThat(sessions.bytes()).isEqualTo(before);
+  }
+}
