@@ -367,12 +367,12 @@ final class Ghost {
 
   private void apply(Machine leader, long zxid, long timeMillis, Command command) {
     commands.put(zxid, command);
-    ReferenceModel.Answer expected = model.apply(zxid, timeMillis, command);
     if (command.kind() == Command.Kind.RAISE_VERSION && !shadow.isNew()) {
       world.marks().hit(Mark.VERSION_RAISED);
     }
     ApplyResult result = shadow.apply(zxid, timeMillis, command);
-    compare(leader, zxid, command, expected, result);
+    boolean lacksMemory = CeilingHolds.refusal(zxid, command, result) != null;
+    compare(leader, zxid, command, model.apply(zxid, timeMillis, command, lacksMemory), result);
     for (Checker checker : checkers) {
       checker.committed(leader.id(), zxid, command, result);
     }

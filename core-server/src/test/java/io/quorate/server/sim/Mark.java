@@ -158,6 +158,8 @@ enum Mark {
   ONLY_READ,
   /** A write or a new watch was refused for want of memory. */
   OVERLOADED,
+  /** A write was undone, because the state would have ended above its memory ceiling. */
+  CEILING_REACHED,
   /** An altered state was right again before anybody compared it. */
   DIFFERENCE_VANISHED,
   /** A one-shot watch fired. */

@@ -148,6 +148,7 @@ final class ReferenceModel {
   private final Map<Long, Session> sessions = new TreeMap<>();
   private final TreeMap<Long, List<ZnodeChange>> allChanges = new TreeMap<>();
   private List<ZnodeChange> changes = new ArrayList<>();
+  private OpResult withheld = new OpResult.Done();
   private long zxid;
   private long time;
 
@@ -161,13 +162,23 @@ final class ReferenceModel {
     remember(new TreeMap<>());
   }
 
-  /** Applies the next committed command. */
+  /** Applies the next committed command to a state that is below its memory ceiling. */
   Answer apply(long commandZxid, long timeMillis, Command command) {
+    return apply(commandZxid, timeMillis, command, false);
+  }
+
+  /**
+   * Applies the next committed command.
+   *
+   * @param lacksMemory whether a write that would succeed ends above its ceiling. The model does
+   *     not count bytes, so {@link CeilingHolds} checks this claim.
+   */
+  Answer apply(long commandZxid, long timeMillis, Command command, boolean lacksMemory) {
     zxid = commandZxid;
     time = timeMillis;
     changes = new ArrayList<>();
     TreeMap<String, Znode> before = new TreeMap<>(tree);
-    Answer answer = dispatch(command);
+    Answer answer = dispatch(command, lacksMemory);
     remember(before);
     for (ZnodeChange event : changes) {
       allChanges.computeIfAbsent(zxid, key -> new ArrayList<>()).add(event);
@@ -181,7 +192,7 @@ final class ReferenceModel {
     return changes;
   }
 
-  private Answer dispatch(Command command) {
+  private Answer dispatch(Command command, boolean lacksMemory) {
     switch (command.kind()) {
       case OPEN_SESSION -> {
         sessions.put(zxid, new Session(zxid, (Command.OpenSession) command));
@@ -205,11 +216,7 @@ final class ReferenceModel {
             write.attachZxid(),
             write.number(),
             write.confirmedUpTo(),
-            session ->
-                write(
-                    session,
-                    write.identities().stream().filter(each -> !WriteCost.isCeiling(each)).toList(),
-                    write.op()));
+            session -> write(session, write, lacksMemory));
       }
       case REFUSED_WRITE -> {
         Command.RefusedWrite refused = (Command.RefusedWrite) command;
@@ -310,29 +317,39 @@ final class ReferenceModel {
     return answer;
   }
 
-  private OpResult write(Session session, List<Identity> identities, WriteOp op) {
-    Asker asker = new Asker(session.id, identities);
+  private OpResult write(Session session, Command.Write write, boolean lacksMemory) {
+    Asker asker =
+        new Asker(
+            session.id,
+            write.identities().stream().filter(each -> !WriteCost.isCeiling(each)).toList());
     TreeMap<String, Znode> before = new TreeMap<>(tree);
-    if (op instanceof WriteOp.Multi multi) {
-      List<OpResult> results = new ArrayList<>();
-      for (int i = 0; i < multi.ops().size(); i++) {
-        try {
-          results.add(single(asker, multi.ops().get(i)));
-        } catch (Refusal refusal) {
-          tree = before;
-          changes.clear();
-          return new OpResult.Failure(refusal.code, i, 0, 0);
-        }
-      }
-      return new OpResult.MultiDone(results);
+    OpResult result = operations(asker, write.op());
+    if (lacksMemory && !(result instanceof OpResult.Failure)) {
+      withheld = result;
+      result = OpResult.Failure.of(ErrorCode.OVERLOADED);
     }
-    try {
-      return single(asker, op);
-    } catch (Refusal refusal) {
+    if (result instanceof OpResult.Failure) {
       tree = before;
       changes.clear();
-      return OpResult.Failure.of(refusal.code);
     }
+    return result;
+  }
+
+  private OpResult operations(Asker asker, WriteOp op) {
+    List<OpResult> results = new ArrayList<>();
+    try {
+      for (WriteOp each : op.ops()) {
+        results.add(single(asker, each));
+      }
+    } catch (Refusal refusal) {
+      return new OpResult.Failure(refusal.code, results.size(), 0, 0);
+    }
+    return op instanceof WriteOp.Multi ? new OpResult.MultiDone(results) : results.get(0);
+  }
+
+  /** The result that the last write without memory would have had. */
+  OpResult withheld() {
+    return withheld;
   }
 
   /** In whose name something is asked. */

@@ -8,8 +8,9 @@ import io.quorate.server.statemachine.Command;
 
 /**
  * R16: a server refuses only writes that need disk space or memory, and new watches, which need
- * memory. A refused write is a refusal in the log, so it never happens. Other reads, deletes and
- * checks are never refused. Once all is healed, nothing is refused for want of disk space.
+ * memory. A refused write is a refusal in the log, or is undone at its memory ceiling, so it never
+ * happens. Other reads, deletes and checks are never refused. Once all is healed, nothing is
+ * refused for want of disk space.
  *
  * <p>With less than a quarter of the reserve, nothing is logged, and every write is refused; {@link
  * ExactlyOnce} sees that those don't happen either.
@@ -59,14 +60,24 @@ final class RefusalsOnlyOfGrowth extends Checker {
     Command command = simulation.ghost().command(call.zxid);
     require(
         command instanceof Command.RefusedWrite refused
-            && refused.sessionId() == call.session
-            && refused.code() == failure.code(),
+            ? refused.sessionId() == call.session && refused.code() == failure.code()
+            : isUndone(call, failure),
         client.id(),
         "%s was answered %s at 0x%x: %s",
         call,
         failure,
         call.zxid,
         command);
+  }
+
+  /** Whether the log has the write itself, and the model has undone it at the memory ceiling. */
+  private boolean isUndone(Call call, OpResult.Failure failure) {
+    Ghost ghost = simulation.ghost();
+    return failure.code() == ErrorCode.OVERLOADED
+        && ghost.command(call.zxid) instanceof Command.Write write
+        && write.sessionId() == call.session
+        && ReferenceModel.same(
+            ghost.model().session(call.session).answers.get(write.number()).result(), failure);
   }
 
   /** A new watch is refused when the whole budget is used, or the client's share of an eighth. */

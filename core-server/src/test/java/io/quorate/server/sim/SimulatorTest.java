@@ -29,6 +29,7 @@ class SimulatorTest {
           Mark.OPERATOR_RESTARTS,
           Mark.CONFIGURATION_UPDATED,
           Mark.OVERLOADED,
+          Mark.CEILING_REACHED,
           Mark.SNAPSHOT_POSTPONED,
           Mark.DIFFERENCE_VANISHED,
           Mark.LINEARIZABLE_AT_DEPOSED,

@@ -1,0 +1,86 @@
+package io.quorate.server.sim;
+
+import io.quorate.data.ErrorCode;
+import io.quorate.data.Identity;
+import io.quorate.data.OpResult;
+import io.quorate.server.statemachine.ApplyResult;
+import io.quorate.server.statemachine.Command;
+import io.quorate.server.statemachine.WriteCost;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * R16: a write is undone if it needs much more memory than its size and ends above its ceiling, see
+ * ADR 0024. No other write is undone.
+ *
+ * <p>The sizes of the state come from the state machine, because the rules do not say how much
+ * memory a znode takes.
+ */
+final class CeilingHolds extends Checker {
+  /** The most that one operation of the workload adds to the state besides its answer. */
+  private static final long OPERATION_BYTES_MAX = 1 << 10;
+
+  private final World world;
+  private final Ghost ghost;
+  private long stateBytes;
+
+  CeilingHolds(World world, Ghost ghost) {
+    super("R16");
+    this.world = world;
+    this.ghost = ghost;
+  }
+
+  /** Returns the answer if the state machine has just undone a write for memory; otherwise null. */
+  static OpResult.@Nullable Failure refusal(long zxid, Command command, ApplyResult result) {
+    return command instanceof Command.Write
+            && result.answerZxid() == zxid
+            && result.answer() instanceof OpResult.Failure failure
+            && failure.code() == ErrorCode.OVERLOADED
+        ? failure
+        : null;
+  }
+
+  @Override
+  void committed(int leader, long zxid, Command command, ApplyResult result) {
+    long before = stateBytes;
+    stateBytes = ghost.shadow().stateBytes();
+    if (!(command instanceof Command.Write write)) {
+      return;
+    }
+    long ceiling = ceilingOf(write);
+    long usualGrowth = 2 * write.op().bytes() + 1024;
+    OpResult.Failure refusal = refusal(zxid, command, result);
+    if (refusal == null) {
+      require(
+          stateBytes <= ceiling || stateBytes - before <= usualGrowth,
+          leader,
+          "%s has grown the state from %d to %d bytes",
+          write,
+          before,
+          stateBytes);
+      return;
+    }
+    world.marks().hit(Mark.CEILING_REACHED);
+    long growthMax =
+        ghost.model().withheld().bytes() + OPERATION_BYTES_MAX * write.op().ops().size();
+    require(
+        refusal.expected() == ceiling
+            && refusal.found() > ceiling
+            && refusal.found() <= before + growthMax
+            && growthMax > usualGrowth,
+        leader,
+        "%s was answered %s, although it adds at most %d to %d bytes",
+        write,
+        refusal,
+        growthMax,
+        before);
+  }
+
+  private static long ceilingOf(Command.Write write) {
+    return write.identities().stream()
+        .filter(WriteCost::isCeiling)
+        .map(Identity::id)
+        .mapToLong(Long::parseLong)
+        .findAny()
+        .orElse(Long.MAX_VALUE);
+  }
+}
