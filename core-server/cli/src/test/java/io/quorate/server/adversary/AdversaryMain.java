@@ -117,18 +117,8 @@ public final class AdversaryMain implements Callable<Integer> {
         }
         Attacks.Attack attack = all.get(attacks % all.size());
         long startNanos = System.nanoTime();
-        present = attack.name();
-        try {
-          arena.run(attack);
-          present = "the cleanup after " + attack;
-          for (String root : List.of(Arena.QUOTA_ROOT, Arena.ROOT)) {
-            if (janitor.exists(root, Consistency.LINEARIZABLE).isPresent()) {
-              deleteSubtree(janitor, root);
-            }
-          }
-        } catch (AssertionError | RuntimeException e) { // thread top: the report names the cause
-          problems.add("%s has failed: %.300s".formatted(present, e));
-        }
+        attempt(attack.name(), () -> arena.run(attack));
+        attempt("the cleanup after " + attack, () -> cleanUp(janitor));
         long longest = judge(bystanders.stream().flatMap(each -> each.take().stream()).toList());
         System.out.printf(
             "%4d s  longest wait %5d ms  %s%n",
@@ -136,6 +126,27 @@ public final class AdversaryMain implements Callable<Integer> {
         if (!servers.members().stream().allMatch(servers::isAlive)) {
           return;
         }
+      }
+    }
+  }
+
+  private interface Step {
+    void run() throws InterruptedException;
+  }
+
+  private void attempt(String name, Step step) throws InterruptedException {
+    present = name;
+    try {
+      step.run();
+    } catch (AssertionError | RuntimeException e) { // thread top: the report names the cause
+      problems.add("%s has failed: %.300s".formatted(name, e));
+    }
+  }
+
+  private static void cleanUp(QuorateClient janitor) throws InterruptedException {
+    for (String root : List.of(Arena.QUOTA_ROOT, Arena.ROOT)) {
+      if (janitor.exists(root, Consistency.LINEARIZABLE).isPresent()) {
+        deleteSubtree(janitor, root);
       }
     }
   }
@@ -154,9 +165,15 @@ public final class AdversaryMain implements Callable<Integer> {
       } catch (NoNodeException e) {
         batch = List.of();
       }
-      batch = batch.isEmpty() ? List.of(parents.pop()) : batch;
+      if (batch.size() == 1) { // a deep path would otherwise need several commits for each level
+        parents.push(batch.get(0));
+        continue;
+      }
+      if (batch.isEmpty()) {
+        batch = Stream.generate(parents::pop).limit(Math.min(100, parents.size())).toList();
+      }
       List<CompletableFuture<Void>> deletions = batch.stream().map(client::deleteAsync).toList();
-      for (int i = 0; i < batch.size(); i++) {
+      for (int i = batch.size() - 1; i >= 0; i--) {
         try {
           client.join(deletions.get(i));
         } catch (NotEmptyException e) {
