@@ -180,6 +180,7 @@ final class ApplyLoop {
   }
 
   private void apply(StateMachine live, long zxid, long timeMillis, Command command) {
+    long startNanos = now();
     ports.observers().forEach(each -> each.commandApplying(command, live));
     ApplyResult result = orHalt(live, zxid, () -> live.apply(zxid, timeMillis, command));
     ports.observers().forEach(each -> each.commandApplied(zxid, timeMillis, command, result));
@@ -187,7 +188,7 @@ final class ApplyLoop {
     for (String warning : live.takeQuotaWarnings()) {
       ports.observers().forEach(each -> each.notice(warning, true));
     }
-    requests.applied(zxid, command, result);
+    requests.applied(zxid, command, result, startNanos);
   }
 
   /** Each restart meets the same entry again, so the message must tell the way out. */

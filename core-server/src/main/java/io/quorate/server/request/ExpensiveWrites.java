@@ -1,7 +1,9 @@
 package io.quorate.server.request;
 
 import io.quorate.protocol.message.ClientMessage;
+import io.quorate.server.base.NodeClock;
 import io.quorate.server.session.SessionInfo;
+import io.quorate.server.statemachine.WriteCost;
 import io.quorate.server.status.ServerState;
 import java.util.HashMap;
 import java.util.Map;
@@ -9,21 +11,43 @@ import java.util.Map;
 /**
  * The expensive writes that this server has accepted and not applied yet, see ADR 0024. A write
  * stays in the log when its connection closes, so it also stays here.
+ *
+ * <p>These writes also get only a share of the server's time. The leader commits at the pace of a
+ * majority, so a slower server would otherwise fall behind for as long as a flood lasts.
  */
 final class ExpensiveWrites {
+  /** The expected work in flight at which further writes wait. */
+  private static final long WORK_MAX = WriteCost.WORK_MAX;
+
+  /** The writes may take one of so many parts of the time. The other servers need theirs too. */
+  private static final int TIME_PARTS = 4;
+
+  /** Unused time is kept for so long, so that a short burst never waits. */
+  private static final long CREDIT_NANOS_MAX = 200_000_000L;
+
+  /** A pause of the whole process must not close the gate for long. */
+  private static final long DEBT_NANOS_MAX = 1_000_000_000L;
+
   private record Id(long sessionId, long attachZxid, long number) {}
 
   private final ServerState server;
   private final Map<Id, Long> works = new HashMap<>();
+  private final NodeClock clock;
   private long work;
 
-  ExpensiveWrites(ServerState server) {
+  /** The time at which the applied writes are within their share. */
+  private long paidAtNanos;
+
+  ExpensiveWrites(ServerState server, NodeClock clock) {
     this.server = server;
+    this.clock = clock;
+    paidAtNanos = clock.monotonicNanos() - CREDIT_NANOS_MAX;
   }
 
   /** Whether one more may begin. Full disks make no write wait, because all are refused. */
   boolean takesMore() {
-    return work < Resources.WORK_IN_FLIGHT_MAX || (server.serves() && server.logsNothing());
+    return (work < WORK_MAX && clock.monotonicNanos() - paidAtNanos >= 0)
+        || (server.serves() && server.logsNothing());
   }
 
   /** Counts a request if it is an expensive write that waits for the log. */
@@ -38,11 +62,19 @@ final class ExpensiveWrites {
     }
   }
 
-  /** A write of any server, or its refusal, was applied. */
-  void applied(long sessionId, long attachZxid, long number) {
+  /**
+   * A write of any server, or its refusal, was applied, and its events were sent.
+   *
+   * @param startNanos when the server began to apply it
+   */
+  void applied(long sessionId, long attachZxid, long number, long startNanos) {
     Long done = works.isEmpty() ? null : works.remove(new Id(sessionId, attachZxid, number));
     if (done != null) {
       work -= done;
+      long now = clock.monotonicNanos();
+      long debtBefore = Math.max(paidAtNanos - startNanos, -CREDIT_NANOS_MAX);
+      long debt = debtBefore + (TIME_PARTS - 1) * (now - startNanos);
+      paidAtNanos = now + Math.min(debt, DEBT_NANOS_MAX);
     }
   }
 
@@ -62,7 +94,7 @@ final class ExpensiveWrites {
    * So no lost write can block the others for ever.
    */
   void tick() {
-    if (!takesMore() && server.serves()) {
+    if (work >= WORK_MAX && server.serves()) {
       works.keySet().removeIf(this::isVoid);
       work = works.values().stream().mapToLong(Long::longValue).sum();
     }

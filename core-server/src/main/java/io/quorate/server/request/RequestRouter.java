@@ -73,7 +73,7 @@ public final class RequestRouter {
   /** The newest entry, while its answer waits for the events; null if none does. */
   private @Nullable Applied unanswered;
 
-  private record Applied(long zxid, Command command, ApplyResult result) {}
+  private record Applied(long zxid, Command command, ApplyResult result, long startNanos) {}
 
   /** When the leader was lost, on the node's monotonic clock; meaningful while {@link #lost}. */
   private long lostAtNanos;
@@ -121,7 +121,7 @@ public final class RequestRouter {
             confirmations,
             readOnlyMode);
     configZnode = new ConfigZnode(config, server);
-    expensive = new ExpensiveWrites(server);
+    expensive = new ExpensiveWrites(server, clock);
     writes =
         new WritePath(config, server, resources, proposals, connections, configZnode, expensive);
     authenticator = new Authenticator(config.auth());
@@ -415,8 +415,10 @@ public final class RequestRouter {
   /**
    * An entry was applied. Sends its events, then the reply that it completes, then the reads that
    * waited for this reply. If the entry has events, {@link #fanOutSome} does all this in slices.
+   *
+   * @param startNanos when the server began to apply the command
    */
-  public void applied(long zxid, Command command, ApplyResult result) {
+  public void applied(long zxid, Command command, ApplyResult result, long startNanos) {
     noteGrowth(command);
     if (command.kind() == Command.Kind.EXPIRE_SESSION) {
       // Before the events: the expired client hears of its end, not of its deleted ephemerals.
@@ -426,7 +428,7 @@ public final class RequestRouter {
       history.add(zxid, result.changes());
       fanOut.begin(zxid, result.changes());
     }
-    unanswered = new Applied(zxid, command, result);
+    unanswered = new Applied(zxid, command, result, startNanos);
     answerUnlessWaiting();
   }
 
@@ -445,11 +447,11 @@ public final class RequestRouter {
     Applied newest = unanswered;
     if (newest != null && !hidesNewestEntry()) {
       unanswered = null;
-      answer(newest.zxid, newest.command, newest.result);
+      answer(newest.zxid, newest.command, newest.result, newest.startNanos);
     }
   }
 
-  private void answer(long zxid, Command command, ApplyResult result) {
+  private void answer(long zxid, Command command, ApplyResult result, long startNanos) {
     ClientState answered = null;
     switch (command.kind()) {
       case OPEN_SESSION -> gate.applied(zxid, (Command.OpenSession) command, result);
@@ -460,11 +462,15 @@ public final class RequestRouter {
       case CLOSE_SESSION -> answered = writes.applied(zxid, (Command.CloseSession) command, result);
       case WRITE -> {
         Command.Write write = (Command.Write) command;
-        answered = writes.applied(write.sessionId(), write.attachZxid(), write.number(), result);
+        answered =
+            writes.applied(
+                write.sessionId(), write.attachZxid(), write.number(), result, startNanos);
       }
       case REFUSED_WRITE -> {
         Command.RefusedWrite write = (Command.RefusedWrite) command;
-        answered = writes.applied(write.sessionId(), write.attachZxid(), write.number(), result);
+        answered =
+            writes.applied(
+                write.sessionId(), write.attachZxid(), write.number(), result, startNanos);
       }
     }
     if (answered != null) {

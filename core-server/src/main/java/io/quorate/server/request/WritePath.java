@@ -285,8 +285,9 @@ final class WritePath {
    * A write or its refusal was applied. Returns the connection whose request this answers; null if
    * there is none here, as for the second copy of a write.
    */
-  @Nullable ClientState applied(long sessionId, long attachZxid, long number, ApplyResult result) {
-    expensive.applied(sessionId, attachZxid, number);
+  @Nullable ClientState applied(
+      long sessionId, long attachZxid, long number, ApplyResult result, long startNanos) {
+    expensive.applied(sessionId, attachZxid, number, startNanos);
     ClientState connection = connections.ofSession(sessionId);
     if (connection == null || connection.attachZxid() != attachZxid) {
       return null;

@@ -50,6 +50,13 @@ public final class WriteCost {
   /** The work to decode, validate and store one entry of a list in a request. */
   private static final int ACL_WORK_PER_ENTRY = 1 << 10;
 
+  private static final int USUAL_IDENTITIES = 16;
+
+  /**
+   * Each write carries the identities of its client through the log, the checks and the journal.
+   */
+  private static final int WORK_PER_IDENTITY = 1 << 10;
+
   /** A write may always add twice its size to the state, and so many bytes. */
   private static final int USUAL_GROWTH_BYTES = 1 << 10;
 
@@ -93,6 +100,7 @@ public final class WriteCost {
     long worst = workAtWorst(op);
     boolean isSmall = worst <= SMALL_WORK_MAX;
     long work = isSmall ? 0 : worst;
+    work += (long) WORK_PER_IDENTITY * Math.max(0, identities.size() - USUAL_IDENTITIES);
     long writtenBytes = 0;
     for (WriteOp each : op.ops()) {
       long eachWorst = workAtWorst(each);

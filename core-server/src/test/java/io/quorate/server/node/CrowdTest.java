@@ -3,6 +3,7 @@ package io.quorate.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.CreateMode;
+import io.quorate.data.Identity;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.data.WriteOp;
@@ -25,7 +26,7 @@ class CrowdTest {
   private static final int CROWD = 40;
 
   /** So many writes like {@link #EXPENSIVE} may be in flight. */
-  private static final int ADMITTED = 4;
+  private static final int ADMITTED = 1;
 
   private static final WriteOp EXPENSIVE = renewals(16, "/large");
 
@@ -97,7 +98,7 @@ class CrowdTest {
   void fewOperationsOnAHugeZnode_areExpensiveToo() {
     attack(renewals(2, "/huge"));
 
-    assertThat(entriesBefore(TestClient.set("/small", ""))).isEqualTo(7);
+    assertThat(entriesBefore(TestClient.set("/small", ""))).isEqualTo(2);
     assertCrowdIsServed();
   }
 
@@ -149,6 +150,37 @@ class CrowdTest {
     attack(EXPENSIVE);
 
     assertThat(entriesBefore(new WriteOp.SetExpiry("/huge", 0))).isEqualTo(ADMITTED);
+  }
+
+  @Test
+  void writesOfClientsWithManyIdentities_areExpensiveToo() {
+    List<Identity> identities =
+        IntStream.range(0, 200).mapToObj(i -> new Identity(Identity.USER, "user" + i)).toList();
+    TestClient client = new TestClient(ensemble, server);
+    client.verified = identities;
+    client.send(TestClient.opening());
+    ensemble.settle();
+    holdDisks(true);
+    for (int i = 0; i < 200; i++) {
+      client.write(TestClient.set("/small", ""));
+    }
+
+    assertThat(entriesBefore(TestClient.set("/small", ""))).isLessThan(100);
+  }
+
+  @Test
+  void slowWrites_leaveMostOfTheTimeToOthers() {
+    server.afterCommand = command -> ensemble.pause(20);
+    crowd.forEach(client -> client.write(EXPENSIVE));
+    ensemble.run(1_600);
+
+    // A quarter of the time allows 20 writes, and the credit a few more.
+    assertThat(crowd.stream().filter(client -> client.isAnswered(1)).count()).isBetween(18L, 25L);
+    long xid = bystander.write(TestClient.set("/small", ""));
+    ensemble.settle();
+    assertThat(bystander.isAnswered(xid)).isTrue();
+    ensemble.run(1_600);
+    assertCrowdIsServed();
   }
 
   @Test
