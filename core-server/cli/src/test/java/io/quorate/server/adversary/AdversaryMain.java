@@ -4,6 +4,7 @@ import io.quorate.client.Consistency;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.NotEmptyException;
 import io.quorate.client.QuorateClient;
+import io.quorate.data.ZnodePath;
 import io.quorate.server.cli.ServerProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,6 +35,7 @@ import picocli.CommandLine;
 public final class AdversaryMain implements Callable<Integer> {
   private static final long HEAP_BYTES = 256 << 20;
   private static final long WAIT_MILLIS_MAX = 1_000;
+  private static final int BATCH = 100;
 
   /** The options of {@code bin/quorate server}. */
   private static final List<String> JVM_OPTIONS =
@@ -159,7 +161,7 @@ public final class AdversaryMain implements Callable<Integer> {
       List<String> batch;
       try {
         batch =
-            client.childrenPage(parent, "", 100).names().stream()
+            client.childrenPage(parent, "", BATCH).names().stream()
                 .map(name -> parent + "/" + name)
                 .toList();
       } catch (NoNodeException e) {
@@ -170,7 +172,7 @@ public final class AdversaryMain implements Callable<Integer> {
         continue;
       }
       if (batch.isEmpty()) {
-        batch = Stream.generate(parents::pop).limit(Math.min(100, parents.size())).toList();
+        batch = popAncestors(parents);
       }
       List<CompletableFuture<Void>> deletions = batch.stream().map(client::deleteAsync).toList();
       for (int i = batch.size() - 1; i >= 0; i--) {
@@ -183,6 +185,16 @@ public final class AdversaryMain implements Callable<Integer> {
         }
       }
     }
+  }
+
+  /** Removes the first path, and up to a batch of its ancestors that follow it directly. */
+  private static List<String> popAncestors(Deque<String> paths) {
+    List<String> chain = new ArrayList<>(List.of(paths.pop()));
+    while (chain.size() < BATCH
+        && ZnodePath.parent(chain.get(chain.size() - 1)).equals(paths.peek())) {
+      chain.add(paths.pop());
+    }
+    return chain;
   }
 
   /** Returns the longest wait that the machine does not explain. */
