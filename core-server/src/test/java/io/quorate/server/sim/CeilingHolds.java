@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * R16: a write is undone if it needs much more memory than its size and ends above its ceiling, see
- * ADR 0024. No other write is undone.
+ * ADR 0024. The check of an undone write relies on an upper bound of its growth.
  *
  * <p>The sizes of the state come from the state machine, because the rules do not say how much
  * memory a znode takes.
@@ -19,14 +19,12 @@ final class CeilingHolds extends Checker {
   /** The most that one operation of the workload adds to the state besides its answer. */
   private static final long OPERATION_BYTES_MAX = 1 << 10;
 
-  private final World world;
-  private final Ghost ghost;
+  private final Simulation simulation;
   private long stateBytes;
 
-  CeilingHolds(World world, Ghost ghost) {
+  CeilingHolds(Simulation simulation) {
     super("R16");
-    this.world = world;
-    this.ghost = ghost;
+    this.simulation = simulation;
   }
 
   /** Returns the answer if the state machine has just undone a write for memory; otherwise null. */
@@ -41,12 +39,18 @@ final class CeilingHolds extends Checker {
 
   @Override
   void committed(int leader, long zxid, Command command, ApplyResult result) {
+    Ghost ghost = simulation.ghost();
     long before = stateBytes;
     stateBytes = ghost.shadow().stateBytes();
     if (!(command instanceof Command.Write write)) {
       return;
     }
     long ceiling = ceilingOf(write);
+    require(
+        ceiling == Long.MAX_VALUE || ceiling <= simulation.memoryBudgetBytes(),
+        leader,
+        "%s has a ceiling above the budget",
+        write);
     long usualGrowth = 2 * write.op().bytes() + 1024;
     OpResult.Failure refusal = refusal(zxid, command, result);
     if (refusal == null) {
@@ -59,7 +63,7 @@ final class CeilingHolds extends Checker {
           stateBytes);
       return;
     }
-    world.marks().hit(Mark.CEILING_REACHED);
+    simulation.world().marks().hit(Mark.CEILING_REACHED);
     long growthMax =
         ghost.model().withheld().bytes() + OPERATION_BYTES_MAX * write.op().ops().size();
     require(

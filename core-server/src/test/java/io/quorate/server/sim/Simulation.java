@@ -110,7 +110,7 @@ final class Simulation {
     checkers.add(new ExpiryNotEarly(ghost));
     checkers.add(expiryNotTooLate);
     checkers.add(new RefusalsOnlyOfGrowth(this));
-    checkers.add(new CeilingHolds(world, ghost));
+    checkers.add(new CeilingHolds(this));
     checkers.add(new RepliesMatchModel(world, ghost));
     checkers.add(new SessionOrder());
     checkers.add(new LinearizableReads(this));
