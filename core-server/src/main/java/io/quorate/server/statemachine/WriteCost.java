@@ -50,12 +50,12 @@ public final class WriteCost {
   /** The work to decode, validate and store one entry of a list in a request. */
   private static final int ACL_WORK_PER_ENTRY = 1 << 10;
 
-  private static final int USUAL_IDENTITIES = 16;
+  private static final int USUAL_IDENTITY_BYTES = 2 << 10;
 
-  /**
-   * Each write carries the identities of its client through the log, the checks and the journal.
-   */
-  private static final int WORK_PER_IDENTITY = 1 << 10;
+  /** An identity costs as much as so many further characters of its id. */
+  private static final int IDENTITY_FIXED_BYTES = 32;
+
+  private static final int IDENTITY_WORK_PER_BYTE = 16;
 
   /** A write may always add twice its size to the state, and so many bytes. */
   private static final int USUAL_GROWTH_BYTES = 1 << 10;
@@ -65,6 +65,17 @@ public final class WriteCost {
   /** Returns the work to decode or encode an access control list of this packed size. */
   static long ofAcl(int bytes) {
     return (long) ACL_WORK_PER_BYTE * Math.max(0, bytes - USUAL_ACL_BYTES);
+  }
+
+  /**
+   * Each write carries the identities of its client through the log, the checks and the journal.
+   */
+  private static long ofIdentities(List<Identity> identities) {
+    long bytes = 0;
+    for (Identity identity : identities) {
+      bytes += IDENTITY_FIXED_BYTES + identity.id().length();
+    }
+    return IDENTITY_WORK_PER_BYTE * Math.max(0, bytes - USUAL_IDENTITY_BYTES);
   }
 
   /**
@@ -100,7 +111,7 @@ public final class WriteCost {
     long worst = workAtWorst(op);
     boolean isSmall = worst <= SMALL_WORK_MAX;
     long work = isSmall ? 0 : worst;
-    work += (long) WORK_PER_IDENTITY * Math.max(0, identities.size() - USUAL_IDENTITIES);
+    work += ofIdentities(identities);
     long writtenBytes = 0;
     for (WriteOp each : op.ops()) {
       long eachWorst = workAtWorst(each);

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -152,10 +153,13 @@ class CrowdTest {
     assertThat(entriesBefore(new WriteOp.SetExpiry("/huge", 0))).isEqualTo(ADMITTED);
   }
 
-  @Test
-  void writesOfClientsWithManyIdentities_areExpensiveToo() {
+  @ParameterizedTest
+  @CsvSource({"200, 50", "15, 1000"})
+  void writesWithManyOrLongIdentities_areExpensiveToo(int count, int chars) {
     List<Identity> identities =
-        IntStream.range(0, 200).mapToObj(i -> new Identity(Identity.USER, "user" + i)).toList();
+        IntStream.range(0, count)
+            .mapToObj(i -> new Identity(Identity.USER, i + "u".repeat(chars)))
+            .toList();
     TestClient client = new TestClient(ensemble, server);
     client.verified = identities;
     client.send(TestClient.opening());
