@@ -3,7 +3,6 @@ package io.quorate.server.access;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -18,10 +17,6 @@ import java.util.TreeSet;
 public final class Access {
   /** As in ZooKeeper, this user matches every entry of the scheme {@code sasl}. */
   private static final Identity SASL_SUPER = new Identity(Identity.SASL, "super");
-
-  /** Orders identities. A hash set would be slow for ids that a client makes collide. */
-  static final Comparator<Identity> ORDER =
-      Comparator.comparing(Identity::id).thenComparing(Identity::scheme);
 
   /** Up to this size, comparing each entry with each identity is fastest. */
   private static final int FEW = 8;
@@ -41,7 +36,7 @@ public final class Access {
     Set<Identity> digests = Set.of();
     List<Identity> others = identities;
     if (identities.size() > FEW && acl.size() > FEW) { // a client can invent hundreds of digests
-      digests = new TreeSet<>(ORDER);
+      digests = new TreeSet<>(Access::compare);
       others = new ArrayList<>();
       for (Identity identity : identities) {
         (identity.scheme().equals(Identity.DIGEST) ? digests : others).add(identity);
@@ -57,6 +52,15 @@ public final class Access {
       }
     }
     return false;
+  }
+
+  /**
+   * Orders identities. A hash set would be slow for ids that a client makes collide. A chain of
+   * {@code Comparator.comparing} would take most of the time of a write with a large list.
+   */
+  static int compare(Identity a, Identity b) {
+    int order = a.id().compareTo(b.id());
+    return order != 0 ? order : a.scheme().compareTo(b.scheme());
   }
 
   /** Whether a list gives every client a permission other than READ. */

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
+import io.quorate.server.base.ByteWriter;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -20,9 +20,6 @@ public final class AclRules {
   public static final int BYTES_MAX = 64 << 10;
 
   private static final int ENTRY_BYTES = 12;
-
-  private static final Comparator<Acl> ORDER =
-      Comparator.comparing(Acl::identity, Access.ORDER).thenComparingInt(Acl::permissions);
 
   private AclRules() {}
 
@@ -41,7 +38,7 @@ public final class AclRules {
       return Acl.OPEN;
     }
     List<Acl> stored = new ArrayList<>();
-    Set<Acl> seen = new TreeSet<>(ORDER);
+    Set<Acl> seen = new TreeSet<>(AclRules::compare);
     Set<Integer> expandedPermissions = new TreeSet<>();
     long bytes = 0;
     for (Acl entry : given) {
@@ -81,6 +78,11 @@ public final class AclRules {
     return 0;
   }
 
+  private static int compare(Acl a, Acl b) {
+    int order = Access.compare(a.identity(), b.identity());
+    return order != 0 ? order : Integer.compare(a.permissions(), b.permissions());
+  }
+
   private static boolean isAuth(Acl entry) {
     return entry.identity().scheme().equals(Identity.AUTH);
   }
@@ -104,8 +106,8 @@ public final class AclRules {
   /** Returns whether a list may store this identity. The scheme {@code auth} is never stored. */
   public static boolean isValid(Identity identity) {
     String id = identity.id();
-    if (!new String(id.getBytes(UTF_8), UTF_8).equals(id)) {
-      return false; // it has an unpaired surrogate
+    if (!ByteWriter.isWellFormed(id)) {
+      return false;
     }
     return switch (identity.scheme()) {
       case Identity.WORLD -> identity.equals(Identity.ANYONE);

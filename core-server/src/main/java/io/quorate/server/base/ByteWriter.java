@@ -129,7 +129,7 @@ public final class ByteWriter {
   }
 
   /** Whether a string has no unpaired surrogates, for which UTF-8 has no bytes. */
-  static boolean isWellFormed(String value) {
+  public static boolean isWellFormed(String value) {
     for (int i = 0; i < value.length(); i++) {
       if (Character.isSurrogate(value.charAt(i))) {
         return new String(value.getBytes(UTF_8), UTF_8).equals(value);
