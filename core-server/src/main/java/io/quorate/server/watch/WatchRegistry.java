@@ -18,10 +18,8 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,13 +56,13 @@ public final class WatchRegistry {
   private final ReadFilter filter;
   private final Map<Long, Holder> holders = new LinkedHashMap<>();
 
-  /** The watches of each path by {@link Watch#order}, without the recursive ones. */
-  private final Map<String, NavigableMap<Long, Watch>> byPath = new LinkedHashMap<>();
+  /** The watches of each path, without the recursive ones. */
+  private final Map<String, WatchList> byPath = new LinkedHashMap<>();
 
-  private final Map<String, NavigableMap<Long, Watch>> recursiveByPath = new LinkedHashMap<>();
+  private final Map<String, WatchList> recursiveByPath = new LinkedHashMap<>();
 
   /** The values of {@link #recursiveByPath}, except for paths that no znode can have. */
-  private final PathTrie<NavigableMap<Long, Watch>> recursive = new PathTrie<>();
+  private final PathTrie<WatchList> recursive = new PathTrie<>();
 
   /** The steps of all entries so far, and the value at which the newest entry has too many. */
   private long overhead;
@@ -100,6 +98,12 @@ public final class WatchRegistry {
 
     private final long bytes;
 
+    /** Its neighbours in a {@link WatchList}. */
+    private @Nullable Watch previous;
+
+    private @Nullable Watch next;
+    private boolean isRemoved;
+
     private Watch(Holder holder, long id, String path, WatchKind kind, long order) {
       this.holder = holder;
       this.id = id;
@@ -107,6 +111,49 @@ public final class WatchRegistry {
       this.kind = kind;
       this.order = order;
       bytes = bytesOf(path, kind);
+    }
+  }
+
+  /**
+   * The watches of one path in the order of their registration. A removed watch keeps its
+   * successor, so that a {@link Cursor} can continue from it.
+   */
+  private static final class WatchList {
+    private @Nullable Watch first;
+    private @Nullable Watch last;
+
+    void add(Watch watch) {
+      watch.previous = last;
+      if (last == null) {
+        first = watch;
+      } else {
+        last.next = watch;
+      }
+      last = watch;
+    }
+
+    void remove(Watch watch) {
+      Invariant.check(!watch.isRemoved, "a watch is removed twice");
+      watch.isRemoved = true;
+      if (watch.previous == null) {
+        first = watch.next;
+      } else {
+        watch.previous.next = watch.next;
+      }
+      if (watch.next == null) {
+        last = watch.previous;
+      } else {
+        watch.next.previous = watch.previous;
+      }
+      watch.previous = null;
+    }
+
+    boolean isEmpty() {
+      return first == null;
+    }
+
+    Stream<Watch> stream() {
+      return Stream.iterate(first, Objects::nonNull, watch -> watch.next);
     }
   }
 
@@ -162,11 +209,11 @@ public final class WatchRegistry {
     Holder holder = holders.computeIfAbsent(connectionId, Holder::new);
     Watch watch = new Watch(holder, watchId, path, kind, ++lastOrder);
     holder.watches.put(watchId, watch);
-    NavigableMap<Long, Watch> ofPath = index(kind).computeIfAbsent(path, key -> new TreeMap<>());
+    WatchList ofPath = index(kind).computeIfAbsent(path, key -> new WatchList());
     if (ofPath.isEmpty() && isInTrie(watch.path, watch.kind)) {
       recursive.put(path, ofPath);
     }
-    ofPath.put(watch.order, watch);
+    ofPath.add(watch);
     count++;
     holder.bytes += watch.bytes;
     bytes += watch.bytes;
@@ -397,12 +444,10 @@ public final class WatchRegistry {
     private int change;
 
     /** The recursive watches at and above the path of the change that are still to look at. */
-    private List<@Nullable NavigableMap<Long, Watch>> above = List.of();
+    private List<@Nullable WatchList> above = List.of();
 
-    /** The watches of one path, of which those up to {@link #seen} were looked at. */
-    private NavigableMap<Long, Watch> watches = Collections.emptyNavigableMap();
-
-    private long seen;
+    /** The first watch of the present path that was not looked at. It may have been removed. */
+    private @Nullable Watch unseen;
 
     /** The last check of a permission. The watches of a connection often follow each other. */
     private @Nullable Holder checkedHolder;
@@ -423,9 +468,8 @@ public final class WatchRegistry {
       }
     }
 
-    private void moveTo(@Nullable NavigableMap<Long, Watch> next) {
-      watches = next == null ? Collections.emptyNavigableMap() : next;
-      seen = 0;
+    private void moveTo(@Nullable WatchList watches) {
+      unseen = watches == null ? null : watches.first;
     }
 
     boolean mayRead(Holder holder) {
@@ -448,16 +492,13 @@ public final class WatchRegistry {
 
     /** The next watch of the path; null if there is none. */
     @Nullable Watch next() {
-      while (true) {
-        Map.Entry<Long, Watch> next = watches.higherEntry(seen);
-        if (next == null || next.getKey() > lastOrder) {
-          return null;
-        }
-        seen = next.getKey();
-        if (!next.getValue().holder.gone) {
-          return next.getValue();
+      for (Watch watch = unseen; watch != null && watch.order <= lastOrder; watch = unseen) {
+        unseen = watch.next;
+        if (!watch.isRemoved && !watch.holder.gone) {
+          return watch;
         }
       }
+      return null;
     }
 
     /** Moves to the next path or the next change; false after the last one. */
@@ -507,14 +548,14 @@ public final class WatchRegistry {
 
   /** Returns up to {@code max} connections that watch a path, directly or from an ancestor. */
   public List<Long> watchersOf(String path, int max) {
-    List<@Nullable NavigableMap<Long, Watch>> found = new ArrayList<>();
+    List<@Nullable WatchList> found = new ArrayList<>();
     found.add(byPath.get(path));
-    List<@Nullable NavigableMap<Long, Watch>> above = recursive.along(path);
+    List<@Nullable WatchList> above = recursive.along(path);
     Collections.reverse(above);
     found.addAll(above);
     return found.stream()
         .filter(Objects::nonNull)
-        .flatMap(watches -> watches.values().stream())
+        .flatMap(WatchList::stream)
         .limit(max)
         .map(watch -> watch.holder.connectionId)
         .distinct()
@@ -535,7 +576,7 @@ public final class WatchRegistry {
   public Map<String, Set<Long>> watchers(int max) {
     Map<String, Set<Long>> watchers = new LinkedHashMap<>();
     Stream.concat(byPath.values().stream(), recursiveByPath.values().stream())
-        .flatMap(ofPath -> ofPath.values().stream())
+        .flatMap(WatchList::stream)
         .limit(max)
         .forEach(
             watch ->
@@ -555,7 +596,7 @@ public final class WatchRegistry {
     return byPath.size() + recursiveByPath.size() + holders.size();
   }
 
-  private Map<String, NavigableMap<Long, Watch>> index(WatchKind kind) {
+  private Map<String, WatchList> index(WatchKind kind) {
     return kind == WatchKind.PERSISTENT_RECURSIVE ? recursiveByPath : byPath;
   }
 
@@ -580,7 +621,7 @@ public final class WatchRegistry {
         .computeIfPresent(
             watch.path,
             (path, watches) -> {
-              watches.remove(watch.order);
+              watches.remove(watch);
               if (watches.isEmpty() && isInTrie(watch.path, watch.kind)) {
                 recursive.put(path, null);
               }

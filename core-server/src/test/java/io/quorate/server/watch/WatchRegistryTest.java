@@ -186,6 +186,36 @@ class WatchRegistryTest {
   }
 
   @Test
+  void watchesThatChangeBetweenTwoSlices_doNotFire_andHideNoOthers() {
+    int watches = 5;
+    for (int done = 1; done <= watches; done++) {
+      for (int removedBits = 0; removedBits < 1 << watches; removedBits++) {
+        for (int id = 0; id < watches; id++) {
+          registry.add(1, id, "/a", WatchKind.PERSISTENT);
+        }
+        registry.begin(List.of(new ZnodeChange(NODE_DATA_CHANGED, "/a", 9)));
+        registry.fireSome(done);
+        List<Long> kept = new ArrayList<>();
+        for (long id = 0; id < watches; id++) {
+          if ((removedBits >> id & 1) == 0) {
+            kept.add(id);
+          } else {
+            registry.add(1, id, "/a", WatchKind.PERSISTENT); // replaces the watch
+          }
+        }
+
+        registry.fireSome(Integer.MAX_VALUE);
+
+        Firing firing = registry.takeFiring();
+        List<Fired> fired = firing == null ? List.of() : firing.fired();
+        assertThat(fired).extracting(Fired::watchId).isEqualTo(kept);
+        registry.dropConnection(1);
+        assertThat(registry.indexSize()).isZero();
+      }
+    }
+  }
+
+  @Test
   void sameIdAgain_replacesTheWatch() {
     for (int i = 0; i < 10; i++) {
       registry.add(1, 1, "/a" + i, WatchKind.DATA);
