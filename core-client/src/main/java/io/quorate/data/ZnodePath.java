@@ -27,21 +27,19 @@ public final class ZnodePath {
       return "a path does not end in /";
     }
     int start = 1;
-    while (start < path.length()) {
-      int slash = path.indexOf('/', start);
-      int end = slash < 0 ? path.length() : slash;
-      if (end == start) {
-        return "empty component at index " + start;
-      }
-      if (end - start <= 2 && path.charAt(start) == '.' && path.charAt(end - 1) == '.') {
-        return "relative component at index " + start;
-      }
-      for (int i = start; i < end; i++) {
-        if (isForbidden(path.charAt(i))) {
-          return "character U+" + Integer.toHexString(path.charAt(i)) + " at index " + i;
+    for (int i = 1; i <= path.length(); i++) {
+      char c = i < path.length() ? path.charAt(i) : '/';
+      if (c == '/') {
+        if (i == start) {
+          return "empty component at index " + start;
         }
+        if (i - start <= 2 && path.charAt(start) == '.' && path.charAt(i - 1) == '.') {
+          return "relative component at index " + start;
+        }
+        start = i + 1;
+      } else if (isForbidden(c)) {
+        return "character U+" + Integer.toHexString(c) + " at index " + i;
       }
-      start = end + 1;
     }
     return null;
   }

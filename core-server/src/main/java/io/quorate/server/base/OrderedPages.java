@@ -34,6 +34,9 @@ public abstract class OrderedPages<S> {
 
   private static final int FIRST_CAPACITY = 4;
 
+  /** A loop compares such keys faster than the JDK does. A deep path has thousands of them. */
+  private static final int SHORT_KEY_BYTES = 8;
+
   private static final Object[] NONE = {};
 
   private final Generations generations;
@@ -449,7 +452,17 @@ public abstract class OrderedPages<S> {
   /** Compares the key of a slot with {@code key[from, to)}. */
   private int compare(S slot, byte[] key, int from, int to) {
     byte[] array = keyArray(slot);
-    return Arrays.compareUnsigned(array, keyFrom(array), keyTo(array), key, from, to);
+    int start = keyFrom(array);
+    int length = keyTo(array) - start;
+    if (length > SHORT_KEY_BYTES) {
+      return Arrays.compareUnsigned(array, start, start + length, key, from, to);
+    }
+    for (int i = 0; i < length && from + i < to; i++) {
+      if (array[start + i] != key[from + i]) {
+        return Byte.compareUnsigned(array[start + i], key[from + i]);
+      }
+    }
+    return length - (to - from);
   }
 
   /** Compares the prefix of a page with the beginning of {@code key[from, to)}. */

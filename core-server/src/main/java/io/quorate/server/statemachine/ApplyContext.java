@@ -171,7 +171,9 @@ final class ApplyContext {
 
   /** Refuses the operation if the growth at a path would exceed the limit of a subtree. */
   void requireQuota(String path, int moreZnodes, long moreBytes) {
-    quotas.check(tree, path, moreZnodes, moreBytes, caller.isLimited(), countsExcess(), warnings);
+    if (!quotas.isEmpty()) {
+      quotas.check(tree, path, moreZnodes, moreBytes, caller.isLimited(), countsExcess(), warnings);
+    }
   }
 
   /** What the path and the list of a znode count for a quota of bytes. */
@@ -240,7 +242,7 @@ final class ApplyContext {
       sessions.ephemerals().add(owner, path);
       undoWith(() -> sessions.ephemerals().remove(owner, path));
     }
-    if (!terms.equals(ZnodeTerms.USUAL)) {
+    if (terms.hasLifetime()) {
       enterLifetimes(path);
     }
     updateQuota(path);

@@ -145,7 +145,8 @@ final class Operations {
     FoundZnode parentFound = context.require(parent, op);
     String path = op.mode().isSequential() ? given + sequence(parentFound.creations()) : given;
     unless(TreeLimits.isPathPossible(path), ErrorCode.BAD_ARGUMENTS);
-    unless(!context.tree().exists(path), ErrorCode.NODE_EXISTS);
+    boolean exists = path.equals(ZnodePath.ROOT) || parentFound.hasChild(ZnodePath.name(path));
+    unless(!exists, ErrorCode.NODE_EXISTS);
     unless(parentFound.owner() == 0, ErrorCode.NO_CHILDREN_FOR_EPHEMERALS);
     unless(context.mayLimit(path, op.data()), ErrorCode.NO_AUTH);
     List<Acl> acl = own == null ? parentFound.acl() : own;

@@ -90,7 +90,7 @@ final class QuotaIndex {
       boolean enforced,
       boolean countsExcess,
       List<String> warnings) {
-    if (limits.isEmpty() || (moreZnodes <= 0 && moreBytes <= 0) || TreeLimits.isSystem(path)) {
+    if ((moreZnodes <= 0 && moreBytes <= 0) || TreeLimits.isSystem(path)) {
       return;
     }
     List<@Nullable QuotaLimits> above = limits.along(path);

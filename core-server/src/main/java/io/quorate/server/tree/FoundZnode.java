@@ -65,6 +65,12 @@ public final class FoundZnode {
     return new OpResult.Data(ZnodeRecord.data(record, stat().dataLength()), stat());
   }
 
+  /** Whether it has a child with this valid name. */
+  public boolean hasChild(String name) {
+    byte[] key = name.getBytes(UTF_8);
+    return inner != null && pages.find(inner.children, key, 0, key.length) != null;
+  }
+
   /** Number of created children, as a signed int. This is the next sequence number. */
   public int creations() {
     return inner == null ? 0 : inner.created;

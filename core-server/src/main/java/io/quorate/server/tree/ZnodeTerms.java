@@ -18,6 +18,11 @@ public record ZnodeTerms(
   /** The open access control list, and no end. */
   public static final ZnodeTerms USUAL = new ZnodeTerms(Acl.OPEN, 0, 0, 0, false);
 
+  /** Whether the znode has a time to live or an expiry, or is a container. */
+  public boolean hasLifetime() {
+    return ttlMillis != 0 || expiresAtMillis != 0 || container;
+  }
+
   public ZnodeTerms withAcl(List<Acl> newAcl, int newAversion) {
     return new ZnodeTerms(newAcl, newAversion, ttlMillis, expiresAtMillis, container);
   }
