@@ -1,6 +1,7 @@
 package io.quorate.server.adversary;
 
 import io.quorate.client.Consistency;
+import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.NotEmptyException;
 import io.quorate.client.QuorateClient;
@@ -36,14 +37,20 @@ public final class AdversaryMain implements Callable<Integer> {
   private static final long HEAP_BYTES = 256 << 20;
   private static final long WAIT_MILLIS_MAX = 1_000;
   private static final int BATCH = 100;
+  private static final int WARM_UP_REQUESTS = 600;
 
   /** The options of {@code bin/quorate server}. */
   private static final List<String> JVM_OPTIONS =
       List.of(
+          "-Xms128m",
           "-Xmx" + HEAP_BYTES,
           "-XX:+UseG1GC",
           "-XX:G1HeapRegionSize=4m",
           "-XX:MaxGCPauseMillis=50",
+          "-XX:+PerfDisableSharedMem",
+          "-XX:MaxInlineLevel=9",
+          "-XX:InlineSmallCode=1000",
+          "-XX:FreqInlineSize=150",
           "-XX:+ExitOnOutOfMemoryError");
 
   private static final String CONFIGURATION =
@@ -86,6 +93,7 @@ public final class AdversaryMain implements Callable<Integer> {
       for (int id : servers.members()) {
         bystanders.add(new Bystander(servers.clientPort(id), machine, () -> present));
       }
+      warmUp(bystanders);
       attack(servers, bystanders);
       if (areAlive(servers)) {
         for (Bystander bystander : bystanders) {
@@ -104,6 +112,17 @@ public final class AdversaryMain implements Callable<Integer> {
     return problems.isEmpty() ? 0 : 1;
   }
 
+  /**
+   * Lets the servers answer some usual requests. Just after the start, the compilers of all JVMs
+   * compete for the processors of this one machine. These requests are judged like all others.
+   */
+  private void warmUp(List<Bystander> bystanders) {
+    present = "the warm-up";
+    for (Bystander bystander : bystanders) {
+      ServerProcesses.await("the warm-up", () -> bystander.count() >= WARM_UP_REQUESTS);
+    }
+  }
+
   private void attack(ServerProcesses servers, List<Bystander> bystanders)
       throws InterruptedException {
     Random random = new Random(seed);
@@ -119,12 +138,14 @@ public final class AdversaryMain implements Callable<Integer> {
         }
         Attacks.Attack attack = all.get(attacks % all.size());
         long startNanos = System.nanoTime();
+        int problemsBefore = problems.size();
         attempt(attack.name(), () -> arena.run(attack));
         attempt("the cleanup after " + attack, () -> cleanUp(janitor));
         long longest = judge(bystanders.stream().flatMap(each -> each.take().stream()).toList());
         System.out.printf(
             "%4d s  longest wait %5d ms  %s%n",
             Duration.ofNanos(System.nanoTime() - startNanos).toSeconds(), longest, attack);
+        problems.subList(problemsBefore, problems.size()).forEach(System.out::println);
         if (!servers.members().stream().allMatch(servers::isAlive)) {
           return;
         }
@@ -164,7 +185,7 @@ public final class AdversaryMain implements Callable<Integer> {
             client.childrenPage(parent, "", BATCH).names().stream()
                 .map(name -> parent + "/" + name)
                 .toList();
-      } catch (NoNodeException e) {
+      } catch (NoNodeException | NoAuthException e) { // an unreadable target has no children
         batch = List.of();
       }
       if (batch.size() == 1) { // a deep path would otherwise need several commits for each level

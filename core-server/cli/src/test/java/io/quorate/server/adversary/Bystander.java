@@ -81,6 +81,13 @@ final class Bystander implements AutoCloseable {
     LockSupport.parkNanos(PAUSE.toNanos());
   }
 
+  /** Returns the number of requests that {@link #take} would return. */
+  int count() {
+    synchronized (waits) {
+      return waits.size();
+    }
+  }
+
   /** Returns the requests since the last call. */
   List<Wait> take() {
     synchronized (waits) {
