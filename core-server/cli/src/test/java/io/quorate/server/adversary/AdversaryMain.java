@@ -91,7 +91,8 @@ public final class AdversaryMain implements Callable<Integer> {
       servers.awaitAllServing();
       List<Bystander> bystanders = new ArrayList<>();
       for (int id : servers.members()) {
-        bystanders.add(new Bystander(servers.clientPort(id), machine, () -> present));
+        NodeThread node = new NodeThread(servers.pid(id));
+        bystanders.add(new Bystander(servers.clientPort(id), node, machine, () -> present));
       }
       warmUp(bystanders);
       attack(servers, bystanders);
@@ -185,8 +186,11 @@ public final class AdversaryMain implements Callable<Integer> {
             client.childrenPage(parent, "", BATCH).names().stream()
                 .map(name -> parent + "/" + name)
                 .toList();
-      } catch (NoNodeException | NoAuthException e) { // an unreadable target has no children
+      } catch (NoNodeException e) {
         batch = List.of();
+      } catch (NoAuthException e) {
+        client.delete(parents.pop()); // fails if the unreadable znode has children
+        continue;
       }
       if (batch.size() == 1) { // a deep path would otherwise need several commits for each level
         parents.push(batch.get(0));

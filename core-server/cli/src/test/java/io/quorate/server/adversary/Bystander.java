@@ -17,9 +17,10 @@ final class Bystander implements AutoCloseable {
    * One request.
    *
    * @param machineMillis the part of the time in which the machine has stalled
+   * @param node what the node thread of its server has done meanwhile
    * @param error empty if the request has succeeded
    */
-  record Wait(long millis, long machineMillis, String attack, String error) {
+  record Wait(long millis, long machineMillis, NodeThread.Times node, String attack, String error) {
     long serverMillis() {
       return Math.max(0, millis - machineMillis);
     }
@@ -32,12 +33,15 @@ final class Bystander implements AutoCloseable {
   private final QuorateClient client;
   private final String path;
   private final MachineStalls machine;
+  private final NodeThread node;
   private final Supplier<String> attack;
   private final Thread thread = new Thread(this::run, "bystander");
   private final List<Wait> waits = new ArrayList<>();
   private volatile boolean stopped;
 
-  Bystander(int port, MachineStalls machine, Supplier<String> attack) throws InterruptedException {
+  Bystander(int port, NodeThread node, MachineStalls machine, Supplier<String> attack)
+      throws InterruptedException {
+    this.node = node;
     this.machine = machine;
     this.attack = attack;
     path = "/bystander-" + port;
@@ -66,6 +70,7 @@ final class Bystander implements AutoCloseable {
   private void measure(Request request) throws InterruptedException {
     String during = attack.get();
     MachineStalls.Reading before = machine.read();
+    NodeThread.Times nodeBefore = node.times();
     long startNanos = System.nanoTime();
     String error = "";
     try {
@@ -74,7 +79,8 @@ final class Bystander implements AutoCloseable {
       error = e.toString();
     }
     long millis = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
-    Wait wait = new Wait(millis, machine.read().millisSince(before), during, error);
+    long machineMillis = machine.read().millisSince(before);
+    Wait wait = new Wait(millis, machineMillis, node.times().since(nodeBefore), during, error);
     synchronized (waits) {
       waits.add(wait);
     }
