@@ -56,7 +56,7 @@ public final class SnapshotCodec {
   private static final class Blocks implements Iterator<ByteBuffer> {
     private final StateView view;
     private final ZnodeCursor znodes;
-    private final ByteWriter out = new ByteWriter(BLOCK_BYTES * 2);
+    private final ByteWriter out = new ByteWriter(0);
     private boolean znodesLeft = true;
     private long lastSession;
     private boolean ended;

@@ -115,6 +115,7 @@ final class Machine {
   private final SimClock clock;
   private final DiskRecord record;
 
+  private @Nullable ServerConfig nodeConfig;
   private SimDisk disk;
   private long life;
   private boolean alive;
@@ -479,29 +480,36 @@ final class Machine {
               throw new SelfEnd(where + ": " + cause.getMessage());
             },
             List.of(new Observer())::forEach);
-    ServerConfig nodeConfig =
-        ServerConfig.of(
-            "server.id", id,
-            "ensemble.servers", "%d@127.0.0.%d:2888".formatted(id, id),
-            "limits.memory.budget", simulation.memoryBudgetBytes(),
-            "session.timeout.min", config.sessionTimeoutMillis(),
-            "snapshot.every.commands", config.snapshotEvery(),
-            "snapshot.every.bytes", 1 << 20,
-            "storage.disk.reserve", config.diskReserveBytes(),
-            "storage.disk.interval", MEASURE_INTERVAL,
-            "sweep.due.interval", Duration.ofNanos(config.dueEveryNanos()),
-            "sweep.containers.interval", Duration.ofNanos(config.containersEveryNanos()),
-            "sweep.batch.max", SWEEP_BATCH,
-            "watch.history.changes.max", config.historyChanges(),
-            "watch.history.bytes.max", 1 << 20,
-            "watch.slice.work", config.sliceWork(),
-            "watch.turn.slices", config.turnSlices());
-    Node fresh = new Node(nodeConfig, knownVersion(), replica, ports);
+    Node fresh = new Node(nodeConfig(), knownVersion(), replica, ports);
     node = fresh;
     fresh.start(found, rebuilt);
     turn();
     simulation.network().started(id);
     later(now, 0, () -> tick(now));
+  }
+
+  /** Builds the configuration only once, because that takes longer than the rest of a start. */
+  private ServerConfig nodeConfig() {
+    if (nodeConfig == null) {
+      nodeConfig =
+          ServerConfig.of(
+              "server.id", id,
+              "ensemble.servers", "%d@127.0.0.%d:2888".formatted(id, id),
+              "limits.memory.budget", simulation.memoryBudgetBytes(),
+              "session.timeout.min", config.sessionTimeoutMillis(),
+              "snapshot.every.commands", config.snapshotEvery(),
+              "snapshot.every.bytes", 1 << 20,
+              "storage.disk.reserve", config.diskReserveBytes(),
+              "storage.disk.interval", MEASURE_INTERVAL,
+              "sweep.due.interval", Duration.ofNanos(config.dueEveryNanos()),
+              "sweep.containers.interval", Duration.ofNanos(config.containersEveryNanos()),
+              "sweep.batch.max", SWEEP_BATCH,
+              "watch.history.changes.max", config.historyChanges(),
+              "watch.history.bytes.max", 1 << 20,
+              "watch.slice.work", config.sliceWork(),
+              "watch.turn.slices", config.turnSlices());
+    }
+    return nodeConfig;
   }
 
   /** Last counter of an epoch: small enough for an epoch to come to its end within a run. */

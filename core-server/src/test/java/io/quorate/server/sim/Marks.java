@@ -1,30 +1,28 @@
 package io.quorate.server.sim;
 
-import java.util.EnumMap;
+import java.util.Arrays;
 import java.util.Locale;
-import java.util.Map;
 
 /** How often each {@link Mark} was reached. */
+@SuppressWarnings("EnumOrdinal") // the index never leaves this class
 final class Marks {
-  private final EnumMap<Mark, Long> counts = new EnumMap<>(Mark.class);
+  private final long[] counts = new long[Mark.values().length];
 
   void hit(Mark mark) {
-    counts.merge(mark, 1L, Long::sum);
+    counts[mark.ordinal()]++;
   }
 
   void add(Marks other) {
-    for (Map.Entry<Mark, Long> entry : other.counts.entrySet()) {
-      counts.merge(entry.getKey(), entry.getValue(), Long::sum);
-    }
+    Arrays.setAll(counts, i -> counts[i] + other.counts[i]);
   }
 
   long count(Mark mark) {
-    return counts.getOrDefault(mark, 0L);
+    return counts[mark.ordinal()];
   }
 
   /** How many different ones were reached. */
   int reached() {
-    return counts.size();
+    return (int) Arrays.stream(counts).filter(count -> count > 0).count();
   }
 
   @Override
