@@ -81,6 +81,6 @@ public final class ZnodePath {
   }
 
   private static boolean isForbidden(char c) {
-    return c <= 0x1F || (c >= 0x7F && c <= 0x9F) || (c >= 0xD800 && c <= 0xF8FF) || c >= 0xFFF0;
+    return c < 0x7F ? c <= 0x1F : c <= 0x9F || (c >= 0xD800 && c <= 0xF8FF) || c >= 0xFFF0;
   }
 }

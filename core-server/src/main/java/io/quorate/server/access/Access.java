@@ -28,6 +28,9 @@ public final class Access {
    * @param permission a constant of {@link Acl}, or a sum of constants of which one is enough
    */
   public static boolean allows(List<Acl> acl, int permission, List<Identity> identities) {
+    if (acl == Acl.OPEN && acl.get(0).allows(permission)) {
+      return true; // a multi may ask 30,000 times, for a client with hundreds of identities
+    }
     for (Identity identity : identities) {
       if (identity.scheme().equals(Identity.SUPER)) {
         return true;

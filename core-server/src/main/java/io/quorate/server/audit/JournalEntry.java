@@ -79,7 +79,7 @@ public record JournalEntry(
     }
     path = shortened(path, TEXT_CHARS_MAX);
     detail = shortened(detail, TEXT_CHARS_MAX);
-    if (!acl.isEmpty()) {
+    if (!acl.isEmpty() && !acl.equals(Acl.OPEN)) {
       acl = acl.stream().limit(ACL_ENTRIES_MAX).map(JournalEntry::shortened).toList();
     }
   }

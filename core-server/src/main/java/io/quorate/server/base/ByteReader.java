@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * IllegalArgumentException}, and never allocate more memory than the remaining bytes justify.
  */
 public final class ByteReader {
+  private static final char REPLACEMENT = 0xFFFD;
+
   private final byte[] bytes;
   private final int end;
   private int at;
@@ -115,12 +117,9 @@ public final class ByteReader {
     need(count);
     int from = at;
     at += count;
-    for (int i = from; i < at; i++) {
-      if (bytes[i] < 0) {
-        return decodeUtf8(from, count);
-      }
-    }
-    return new String(bytes, from, count, StandardCharsets.US_ASCII);
+    // This constructor is fast, but puts a replacement character in place of invalid bytes.
+    String value = new String(bytes, from, count, StandardCharsets.UTF_8);
+    return value.indexOf(REPLACEMENT) < 0 ? value : decodeUtf8(from, count);
   }
 
   /** Fails if there are more bytes. */

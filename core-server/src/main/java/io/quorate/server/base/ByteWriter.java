@@ -17,6 +17,9 @@ public final class ByteWriter {
   static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
+  /** The JDK encodes and decodes a longer string faster than a loop can scan it. */
+  private static final int SCANNED_CHARS_MAX = 256;
+
   private byte[] bytes;
   private int length;
 
@@ -131,7 +134,7 @@ public final class ByteWriter {
   /** Whether a string has no unpaired surrogates, for which UTF-8 has no bytes. */
   public static boolean isWellFormed(String value) {
     for (int i = 0; i < value.length(); i++) {
-      if (Character.isSurrogate(value.charAt(i))) {
+      if (i == SCANNED_CHARS_MAX || Character.isSurrogate(value.charAt(i))) {
         return new String(value.getBytes(UTF_8), UTF_8).equals(value);
       }
     }

@@ -35,8 +35,7 @@ public final class EphemeralIndex {
   public void remove(long owner, String path) {
     NavigableSet<String> paths = owned(owner);
     Invariant.check(
-        paths.contains(path) && paths.remove(path),
-        "an ephemeral znode to remove is not in the index");
+        !paths.isEmpty() && paths.remove(path), "an ephemeral znode to remove is not in the index");
     total--;
     bytes -= bytes(path);
     if (paths.isEmpty()) {

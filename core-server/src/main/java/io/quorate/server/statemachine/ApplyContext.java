@@ -243,7 +243,7 @@ final class ApplyContext {
       undoWith(() -> sessions.ephemerals().remove(owner, path));
     }
     if (terms.hasLifetime()) {
-      enterLifetimes(path);
+      enterLifetimes(path, existing(path));
     }
     updateQuota(path);
     oldZnodes.add(new OldZnode(acl, NO_DATA));
@@ -269,13 +269,14 @@ final class ApplyContext {
     List<Acl> acl = found.acl(); // keeps the record alive, but needs no new memory
     long owner = found.owner();
     leaveLifetimes(path, found);
-    tree.delete(found, zxid);
+    FoundZnode parentFound = tree.delete(found, zxid);
     if (owner != 0) {
       sessions.ephemerals().remove(owner, path);
       undoWith(() -> sessions.ephemerals().add(owner, path));
     }
     updateQuota(path);
-    List<Acl> parentAcl = list(enterLifetimes(parent).acl());
+    enterLifetimes(parent, parentFound);
+    List<Acl> parentAcl = list(parentFound.acl());
     changes.add(new ZnodeChange(WatchEvent.Type.NODE_DELETED, path, zxid, acl));
     changes.add(new ZnodeChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, parent, zxid, parentAcl));
   }
@@ -289,7 +290,7 @@ final class ApplyContext {
     leaveLifetimes(path, found);
     ZnodeStat stat = tree.setData(found, data, dataVersion, zxid, timeMillis);
     if (hasLifetime) {
-      enterLifetimes(path);
+      enterLifetimes(path, existing(path));
     }
     updateQuota(path);
     changes.add(new ZnodeChange(WatchEvent.Type.NODE_DATA_CHANGED, path, zxid, acl));
@@ -303,7 +304,9 @@ final class ApplyContext {
     leaveLifetimes(path, found);
     work += found.stat().dataLength();
     ZnodeStat stat = tree.setTerms(found, packed(terms));
-    enterLifetimes(path);
+    if (terms.hasLifetime()) {
+      enterLifetimes(path, existing(path));
+    }
     return stat;
   }
 
@@ -359,16 +362,14 @@ final class ApplyContext {
 
   // --- the indexes -------------------------------------------------------------------------------
 
-  /** The index has those znodes with a lifetime that have no children. Returns the znode. */
-  private FoundZnode enterLifetimes(String path) {
-    FoundZnode found = existing(path);
+  /** The index has those znodes with a lifetime that have no children. */
+  private void enterLifetimes(String path, FoundZnode found) {
     if (found.hasLifetime() && found.childCount() == 0) {
       long dueMillis = found.dueMillis();
       boolean container = found.isContainer();
       lifetimes.add(path, dueMillis, container);
       undoWith(() -> lifetimes.remove(path, dueMillis, container));
     }
-    return found;
   }
 
   private void leaveLifetimes(String path, FoundZnode found) {

@@ -1,6 +1,5 @@
 package io.quorate.server.tree;
 
-import io.quorate.data.ZnodePath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -53,7 +52,7 @@ public final class PathTrie<V> {
   /** Returns the value of a path; null if it has none. */
   public @Nullable V get(String path) {
     List<@Nullable V> values = along(path);
-    int depth = depth(path);
+    int depth = TreeLimits.depth(path);
     return depth < values.size() ? values.get(depth) : null;
   }
 
@@ -94,11 +93,7 @@ public final class PathTrie<V> {
 
   /** Returns the memory that a path needs if it shares no name with others. */
   public static long bytesMax(String path) {
-    return NAME_BYTES * (long) depth(path) + (long) Character.BYTES * path.length();
-  }
-
-  private static int depth(String path) {
-    return path.equals(ZnodePath.ROOT) ? 0 : (int) path.chars().filter(c -> c == '/').count();
+    return NAME_BYTES * (long) TreeLimits.depth(path) + (long) Character.BYTES * path.length();
   }
 
   public boolean isEmpty() {

@@ -34,8 +34,17 @@ public final class TreeLimits {
   public static boolean isPathPossible(String path) {
     boolean mayBeTooDeep = path.length() > 2 * DEPTH_MAX; // a name and its slash take two
     return path.length() <= PATH_CHARS_MAX
-        && (!mayBeTooDeep || path.chars().filter(c -> c == '/').count() <= DEPTH_MAX)
+        && (!mayBeTooDeep || depth(path) <= DEPTH_MAX)
         && ZnodePath.isValid(path);
+  }
+
+  /** Returns the number of names in a path. */
+  static int depth(String path) {
+    int slashes = 0;
+    for (int at = path.indexOf('/'); at >= 0; at = path.indexOf('/', at + 1)) {
+      slashes++;
+    }
+    return path.equals(ZnodePath.ROOT) ? 0 : slashes;
   }
 
   /** Whether a path is {@code /zookeeper} or below it. */

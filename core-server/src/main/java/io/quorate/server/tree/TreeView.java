@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
+import io.quorate.server.base.ByteWriter;
 import io.quorate.server.base.XxHash64;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +41,10 @@ public class TreeView {
 
   /** Finds the znode at a path; null if there is none. */
   public final @Nullable FoundZnode at(String path) {
-    if (!ZnodePath.isValid(path)) {
+    // The tree has only valid names. So only these invalid paths could be mistaken for a valid one.
+    if (!path.startsWith(ZnodePath.ROOT)
+        || (path.endsWith("/") && path.length() > 1)
+        || !ByteWriter.isWellFormed(path)) {
       return null;
     }
     byte[] bytes = path.getBytes(UTF_8);

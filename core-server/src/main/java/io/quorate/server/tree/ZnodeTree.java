@@ -137,8 +137,12 @@ public final class ZnodeTree extends TreeView {
     return ZnodeRecord.stat(record);
   }
 
-  /** Removes a znode, which must exist and have no children, and must not be built in. */
-  public void delete(FoundZnode found, long zxid) {
+  /**
+   * Removes a znode, which must exist and have no children, and must not be built in.
+   *
+   * @return its parent after the change
+   */
+  public FoundZnode delete(FoundZnode found, long zxid) {
     byte[] bytes = found.path;
     int slash = lastSlash(bytes);
     long hash = pathHash(bytes, bytes.length);
@@ -160,6 +164,7 @@ public final class ZnodeTree extends TreeView {
     parent.deleted++;
     parent.pzxid = zxid;
     digest += parent.digestPart(parentHash);
+    return new FoundZnode(pages, Arrays.copyOf(bytes, Math.max(1, slash)), parent);
   }
 
   /** Replaces the data of a znode. Returns its new stat. */

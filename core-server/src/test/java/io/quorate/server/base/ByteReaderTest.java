@@ -20,12 +20,15 @@ class ByteReaderTest {
         "a\ud800",
         "\udc00\ud800",
         "\ud83d\ude00\ud83d",
+        "\ufffd",
         "\0?"
       })
   void everyString_comesBack(String value) {
-    byte[] bytes = new ByteWriter(0).putString(value).toBytes();
+    String longValue = "n".repeat(1_000) + value;
+    byte[] bytes = new ByteWriter(0).putString(value).putString(longValue).toBytes();
     ByteReader in = new ByteReader(bytes);
     assertThat(in.readString()).isEqualTo(value);
+    assertThat(in.readString()).isEqualTo(longValue);
     in.expectEnd();
   }
 

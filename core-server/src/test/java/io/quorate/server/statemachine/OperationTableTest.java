@@ -270,6 +270,18 @@ class OperationTableTest {
   }
 
   @Test
+  void invalidPath_namesNoZnode_evenIfItResemblesAnExistingOne() {
+    String parent = "/" + "n".repeat(1_000);
+    Stream.of("/?", parent, parent + "/?").forEach(subject::create);
+
+    Stream.of("/\ud800", parent + "/\ud800", "xp", "//p", "/p//kid", "/p/kid/", "/p/.", "/p/../p")
+        .forEach(
+            path ->
+                assertThat(subject.machine.read(new ReadOp.Exists(path)))
+                    .isEqualTo(new OpResult.Existence(null)));
+  }
+
+  @Test
   void childrenPages_coverAllNamesOnce() {
     for (int i = 0; i < 300; i++) {
       subject.create("/p/n" + (i * 7919 % 300));
