@@ -22,7 +22,7 @@ final class ExpensiveWrites {
   /** The writes may take one of so many parts of the time. The other servers need theirs too. */
   private static final int TIME_PARTS = 4;
 
-  /** Unused time is kept for so long, so that a short burst never waits. */
+  /** The share of so much idle time is saved for a burst. */
   private static final long CREDIT_NANOS_MAX = 200_000_000L;
 
   /** A pause of the whole process must not close the gate for long. */
