@@ -17,7 +17,7 @@ public final class ByteWriter {
   static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
-  /** The JDK encodes and decodes a longer string faster than a loop can scan it. */
+  /** Longer strings are checked by encoding and decoding them, instead of by a loop. */
   private static final int SCANNED_CHARS_MAX = 256;
 
   private byte[] bytes;

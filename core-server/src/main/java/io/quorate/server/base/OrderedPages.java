@@ -34,7 +34,7 @@ public abstract class OrderedPages<S> {
 
   private static final int FIRST_CAPACITY = 4;
 
-  /** A loop compares such keys faster than the JDK does. A deep path has thousands of them. */
+  /** A plain loop compares keys up to this length. A deep path has thousands of them. */
   private static final int SHORT_KEY_BYTES = 8;
 
   private static final Object[] NONE = {};

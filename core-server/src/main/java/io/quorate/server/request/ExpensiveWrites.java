@@ -22,7 +22,7 @@ final class ExpensiveWrites {
   /** The writes may take one of so many parts of the time. The other servers need theirs too. */
   private static final int TIME_PARTS = 4;
 
-  /** Up to so much idle time earns credit for a burst. */
+  /** The longest idle time that earns credit for a burst. */
   private static final long CREDIT_NANOS_MAX = 200_000_000L;
 
   /** A pause of the whole process must not close the gate for long. */

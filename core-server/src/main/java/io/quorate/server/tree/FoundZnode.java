@@ -65,7 +65,7 @@ public final class FoundZnode {
     return new OpResult.Data(ZnodeRecord.data(record, stat().dataLength()), stat());
   }
 
-  /** Whether it has a child with this valid name. */
+  /** Whether this znode has a child with the given name, which must be valid. */
   public boolean hasChild(String name) {
     byte[] key = name.getBytes(UTF_8);
     return inner != null && pages.find(inner.children, key, 0, key.length) != null;
