@@ -115,11 +115,8 @@ record Members(ServerList wanted, ServerStatus status) {
   }
 
   private String role(int id, @Nullable ServerLine server) {
-    if (server == null) {
-      return "leaving";
-    }
     if (votes(id)) {
-      return "voter";
+      return server == null ? "leaving" : "voter";
     }
     return isLearner(id) ? "learner" : "observer";
   }

@@ -1,0 +1,43 @@
+package io.quorate.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.ServerStatus;
+import io.quorate.server.config.ServerList;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Goal: {@code member list} shows whether a server votes at each step of a change. Method: a
+ * constructed status, because real servers pass some steps within milliseconds.
+ */
+class MembersTest {
+  @ParameterizedTest
+  @CsvSource({
+    "voter, participant, voter",
+    "voter, observer, voter",
+    "voter, removed, leaving",
+    "observer, participant, learner",
+    "observer, observer, observer",
+    "observer, removed, observer"
+  })
+  void role_tellsWhetherAServerStillVotes(String present, String wanted, String shown) {
+    String second = wanted.equals("removed") ? "" : "server.2=zk2:2888:3888:" + wanted;
+    ServerList list = ServerList.parse("server.1=zk1:2888:3888:participant\n" + second);
+
+    Members members = new Members(list, leaderWithPeer(present));
+
+    assertThat(members.table().members())
+        .extracting(Members.Row::role)
+        .containsExactly("voter", shown);
+  }
+
+  private static ServerStatus leaderWithPeer(String role) {
+    List<ServerStatus.Peer> peers =
+        List.of(new ServerStatus.Peer(2, role, true, "stream", role.equals("voter"), 1, 0));
+    return new ServerStatus(
+        1, "leader", 1, 1, true, 1, 1, 0, 0, 0, 0, 0, 0, 1, 1, 0, 0, 0, 0, 0, 2, 2, "", "", peers,
+        List.of(), 1, 1);
+  }
+}
