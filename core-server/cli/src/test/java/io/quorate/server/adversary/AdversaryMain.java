@@ -189,7 +189,7 @@ public final class AdversaryMain implements Callable<Integer> {
       } catch (NoNodeException e) {
         batch = List.of();
       } catch (NoAuthException e) {
-        client.delete(parents.pop()); // fails if the unreadable znode has children
+        deleteUnreadable(client, parents.pop());
         continue;
       }
       if (batch.size() == 1) { // a deep path would otherwise need several commits for each level
@@ -209,6 +209,16 @@ public final class AdversaryMain implements Callable<Integer> {
           // It is gone already.
         }
       }
+    }
+  }
+
+  /** Fails if the znode has children. */
+  private static void deleteUnreadable(QuorateClient client, String path)
+      throws InterruptedException {
+    try {
+      client.delete(path);
+    } catch (NoNodeException e) {
+      // A sweep or the end of a session came first.
     }
   }
 

@@ -29,6 +29,9 @@ final class NodeThread {
     try (Stream<Path> threads = Files.isDirectory(tasks) ? Files.list(tasks) : Stream.empty()) {
       statistics = threads.filter(NodeThread::isNode).findAny().orElse(tasks).resolve("schedstat");
     }
+    if (!Files.exists(statistics)) {
+      System.out.printf("Process %d has no statistics of a node thread. Its times are 0.%n", pid);
+    }
   }
 
   private static boolean isNode(Path thread) {
