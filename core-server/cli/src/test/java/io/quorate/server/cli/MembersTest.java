@@ -24,7 +24,8 @@ class MembersTest {
   })
   void role_tellsWhetherAServerStillVotes(String present, String wanted, String shown) {
     String second = wanted.equals("removed") ? "" : "server.2=zk2:2888:3888:" + wanted + "\n";
-    ServerList list = ServerList.parse("server.1=zk1:2888:3888:participant\n" + second + "version=1");
+    ServerList list =
+        ServerList.parse("server.1=zk1:2888:3888:participant\n" + second + "version=1");
 
     Members members = new Members(list, leaderWithPeer(present));
 

@@ -87,6 +87,23 @@ class ReconfigTest {
     awaitInFile(id, id, "participant");
   }
 
+  /** After a restart, a follower may serve before it is connected to the other follower. */
+  private void removePod(int id) throws Exception {
+    ZooKeeperAdmin client = servers.anonymous(id);
+    ServerProcesses.await(
+        "server %d to reach a quorum of the remaining servers".formatted(id),
+        () -> {
+          try {
+            client.reconfigure(null, String.valueOf(id), null, -1, null);
+            return true;
+          } catch (KeeperException.NewConfigNoQuorum e) {
+            return false;
+          } catch (KeeperException | InterruptedException e) {
+            throw new AssertionError("the removal of server " + id + " has failed", e);
+          }
+        });
+  }
+
   private void awaitInFile(int pod, int id, String role) {
     ServerProcesses.await(
         "the file of server %d to list server %d as %s".formatted(pod, id, role),
@@ -114,8 +131,10 @@ class ReconfigTest {
     // A pod removes itself through any server, and is killed as soon as it has the answer.
     for (int id = 3; id >= 2; id--) {
       servers.awaitVoters(id);
-      reconfig(servers.anonymous(id), null, String.valueOf(id));
-      assertThat(members(1)).doesNotContainPattern("\n" + id + " +(voter|leaving)");
+      removePod(id);
+      assertThat(members(1))
+          .containsPattern("\n1 +voter")
+          .doesNotContainPattern("\n" + id + " +(voter|leaving)");
       if (id == 2) {
         awaitInFile(2, 2, "observer");
       }
