@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A znode whose new data is computed from its present data.
  *
- * <p>The updates of one object run one after another, so they do not compete. Each remembers what
- * it wrote. So the next one needs no read, unless another client has written since.
+ * <p>The updates of one client run one after another, so they do not compete. Each object remembers
+ * what it wrote. So its next update needs no read, unless somebody else has written since.
  */
 final class AtomicZnode {
   private static final Duration RECEIPT_LIFE_MIN = Duration.ofMinutes(10);
@@ -53,9 +53,6 @@ final class AtomicZnode {
   private final boolean receipts;
   private final Executor executor;
   private final RecipeMeters meters;
-
-  /** Completes when the last update has ended. Guarded by this. */
-  private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
 
   // ---- only used by the update that is running
 
@@ -105,9 +102,7 @@ final class AtomicZnode {
    */
   <R> CompletableFuture<R> update(Function<@Nullable Znode, Step<R>> change) {
     Update<R> update = new Update<>(change);
-    synchronized (this) {
-      last = last.thenComposeAsync(ended -> update.run(), executor);
-    }
+    UpdateOrder.append(client, path, update::run, executor);
     return update.result;
   }
 
