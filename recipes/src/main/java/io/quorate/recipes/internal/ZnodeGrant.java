@@ -279,8 +279,11 @@ public final class ZnodeGrant implements Grant {
    * Replaces the znode by another one, in one transaction. This grant is then over, and the result
    * takes its place, with the same token. If the transaction fails, this grant goes on unless it is
    * lost. The future completes on the I/O thread. Ending it early releases the result.
+   *
+   * @param prepare gets the new grant before the future completes
    */
-  public CompletableFuture<ZnodeGrant> moveTo(String newNode, byte @Nullable [] data) {
+  public CompletableFuture<ZnodeGrant> moveTo(
+      String newNode, byte @Nullable [] data, Consumer<ZnodeGrant> prepare) {
     CompletableFuture<ZnodeGrant> moved = new CompletableFuture<>();
     moving = true;
     Settled.then(
@@ -289,7 +292,7 @@ public final class ZnodeGrant implements Grant {
             .multiAsync(
                 guard(), Op.delete(node.path()), Op.create(newNode, data, CreateMode.EPHEMERAL)),
         client.scheduler().executor(),
-        answer -> onMoved(Ephemeral.of(answer.created(2)), moved),
+        answer -> onMoved(Ephemeral.of(answer.created(2)), prepare, moved),
         failure -> {
           moving = false;
           presence.look();
@@ -298,7 +301,8 @@ public final class ZnodeGrant implements Grant {
     return moved;
   }
 
-  private void onMoved(Ephemeral there, CompletableFuture<ZnodeGrant> moved) {
+  private void onMoved(
+      Ephemeral there, Consumer<ZnodeGrant> prepare, CompletableFuture<ZnodeGrant> moved) {
     ZnodeGrant grant = new ZnodeGrant(client, path, there, token, holdUntil, atRelease, meters);
     grant.begin();
     if (!end()) {
@@ -310,6 +314,7 @@ public final class ZnodeGrant implements Grant {
       return;
     }
     released.complete(null);
+    prepare.accept(grant);
     if (!moved.complete(grant)) {
       grant.close();
     }

@@ -152,8 +152,10 @@ public final class DistributedLock extends Acquirable<Grant> {
    * can lock it again.
    *
    * <p>{@code unlock} throws {@link IllegalMonitorStateException} on another thread, and {@link
-   * GrantLostException} if the lock was lost. There are no conditions. Each call returns the same
-   * object. Threads that use another {@code DistributedLock} object for the same path compete.
+   * GrantLostException} if the lock was lost. There are no conditions.
+   *
+   * <p>All objects of one client for this path behave like one. A thread can lock through one
+   * object, and lock again or unlock through another. The options of the first call apply.
    */
   public Lock asLock() {
     return jdkLock;

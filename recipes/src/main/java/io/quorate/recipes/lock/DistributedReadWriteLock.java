@@ -15,18 +15,19 @@ import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.ZnodeGrant;
+import io.quorate.recipes.lock.ThreadHolds.Side;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A lock for many readers or one writer. It is fair: readers and writers share one queue, so a
  * stream of readers cannot block a writer for ever. Not reentrant.
+ *
+ * <p>All objects of one client for the same path behave like one.
  *
  * <p>Fence writes with the token of a writer. A store must not record the token of a reader.
  * Thread-safe.
@@ -42,17 +43,14 @@ public final class DistributedReadWriteLock {
   private final RecipeMeters meters;
   private final ReadLock readLock;
   private final WriteLock writeLock;
-
-  /** What threads acquired and did not release. */
-  private final Queue<Reader> readers = new ConcurrentLinkedQueue<>();
-
-  private record Reader(Thread thread, Grant grant) {}
+  private final ThreadHolds holds;
 
   /** Made by {@code Quorate.readWriteLock}. */
   public DistributedReadWriteLock(QuorateClient client, String path) {
     this.client = Objects.requireNonNull(client, "client");
     this.path = RecipePaths.valid(path, "a read-write lock");
     this.meters = new RecipeMeters(client.meters(), "lock");
+    this.holds = ThreadHolds.of(client);
     this.readLock = new ReadLock(client);
     this.writeLock = new WriteLock(client);
   }
@@ -61,7 +59,12 @@ public final class DistributedReadWriteLock {
     return path;
   }
 
-  /** Returns the read lock, which many can hold at a time. */
+  /**
+   * Returns the read lock, which many can hold at a time.
+   *
+   * <p>A thread that holds the write lock cannot get it, because it would wait for itself: {@code
+   * acquire} throws {@link WaitTimeoutException} at once. Use {@link WriteGrant#downgrade} instead.
+   */
   public Acquirable<Grant> readLock() {
     return readLock;
   }
@@ -95,9 +98,13 @@ public final class DistributedReadWriteLock {
 
     @Override
     public Grant acquire(Duration timeout) throws InterruptedException {
+      if (holds.isHeld(new Side(Thread.currentThread(), path, true))) {
+        throw new WaitTimeoutException(
+            "This thread holds the write lock of %s, so it would wait for itself.".formatted(path)
+                + " Downgrade or release the write lock instead.");
+      }
       Grant grant = super.acquire(timeout);
-      readers.removeIf(reader -> !reader.grant().isHeld());
-      readers.add(new Reader(Thread.currentThread(), grant));
+      holds.add(new Side(Thread.currentThread(), path, false), (ZnodeGrant) grant);
       return grant;
     }
 
@@ -119,21 +126,25 @@ public final class DistributedReadWriteLock {
 
     @Override
     public WriteGrant acquire(Duration timeout) throws InterruptedException {
-      for (Reader reader : readers) {
-        if (reader.thread() == Thread.currentThread() && reader.grant().isHeld()) {
-          throw new WaitTimeoutException(
-              "This thread holds the read lock of %s, so it would wait for itself.".formatted(path)
-                  + " Release the read lock before you acquire the write lock.");
-        }
+      if (holds.isHeld(new Side(Thread.currentThread(), path, false))) {
+        throw new WaitTimeoutException(
+            "This thread holds the read lock of %s, so it would wait for itself.".formatted(path)
+                + " Release the read lock before you acquire the write lock.");
       }
-      return super.acquire(timeout);
+      WriteGrant grant = super.acquire(timeout);
+      grant.heldBy(Thread.currentThread());
+      return grant;
     }
 
     @Override
     CompletableFuture<WriteGrant> begin(Duration timeout) {
       // Not FIRST itself: after a downgrade, a reader has the place of the writer.
       return ask(
-          toString(), WRITE, QueuePolicy::first, timeout, grant -> new WriteGrant(client, grant));
+          toString(),
+          WRITE,
+          QueuePolicy::first,
+          timeout,
+          grant -> new WriteGrant(client, path, grant));
     }
 
     @Override

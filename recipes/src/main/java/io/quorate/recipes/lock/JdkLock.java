@@ -4,9 +4,8 @@ import io.quorate.client.GrantLostException;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.internal.Acquisition;
 import io.quorate.recipes.internal.Waits;
+import io.quorate.recipes.lock.ThreadHolds.Hold;
 import java.time.Duration;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
@@ -15,15 +14,12 @@ import org.jspecify.annotations.Nullable;
 /** A lock with the interface of the JDK: a thread owns it, and can lock it again. */
 final class JdkLock implements Lock {
   private final DistributedLock lock;
-
-  /** Each thread changes only its own entry. */
-  private final Map<Thread, Hold> holds = new ConcurrentHashMap<>();
+  private final ThreadHolds holds;
 
   JdkLock(DistributedLock lock) {
     this.lock = lock;
+    this.holds = ThreadHolds.of(lock.client);
   }
-
-  private record Hold(Grant grant, int count) {}
 
   @Override
   public void lock() {
@@ -60,21 +56,21 @@ final class JdkLock implements Lock {
 
   private boolean own(@Nullable Grant grant) {
     if (grant != null) {
-      holds.put(Thread.currentThread(), new Hold(grant, 1));
+      holds.set(lock.path(), new Hold(grant, 1));
     }
     return grant != null;
   }
 
   /** Returns whether this thread has the lock already, and now once more. */
   private boolean lockAgain() {
-    Hold hold = holds.get(Thread.currentThread());
+    Hold hold = holds.get(lock.path());
     if (hold == null) {
       return false;
     }
     if (!hold.grant().isHeld()) {
       throw lost("was lost, and this thread has not unlocked it yet", hold.grant());
     }
-    holds.put(Thread.currentThread(), new Hold(hold.grant(), hold.count() + 1));
+    holds.set(lock.path(), new Hold(hold.grant(), hold.count() + 1));
     return true;
   }
 
@@ -84,16 +80,15 @@ final class JdkLock implements Lock {
    */
   @Override
   public void unlock() {
-    Hold hold = holds.remove(Thread.currentThread());
+    Hold hold = holds.get(lock.path());
     if (hold == null) {
       throw new IllegalMonitorStateException(
-          "thread '%s' did not lock %s with this object"
+          "thread '%s' cannot unlock %s, because it has not locked it"
               .formatted(Thread.currentThread().getName(), lock));
     }
     boolean held = hold.grant().isHeld();
-    if (hold.count() > 1) {
-      holds.put(Thread.currentThread(), new Hold(hold.grant(), hold.count() - 1));
-    } else {
+    holds.set(lock.path(), new Hold(hold.grant(), hold.count() - 1));
+    if (hold.count() == 1) {
       hold.grant().close();
     }
     if (!held) {

@@ -6,18 +6,31 @@ import io.quorate.recipes.ForwardingGrant;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.ZnodeGrant;
+import io.quorate.recipes.lock.ThreadHolds.Side;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A write lock that this client holds. Thread-safe. */
 public final class WriteGrant extends ForwardingGrant {
   private final QuorateClient client;
+  private final String lockPath;
   private final ZnodeGrant grant;
 
-  WriteGrant(QuorateClient client, ZnodeGrant grant) {
+  /** The thread that waited for this grant; null if it came through a future. */
+  private volatile @Nullable Thread holder;
+
+  WriteGrant(QuorateClient client, String lockPath, ZnodeGrant grant) {
     super(grant);
     this.client = client;
+    this.lockPath = lockPath;
     this.grant = grant;
+  }
+
+  void heldBy(Thread thread) {
+    holder = thread;
+    ThreadHolds.of(client).add(new Side(thread, lockPath, true), grant);
   }
 
   /**
@@ -27,11 +40,19 @@ public final class WriteGrant extends ForwardingGrant {
    * @throws io.quorate.client.GrantLostException if it is not held any more
    */
   public Grant downgrade() throws InterruptedException {
-    return Waits.forAnswer(client, "the downgrade of " + grant, this::downgradeAsync);
+    return Waits.forAnswer(
+        client, "the downgrade of " + grant, () -> downgradeFor(Thread.currentThread()));
   }
 
   /** As {@link #downgrade}, without waiting. */
   public CompletableFuture<Grant> downgradeAsync() {
+    return downgradeFor(holder);
+  }
+
+  /**
+   * @param thread holds the read lock afterwards; null for none
+   */
+  private CompletableFuture<Grant> downgradeFor(@Nullable Thread thread) {
     // The reader takes the number of the writer, so it is before all waiters.
     String name = ZnodePath.name(grant.node().path());
     String reader =
@@ -40,6 +61,12 @@ public final class WriteGrant extends ForwardingGrant {
             DistributedReadWriteLock.READ
                 + name.substring(DistributedReadWriteLock.WRITE.length()));
     byte[] data = client.clientName().getBytes(StandardCharsets.UTF_8);
-    return Waits.forCaller(client, grant.moveTo(reader, data), Grant::close);
+    Consumer<ZnodeGrant> record =
+        read -> {
+          if (thread != null) {
+            ThreadHolds.of(client).add(new Side(thread, lockPath, false), read);
+          }
+        };
+    return Waits.forCaller(client, grant.moveTo(reader, data, record), Grant::close);
   }
 }

@@ -236,17 +236,16 @@ class LockTrapsTest extends LockTestBase {
   }
 
   @Test
-  void l8_reentrancy_isForTheThreadOfTheObject() throws Exception {
+  void l8_reentrancy_isForTheThread() throws Exception {
     QuorateClient client = client("a");
     DistributedLock lock = Quorate.on(client).lock(path);
     DistributedLock sameElsewhere = Quorate.on(client).lock(path);
 
     lock.asLock().lock();
     lock.asLock().lock();
-    assertThat(lock.asLock().tryLock()).isTrue();
+    assertThat(sameElsewhere.asLock().tryLock()).as("another object").isTrue();
 
     assertThat(names(client)).hasSize(1);
-    assertThat(sameElsewhere.asLock().tryLock()).as("another object").isFalse();
     assertThat(lock.tryAcquire(SHORT)).as("as a grant, which has no thread").isNull();
     CompletableFuture<Boolean> otherThread = CompletableFuture.supplyAsync(lock.asLock()::tryLock);
     assertThat(otherThread.get(LONG.toMillis(), TimeUnit.MILLISECONDS)).isFalse();
@@ -502,14 +501,14 @@ class LockTrapsTest extends LockTestBase {
   }
 
   @Test
-  void lockView_isTheSameEachTime_andAnotherForAnotherObject() throws InterruptedException {
+  void lockView_cannotBeUnlockedThroughAnotherClient() throws InterruptedException {
     Quorate quorate = recipes("a");
     DistributedLock lock = quorate.lock(path);
 
     lock.asLock().lock();
-    assertThatThrownBy(() -> quorate.lock(path).asLock().unlock())
+    assertThatThrownBy(() -> recipes("b").lock(path).asLock().unlock())
         .isInstanceOf(IllegalMonitorStateException.class)
-        .hasMessageContaining("with this object");
+        .hasMessageContaining("has not locked it");
     lock.asLock().unlock();
 
     assertThat(lock.tryAcquire()).isNotNull();

@@ -56,8 +56,9 @@ class ReadWriteLockTest extends LockTestBase {
     try (WriteGrant writer = lock.writeLock().acquire(LONG)) {
       assertThat(writer.isHeld()).isTrue();
 
-      assertThat(timeout("held by client", lock.readLock()::acquire))
-          .hasMessageContaining("which is this client itself");
+      assertThatThrownBy(() -> lock.readLock().acquire(LONG))
+          .isInstanceOf(WaitTimeoutException.class)
+          .hasMessageContaining("Downgrade or release the write lock");
     }
   }
 
