@@ -1,7 +1,5 @@
 package io.quorate.recipes;
 
-import java.nio.charset.StandardCharsets;
-
 /**
  * Turns values into the data of a znode and back. An implementation must be thread-safe, and must
  * not keep the arrays that it gets.
@@ -14,12 +12,8 @@ public interface Codec<T> {
   /** Stores bytes as they are. It does not copy them, so do not change the arrays. */
   Codec<byte[]> BYTES = of("bytes", value -> value, bytes -> bytes);
 
-  /** Stores text in UTF-8. Malformed data gives replacement characters. */
-  Codec<String> TEXT =
-      of(
-          "text",
-          value -> value.getBytes(StandardCharsets.UTF_8),
-          bytes -> new String(bytes, StandardCharsets.UTF_8));
+  /** Stores text in UTF-8. Refuses malformed data, and text with an unpaired surrogate. */
+  Codec<String> TEXT = of("text", Utf8::encode, Utf8::decode);
 
   /**
    * @throws CodecException if the value cannot be written

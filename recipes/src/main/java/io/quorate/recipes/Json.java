@@ -1,36 +1,52 @@
 package io.quorate.recipes;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.StreamWriteFeature;
+import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.cfg.CoercionAction;
+import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
 import com.fasterxml.jackson.databind.cfg.MapperBuilder;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.type.LogicalType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Codecs that store values as JSON.
  *
- * <p>They ignore unknown fields, so older readers understand newer writers. For security, the data
- * never names a class. Values of {@code java.time} are texts in ISO 8601.
+ * <p>A codec accepts only a value that its type can represent exactly. The data must be one JSON
+ * document in UTF-8, without duplicate keys. The codec does not round numbers, and does not convert
+ * between numbers, texts and booleans. A {@code double} accepts 0.1, but not more digits than it
+ * can store. NaN and infinity are neither written nor read.
+ *
+ * <p>The codecs ignore unknown fields, so older readers understand newer writers. For security, the
+ * data never names a class. Values of {@code java.time} are texts in ISO 8601.
  */
 public final class Json {
-  private static final TypeFactory TYPES = TypeFactory.defaultInstance();
-
   private Json() {}
 
   /**
@@ -38,35 +54,58 @@ public final class Json {
    *
    * <p>Decoding fails if a field of a record is missing, so that a forgotten limit is not read as
    * 0. If older writers leave a field out, make it an {@code Optional} or annotate it with
-   * {@code @Nullable} from any library.
+   * {@code @Nullable} from any library. A missing field of a bean keeps its initial value.
+   *
+   * <p>In an {@code Object}, a number that does not fit into a {@code Double} is a {@code
+   * BigDecimal}.
    */
   public static <T> Codec<T> of(Class<T> type) {
-    return codec(type.getSimpleName(), TYPES.constructType(type));
+    return codec(type.getSimpleName(), types -> types.constructType(type));
   }
 
   /** As {@link #of}, for lists. */
   public static <T> Codec<List<T>> listOf(Class<T> type) {
     return codec(
-        "a list of " + type.getSimpleName(), TYPES.constructCollectionType(List.class, type));
+        "a list of " + type.getSimpleName(),
+        types -> types.constructCollectionType(List.class, type));
   }
 
   /** As {@link #of}, for maps with text keys. */
   public static <T> Codec<Map<String, T>> mapOf(Class<T> type) {
     return codec(
-        "a map of " + type.getSimpleName(), TYPES.constructMapType(Map.class, String.class, type));
+        "a map of " + type.getSimpleName(),
+        types -> types.constructMapType(Map.class, String.class, type));
   }
 
-  private static <T> Codec<T> codec(String what, JavaType type) {
+  private static <T> Codec<T> codec(String what, Function<TypeFactory, JavaType> typeOf) {
     ObjectMapper mapper =
         JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
+            .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+            .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .withCoercionConfig(
+                LogicalType.Textual,
+                text ->
+                    text.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
+                        .setCoercion(CoercionInputShape.Float, CoercionAction.Fail)
+                        .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail))
+            .defaultLeniency(false)
+            .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+            .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
+            // The JDK's own text for a double differs between its versions.
+            .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
+            .addModule(new SimpleModule().setDeserializerModifier(new ExactValues()))
             .annotationIntrospector(new RequiredFields())
             .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
             .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
             .addModules(MapperBuilder.findModules(Json.class.getClassLoader()))
             .findAndAddModules()
             .build();
+    JavaType type = typeOf.apply(mapper.getTypeFactory());
     return Codec.of(
         "JSON of " + what, value -> write(mapper, value), bytes -> read(mapper, bytes, type));
   }
@@ -90,18 +129,56 @@ public final class Json {
     }
   }
 
-  private static byte[] write(ObjectMapper mapper, Object value) {
-    try {
-      return mapper.writeValueAsBytes(value);
-    } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException(reason(e), e);
+  /** JSON has no NaN and no infinity. Jackson would write them as texts. */
+  private static final class FiniteNumbers extends JsonGeneratorDelegate {
+    FiniteNumbers(JsonGenerator out) {
+      super(out, false);
+    }
+
+    @Override
+    public void writeNumber(double value) throws IOException {
+      requireFinite(value);
+      super.writeNumber(value);
+    }
+
+    @Override
+    public void writeNumber(float value) throws IOException {
+      requireFinite(value);
+      super.writeNumber(value);
+    }
+
+    @Override
+    public void writeArray(double[] values, int offset, int length) throws IOException {
+      Arrays.stream(values, offset, offset + length).forEach(FiniteNumbers::requireFinite);
+      super.writeArray(values, offset, length);
+    }
+
+    private static void requireFinite(double value) {
+      if (!Double.isFinite(value)) {
+        throw new IllegalArgumentException("expected a finite number, found " + value);
+      }
     }
   }
 
+  private static byte[] write(ObjectMapper mapper, Object value) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (JsonGenerator out = new FiniteNumbers(mapper.createGenerator(bytes))) {
+      mapper.writeValue(out, value);
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException(reason(e), e);
+    }
+    return bytes.toByteArray();
+  }
+
   private static <T> T read(ObjectMapper mapper, byte[] bytes, JavaType type) throws IOException {
+    String text = Utf8.decode(bytes);
     T value;
-    try {
-      value = mapper.readValue(bytes, type);
+    // Some editors begin a file with a byte order mark.
+    try (JsonParser in = mapper.createParser(text.substring(text.startsWith("\uFEFF") ? 1 : 0))) {
+      value = mapper.readValue(in, type);
+      if (in.nextToken() != null) {
+        throw new JsonParseException(in, "more data follows the value");
+      }
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException(reason(e), e);
     }
@@ -118,7 +195,8 @@ public final class Json {
         problem
             .getOriginalMessage()
             .replaceFirst("^Missing required creator property .*", "a value is missing")
-            .replaceFirst(" \\(set DeserializationConfig.*", "");
+            .replaceFirst(" \\((set Deserialization|but (might|could) if|for root starting).*", "")
+            .replaceFirst(": (enable|disable) .*Feature.*", "");
     StringBuilder text = new StringBuilder(message);
     if (problem instanceof JsonMappingException mapping) {
       for (JsonMappingException.Reference step : mapping.getPath()) {

@@ -55,7 +55,8 @@ public record ConfigSnapshot(long zxid, SortedMap<String, String> values) {
    *
    * <p>A component can be a String, int, long, boolean, double, Duration ({@code PT1.5S}, {@code
    * 250ms}, {@code 10s}, {@code 5m}, {@code 2h}, {@code 1d}), an enum, a {@code List<String>}
-   * (separated by commas), a record, or an Optional of these types.
+   * (separated by commas), a record, or an Optional of these types. White space around a text is
+   * ignored. A number must fit exactly into its type, as with {@link io.quorate.recipes.Json}.
    *
    * @throws ConfigBindException if a key is missing, or its text does not fit the type
    */

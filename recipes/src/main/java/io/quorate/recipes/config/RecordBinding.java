@@ -1,11 +1,15 @@
 package io.quorate.recipes.config;
 
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.CodecException;
+import io.quorate.recipes.Json;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -14,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Creates records from text by key. */
@@ -23,9 +28,18 @@ final class RecordBinding {
           String.class, text -> text,
           Integer.class, Integer::valueOf,
           Long.class, Long::valueOf,
-          Double.class, Double::valueOf,
+          Double.class, RecordBinding::decimal,
           Boolean.class, RecordBinding::bool,
           Duration.class, RecordBinding::duration);
+
+  /** A space within a number, or a sign that applies to only one of several units. */
+  private static final Pattern AMBIGUOUS_DURATION =
+      Pattern.compile("[\\d.,] +[\\d.,]|^-[^P]*[a-zA-Z] *\\d|^[^P]*[a-zA-Z] *-");
+
+  /** Creates the codec at its first use, because an object mapper takes about 70 ms to start. */
+  private static final class LazyDoubles {
+    static final Codec<Double> JSON = Json.of(Double.class);
+  }
 
   private RecordBinding() {}
 
@@ -74,7 +88,10 @@ final class RecordBinding {
     }
     try {
       return parse(type, text.strip());
-    } catch (IllegalArgumentException | DateTimeException | ArithmeticException e) {
+    } catch (IllegalArgumentException
+        | DateTimeException
+        | ArithmeticException
+        | CodecException e) {
       throw new ConfigBindException(key, name(type), "'" + text + "'", e);
     }
   }
@@ -113,7 +130,16 @@ final class RecordBinding {
     return text.equals("true");
   }
 
+  /** Accepts the same numbers as {@link Json}, also in forms such as .5 and +1. */
+  private static double decimal(String text) {
+    var unused = LazyDoubles.JSON.decode(Codec.TEXT.encode(new BigDecimal(text).toString()));
+    return Double.parseDouble(text);
+  }
+
   private static Duration duration(String text) {
+    if (AMBIGUOUS_DURATION.matcher(text).find()) {
+      throw new IllegalArgumentException(text);
+    }
     String compact = text.replace(" ", "");
     if (compact.endsWith("ms")) {
       return Duration.ofMillis(Long.parseLong(compact.substring(0, compact.length() - 2)));

@@ -2,6 +2,8 @@ package io.quorate.recipes.internal;
 
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodePath;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.CodecException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -108,6 +110,10 @@ public record Envelope(
     }
     byte[] bytes = new byte[length];
     in.get(bytes);
-    return new String(bytes, StandardCharsets.UTF_8);
+    try {
+      return Codec.TEXT.decode(bytes);
+    } catch (CodecException e) {
+      throw new IllegalArgumentException("expected an item, found a header that is not UTF-8", e);
+    }
   }
 }

@@ -81,7 +81,18 @@ class RecordBindingTest {
     "bytes,1.5,long",
     "on,yes,boolean",
     "ratio,half,double",
+    "ratio,NaN,double",
+    "ratio,Infinity,double",
+    "ratio,1d,double",
+    "ratio,0x1p3,double",
+    "ratio,1e999,double",
+    "ratio,1e-999,double",
+    "ratio,9007199254740993,double",
     "timeout,soon,Duration",
+    "timeout,1 5s,Duration",
+    "timeout,1 5ms,Duration",
+    "timeout,-1h30m,Duration",
+    "timeout,1h-30m,Duration",
     "mode,safe,'one of [FAST, SAFE]'",
   })
   void wrongText_namesKeyExpectedAndFound(String key, String text, String expected) {
@@ -109,7 +120,15 @@ class RecordBindingTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"PT1.5S,1500", "10s,10000", "5m,300000", "2h,7200000", "1d,86400000"})
+  @CsvSource({
+    "PT1.5S,1500",
+    "10s,10000",
+    "5m,300000",
+    "2h,7200000",
+    "1d,86400000",
+    "1h 30 m,5400000",
+    "-5s,-5000"
+  })
   void durations_areReadInBothForms(String text, long millis) {
     Map<String, String> values = new TreeMap<>(GOOD);
     values.put("timeout", text);
