@@ -1,14 +1,16 @@
 package io.quorate.recipes.config;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorate.client.MultiResult;
+import io.quorate.client.NoAuthException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.Znode;
+import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.CodecException;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.cache.LocalCopy;
 import io.quorate.recipes.internal.Attempts;
@@ -16,12 +18,16 @@ import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.Settled;
 import io.quorate.recipes.internal.Waits;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -30,11 +36,20 @@ import org.jspecify.annotations.Nullable;
  * Texts below one path that change together.
  *
  * <p>The key of a text is the path of its znode below the path of the tree, such as {@code db/url}.
- * A znode that has children and no data is a folder, and no key. Names that begin with a dot are
- * left out.
+ * A znode that exists only as a parent is a folder and not a key, even while it has no children.
+ * Names that begin with a dot are left out.
+ *
+ * <p>Data that is not UTF-8 is a {@link #problem}. Its key keeps the last valid text.
  */
 public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
   private volatile @Nullable ConfigSnapshot snapshot;
+
+  /**
+   * The czxids of the unwritten znodes that were seen with children. Their stats do not always show
+   * this, because the tree does not read a znode again when its children change. Confined to the
+   * updates.
+   */
+  private Set<Long> folders = Set.of();
 
   /** Use {@code Quorate.configTree}. */
   public ConfigTree(QuorateClient client, String path) {
@@ -96,25 +111,62 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
       snapshot = new ConfigSnapshot(zxid, was.values());
       return null;
     }
-    ConfigSnapshot now = new ConfigSnapshot(zxid, values(znodes));
+    for (ZnodeChange change : changes) {
+      Znode now = change.now();
+      if (now == null || now.data() == null) {
+        checked(change.path(), null);
+      }
+    }
+    ConfigSnapshot now = new ConfigSnapshot(zxid, values(znodes, was));
     snapshot = now;
-    return now;
+    boolean isNews =
+        was == null
+            || !was.values().equals(now.values())
+            || changes.stream().anyMatch(each -> now.values().containsKey(keyOf(each.path())));
+    return isNews ? now : null;
   }
 
-  private SortedMap<String, String> values(SortedMap<String, Znode> znodes) {
+  private SortedMap<String, String> values(
+      SortedMap<String, Znode> znodes, @Nullable ConfigSnapshot was) {
     SortedMap<String, String> values = new TreeMap<>();
+    Set<Long> found = new HashSet<>();
     znodes.forEach(
         (at, znode) -> {
-          byte[] data = znode.data();
-          boolean empty = data == null || data.length == 0;
-          // 0 is the character after the slash.
-          boolean folder = empty && !znodes.subMap(at + "/", at + "0").isEmpty();
-          String below = at.substring(path().length());
-          if (!below.isEmpty() && !below.contains("/.") && !folder) {
-            values.put(below.substring(1), data == null ? "" : new String(data, UTF_8));
+          String key = keyOf(at);
+          if (key.isEmpty() || isHidden(key) || znode.data() == null) {
+            return;
+          }
+          if (isFolder(at, znode.stat(), znodes)) {
+            found.add(znode.stat().czxid());
+            return;
+          }
+          String text = read(at, znode, each -> decode(Codec.TEXT, each));
+          if (text != null) {
+            values.put(key, text);
+          } else if (was != null) {
+            was.value(key).ifPresent(last -> values.put(key, last));
           }
         });
+    folders = found;
     return values;
+  }
+
+  /** Our parents have null data. Curator and kazoo create theirs with empty data. */
+  private boolean isFolder(String at, ZnodeStat stat, SortedMap<String, Znode> znodes) {
+    // 0 is the character after the slash.
+    return Parents.isUnwritten(stat)
+        && (stat.cversion() != 0
+            || folders.contains(stat.czxid())
+            || !znodes.subMap(at + "/", at + "0").isEmpty());
+  }
+
+  /** Returns an empty key for the path of the tree itself. */
+  private String keyOf(String at) {
+    return at.equals(path()) ? "" : at.substring(path().length() + 1);
+  }
+
+  private static boolean isHidden(String key) {
+    return key.startsWith(".") || key.contains("/.");
   }
 
   /** Stores these texts in one transaction. Together they can have at most 1 MiB. */
@@ -125,7 +177,7 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
   /** As {@link #update}, with a future. */
   public CompletableFuture<Void> updateAsync(Map<String, String> values) {
     TreeMap<String, byte[]> wanted = new TreeMap<>();
-    values.forEach((key, text) -> wanted.put(pathOf(key), text.getBytes(UTF_8)));
+    values.forEach((key, text) -> wanted.put(pathOf(key), bytesOf(key, text)));
     if (wanted.isEmpty()) {
       throw new IllegalArgumentException("an update has at least one key");
     }
@@ -137,34 +189,63 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
   private String pathOf(String key) {
     String at = path() + "/" + key;
     String fault =
-        ("/" + key).contains("/.")
-            ? "names that begin with a dot are left out"
-            : ZnodePath.problemWith(at);
+        isHidden(key) ? "names that begin with a dot are left out" : ZnodePath.problemWith(at);
     if (fault != null) {
       throw new IllegalArgumentException("config key '" + key + "': " + fault);
     }
     return at;
   }
 
-  private static CompletableFuture<Long> write(
-      QuorateClient client, TreeMap<String, byte[]> wanted) {
-    return Settled.all(
-            wanted.entrySet().stream()
-                .map(
-                    each ->
-                        client
-                            .existsAsync(each.getKey())
-                            .thenApply(stat -> store(each.getKey(), each.getValue(), stat)))
-                .toList())
-        .thenCompose(ops -> client.multiAsync(ops.stream().flatMap(List::stream).toList()))
+  private static byte[] bytesOf(String key, String text) {
+    try {
+      return Codec.TEXT.encode(Objects.requireNonNull(text, key));
+    } catch (CodecException e) {
+      throw new IllegalArgumentException("config key '" + key + "': " + e.getMessage(), e);
+    }
+  }
+
+  /** Creates missing folders in the same transaction, so that their number does not matter. */
+  private CompletableFuture<Long> write(QuorateClient inTime, TreeMap<String, byte[]> wanted) {
+    // A path sorts after its parent.
+    TreeSet<String> paths = new TreeSet<>();
+    for (String key : wanted.keySet()) {
+      for (String at = key; !at.equals(path()); at = ZnodePath.parent(at)) {
+        paths.add(at);
+      }
+    }
+    return Settled.all(paths.stream().map(at -> operations(inTime, at, wanted.get(at))).toList())
+        .thenCompose(ops -> inTime.multiAsync(ops.stream().flatMap(List::stream).toList()))
         .thenApply(MultiResult::zxid);
   }
 
-  private static List<Op> store(String path, byte[] data, Optional<ZnodeStat> found) {
-    if (found.isEmpty()) {
-      return List.of(Op.create(path, data));
+  /**
+   * @param data null for a folder
+   */
+  private static CompletableFuture<List<Op>> operations(
+      QuorateClient client, String path, byte @Nullable [] data) {
+    CompletableFuture<Optional<ZnodeStat>> found = client.existsAsync(path);
+    if (data != null) {
+      return found.thenApply(stat -> store(path, data, stat));
     }
+    return found
+        .<List<Op>>thenApply(
+            stat ->
+                stat.isPresent() ? List.of() : List.of(Op.create(path, null, CreateMode.CONTAINER)))
+        .exceptionallyCompose(
+            // A client may write a key without the permission to read its folder.
+            failure ->
+                Settled.unwrap(failure) instanceof NoAuthException
+                    ? CompletableFuture.completedFuture(List.of())
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  private static List<Op> store(String path, byte[] data, Optional<ZnodeStat> found) {
     Op set = Op.set(path, data);
+    if (found.isEmpty()) {
+      // The second write raises the version, which distinguishes an empty text from a folder.
+      Op create = Op.create(path, data);
+      return data.length == 0 ? List.of(create, set) : List.of(create);
+    }
     return Parents.isUnwritten(found.get()) ? List.of(set, Parents.keep(path)) : List.of(set);
   }
 }

@@ -98,7 +98,7 @@ class ConfigTreeTest extends EnsembleFixture {
       tree.await(LONG);
       stop.set(true);
       get(running);
-      writer.create(path + "/end", null);
+      writer.create(path + "/end", "v".getBytes(UTF_8));
 
       await("the end", () -> tree.value("end").isPresent());
       List<String> names = writer.children(path).names();
@@ -127,7 +127,7 @@ class ConfigTreeTest extends EnsembleFixture {
       for (CompletableFuture<Void> each : running) {
         get(each);
       }
-      writer.create(path + "/end", null);
+      writer.create(path + "/end", "v".getBytes(UTF_8));
       await("the end", () -> tree.value("end").isPresent());
       for (int i = 0; i < WRITERS; i++) {
         String folder = i + "/";
