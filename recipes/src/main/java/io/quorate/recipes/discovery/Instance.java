@@ -13,14 +13,16 @@ import java.util.TreeMap;
  * One instance of a service. Immutable: the methods with a parameter return a changed copy.
  *
  * @param id unique within the service, and a valid name of a znode
- * @param host name or address, without brackets
- * @param port 0 to 65535
+ * @param host name or address, without brackets. Empty only if Curator registered none
+ * @param port 0 to 65535; 0 if Curator registered no valid one
  * @param scheme of {@link #uri}
  * @param zone where it runs; empty if unknown
  * @param weight its share of the work, relative to the others. With 0, it gets work only if there
  *     is no other instance
  * @param draining whether it gets no new work. Callers still see it
  * @param attributes any further data, in order of the names
+ * @param uriText the text of {@link #uri}. For an instance of Curator with a {@code uriSpec}, it is
+ *     the result of {@code buildUriSpec()}, which can be any text
  */
 public record Instance(
     String id,
@@ -31,18 +33,20 @@ public record Instance(
     int weight,
     Health health,
     boolean draining,
-    Map<String, String> attributes) {
+    Map<String, String> attributes,
+    String uriText) {
 
   /** Largest weight. */
   public static final int WEIGHT_MAX = 1_000_000;
 
-  private static final int PORT_MAX = 65_535;
+  static final int PORT_MAX = 65_535;
 
   public Instance {
-    RecipePaths.validName(id, "id of an instance");
-    if (host.isBlank()) {
-      throw new IllegalArgumentException("expected a host, found '" + host + "'");
-    }
+    // Curator has no limit for the length of an id, and does not require an address.
+    RecipePaths.validName(
+        id.substring(0, Math.min(id.length(), RecipePaths.NAME_CHARS_MAX)), "id of an instance");
+    Objects.requireNonNull(host, "host");
+    Objects.requireNonNull(uriText, "uriText");
     Numbers.inRange("a port", port, 0, PORT_MAX);
     if (scheme.isBlank()) {
       throw new IllegalArgumentException("expected a scheme, found '" + scheme + "'");
@@ -51,6 +55,37 @@ public record Instance(
     Numbers.inRange("a weight", weight, 0, WEIGHT_MAX);
     Objects.requireNonNull(health, "health");
     attributes = Collections.unmodifiableMap(new TreeMap<>(attributes));
+  }
+
+  /** Creates an instance whose URI is {@code scheme://host:port}. */
+  public Instance(
+      String id,
+      String host,
+      int port,
+      String scheme,
+      String zone,
+      int weight,
+      Health health,
+      boolean draining,
+      Map<String, String> attributes) {
+    this(
+        validId(id),
+        host,
+        port,
+        scheme,
+        zone,
+        weight,
+        health,
+        draining,
+        attributes,
+        InstanceUri.of(scheme, host, port).text());
+    if (host.isBlank()) {
+      throw new IllegalArgumentException("expected a host, found '" + host + "'");
+    }
+  }
+
+  private static String validId(String id) {
+    return RecipePaths.validName(id, "id of an instance");
   }
 
   /**
@@ -71,34 +106,74 @@ public record Instance(
   }
 
   public Instance id(String newId) {
-    return new Instance(newId, host, port, scheme, zone, weight, health, draining, attributes);
+    return new Instance(
+        validId(newId), host, port, scheme, zone, weight, health, draining, attributes, uriText);
   }
 
   public Instance scheme(String newScheme) {
-    return new Instance(id, host, port, newScheme, zone, weight, health, draining, attributes);
+    InstanceUri was = parts();
+    String text = new InstanceUri(newScheme, was.authority(), was.path(), was.rest()).text();
+    return new Instance(
+        id, host, port, newScheme, zone, weight, health, draining, attributes, text);
+  }
+
+  /**
+   * Returns a copy whose {@link #uri} has this path. Curator and Spring Cloud read it, too.
+   *
+   * @param newPath empty, or a percent-encoded path that begins with a slash, such as {@code /shop}
+   */
+  public Instance path(String newPath) {
+    if (!newPath.isEmpty() && !(newPath.startsWith("/") && isEncodedPath(newPath))) {
+      throw new IllegalArgumentException(
+          "expected a percent-encoded path that begins with a slash, found '" + newPath + "'");
+    }
+    InstanceUri was = parts();
+    String text = new InstanceUri(was.scheme(), was.authority(), newPath, was.rest()).text();
+    return new Instance(id, host, port, scheme, zone, weight, health, draining, attributes, text);
+  }
+
+  /** Returns the path of the {@link #uri}, such as {@code /shop}, or an empty text. */
+  public String path() {
+    return parts().path();
+  }
+
+  private static boolean isEncodedPath(String path) {
+    try {
+      return path.equals(new URI("http://host" + path).getRawPath());
+    } catch (URISyntaxException e) {
+      return false;
+    }
+  }
+
+  private InstanceUri parts() {
+    InstanceUri parts = InstanceUri.parse(uriText);
+    return parts == null ? InstanceUri.of(scheme, host, port) : parts;
   }
 
   public Instance zone(String newZone) {
-    return new Instance(id, host, port, scheme, newZone, weight, health, draining, attributes);
+    return new Instance(
+        id, host, port, scheme, newZone, weight, health, draining, attributes, uriText);
   }
 
   public Instance weight(int newWeight) {
-    return new Instance(id, host, port, scheme, zone, newWeight, health, draining, attributes);
+    return new Instance(
+        id, host, port, scheme, zone, newWeight, health, draining, attributes, uriText);
   }
 
   public Instance health(Health newHealth) {
-    return new Instance(id, host, port, scheme, zone, weight, newHealth, draining, attributes);
+    return new Instance(
+        id, host, port, scheme, zone, weight, newHealth, draining, attributes, uriText);
   }
 
   public Instance draining(boolean drains) {
-    return new Instance(id, host, port, scheme, zone, weight, health, drains, attributes);
+    return new Instance(id, host, port, scheme, zone, weight, health, drains, attributes, uriText);
   }
 
   /** Returns a copy with this attribute. */
   public Instance with(String name, String value) {
     TreeMap<String, String> all = new TreeMap<>(attributes);
     all.put(name, value);
-    return new Instance(id, host, port, scheme, zone, weight, health, draining, all);
+    return new Instance(id, host, port, scheme, zone, weight, health, draining, all, uriText);
   }
 
   /** Returns whether it takes work. It does unless it is draining or {@link Health#DOWN}. */
@@ -106,10 +181,15 @@ public record Instance(
     return !draining && health != Health.DOWN;
   }
 
-  /** Returns {@code scheme://host:port}. */
+  /**
+   * Returns {@code scheme://host:port} and the {@link #path()}, or the result of Curator's {@code
+   * uriSpec}. Characters that a URI forbids, such as spaces, are percent-encoded.
+   *
+   * @throws IllegalStateException if {@link #uriText} is no URI, for example {@code 10.0.0.7:80}
+   */
   public URI uri() {
     try {
-      return new URI(scheme, null, host, port, null, null, null);
+      return InstanceUri.toUri(uriText);
     } catch (URISyntaxException e) {
       throw new IllegalStateException("instance " + id + " has no URI: " + e.getMessage(), e);
     }

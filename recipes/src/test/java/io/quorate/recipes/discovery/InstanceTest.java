@@ -47,21 +47,24 @@ class InstanceTest {
          "payload":{"@class":"org.springframework.cloud.zookeeper.discovery.ZookeeperInstance",
            "id":"application-1","name":"pay","metadata":{"instance_status":"%s","team":"red"}},
          "registrationTimeUTC":1610116500446,"serviceType":"DYNAMIC",
-         "uriSpec":{"parts":[{"value":"scheme","variable":true}]}}
+         "uriSpec":{"parts":[{"value":"scheme","variable":true},{"value":"://","variable":false},
+           {"value":"address","variable":true},{"value":":","variable":false},
+           {"value":"%s","variable":true}]}}
         """;
     Instance plain = Instance.at("app-1", 8005).id("7f").with("team", "red");
 
-    assertThat(decoded(json.formatted("null", "true", "UP")))
+    assertThat(decoded(json.formatted("null", "true", "UP", "port")))
         .isEqualTo(plain.with("instance_status", "UP"));
-    assertThat(decoded(json.formatted("8443", "true", "")))
+    assertThat(decoded(json.formatted("8443", "true", "", "ssl-port")))
         .isEqualTo(
             Instance.at("app-1", 8443)
                 .id("7f")
                 .scheme("https")
                 .with("team", "red")
                 .with("instance_status", ""));
-    assertThat(decoded(json.formatted("null", "true", "OUT_OF_SERVICE")).draining()).isTrue();
-    assertThat(decoded(json.formatted("null", "false", "UP")).draining()).isTrue();
+    assertThat(decoded(json.formatted("null", "true", "OUT_OF_SERVICE", "port")).draining())
+        .isTrue();
+    assertThat(decoded(json.formatted("null", "false", "UP", "port")).draining()).isTrue();
   }
 
   private static Instance decoded(String json) {
@@ -88,6 +91,18 @@ class InstanceTest {
             "{\"address\"",
             "{\"address\":\"h\",\"weight\":-1}",
             "\"h\"",
+            "{\"address\":\"h\"},\"port\":1}",
+            "{\"address\":\"h\",\"port\":1,\"port\":2}",
+            "{\"address\":\"h\",\"port\":null,\"port\":2}",
+            "{\"address\":\"h\",\"port\":\"80\"}",
+            "{\"address\":\"h\",\"port\":80.5}",
+            "{\"address\":{\"a\":1}}",
+            "{\"address\":\"h\",\"draining\":\"yes\"}",
+            "{\"address\":\"h\",\"enabled\":0}",
+            "{\"address\":\"h\",\"zone\":5}",
+            "{\"address\":\"h\",\"uriSpec\":\"http://h/a\"}",
+            "{\"address\":\"h\",\"attributes\":{\"a\":\"1\",\"a\":\"2\"}}",
+            "{\"name\":\"a customer\",\"id\":\"7\"}",
             "{\"address\":\"h\",\"attributes\":[]}")) {
       assertThatThrownBy(() -> InstancePayload.decode("a", bad.getBytes(UTF_8)))
           .as(bad)
