@@ -92,6 +92,12 @@
     <jedis.version>8.0.2</jedis.version>
     <awssdk.version>2.59.7</awssdk.version>
     <kafka.version>3.9.1</kafka.version>
+    <!-- The versions that Spring Boot 3.5.16 manages. -->
+    <mariadb.version>3.5.8</mariadb.version>
+    <mysql.version>9.7.0</mysql.version>
+    <sqlite-jdbc.version>3.49.1.0</sqlite-jdbc.version>
+    <hikaricp.version>6.3.3</hikaricp.version>
+    <hibernate.version>6.6.53.Final</hibernate.version>
 
     <!-- Tools. Newer formatters than 1.28.0 and newer Error Prones than 2.42.0 do not run on JDK 17. -->
     <google-java-format.version>1.28.0</google-java-format.version>
@@ -251,6 +257,42 @@
         <groupId>org.postgresql</groupId>
         <artifactId>postgresql</artifactId>
         <version>${postgresql.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mariadb.jdbc</groupId>
+        <artifactId>mariadb-java-client</artifactId>
+        <version>${mariadb.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.mysql</groupId>
+        <artifactId>mysql-connector-j</artifactId>
+        <version>${mysql.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.google.protobuf</groupId>
+            <artifactId>protobuf-java</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.xerial</groupId>
+        <artifactId>sqlite-jdbc</artifactId>
+        <version>${sqlite-jdbc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.zaxxer</groupId>
+        <artifactId>HikariCP</artifactId>
+        <version>${hikaricp.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.hibernate.orm</groupId>
+        <artifactId>hibernate-core</artifactId>
+        <version>${hibernate.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.hibernate.orm</groupId>
+        <artifactId>hibernate-community-dialects</artifactId>
+        <version>${hibernate.version}</version>
       </dependency>
       <dependency>
         <groupId>com.nimbusds</groupId>

@@ -91,19 +91,11 @@ final class PostgresServer implements AutoCloseable {
   public void close() {
     try {
       run("pg_ctl", "-D", directory.resolve("data").toString(), "-m", "immediate", "-w", "stop");
-      deleteFiles();
+      TestDatabase.delete(directory);
     } catch (IOException e) {
       throw new IllegalStateException(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    }
-  }
-
-  private void deleteFiles() throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
     }
   }
 }
