@@ -4,15 +4,12 @@ import io.quorate.client.GrantLostException;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.Grant;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLTransactionRollbackException;
-import java.sql.Savepoint;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 
 /**
@@ -24,69 +21,68 @@ import javax.sql.DataSource;
  * }
  * }</pre>
  *
- * <p>The table {@code quorate_fence} has one row for each lock, with the highest fencing token that
- * has written. The first statement of each transaction locks this row, compares the tokens and
- * records its own. So a process that has lost the lock gets {@link GrantLostException}, and its
- * transaction is rolled back. If it had already passed the check, the next owner waits until it has
- * committed, and then sees its changes.
+ * <p>The table {@code quorate_fence} stores the highest fencing token of each lock. Each
+ * transaction first locks this row, compares the tokens and records its own. If a later lock holder
+ * has committed a transaction, the earlier holder gets {@link GrantLostException}.
  *
- * <p>If such a process is paused in the middle of its transaction, PostgreSQL ends the transaction
- * after {@link #idleTimeout}. Other databases need a limit of their own. Until then, the next owner
- * waits.
+ * <p>A holder that has passed the check can still commit after it has lost the lock. The next
+ * holder waits for that transaction to end, and then sees its changes. See {@link #idleTimeout}.
  *
- * <p>Use it with exclusive grants: a lock, a write lock, a leadership or a queue item. All
- * processes must use the same namespace. Thread-safe.
+ * <p>The supported databases are PostgreSQL, MySQL, MariaDB, SQLite and H2. With any other, the
+ * methods throw {@link SQLFeatureNotSupportedException}.
+ *
+ * <p>Use this class with exclusive grants: a lock, a write lock, a leadership or a queue item. All
+ * processes must use the same namespace. It is thread-safe. Keep one object for each database.
  */
 public final class FencedTransactions {
-  private static final String UPDATE =
-      "UPDATE quorate_fence SET token = ? WHERE path = ? AND token <= ?";
-  private static final String SELECT = "SELECT token FROM quorate_fence WHERE path = ? FOR UPDATE";
-  private static final String INSERT = "INSERT INTO quorate_fence (path, token) VALUES (?, ?)";
-  private static final String TABLE =
-      "CREATE TABLE quorate_fence (path VARCHAR(1000) NOT NULL PRIMARY KEY, token BIGINT NOT NULL)";
+  /** With strict isolation, only one of the transactions that wait for a row wins each round. */
+  private static final int ATTEMPTS_MAX = 100;
 
-  /** SQL states: of PostgreSQL, of most others, and two that only H2 has. */
-  private static final Set<String> NO_TABLE = Set.of("42P01", "42S02", "42S03", "42S04");
-
-  private static final String DUPLICATE_KEY = "23";
-
-  /** The transaction saw an older state than another one that has just committed. */
-  private static final String CONFLICT = "40001";
-
-  /** Rounds until a transaction must see the row of another one, unless its isolation hides it. */
-  private static final int ROUNDS_MAX = 3;
+  /** The first failure to create the table can mean that another process is creating it. */
+  private static final int CREATIONS_MAX = 3;
 
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
+  /** PostgreSQL takes milliseconds as a 32-bit integer. */
+  private static final Duration IDLE_TIMEOUT_MAX = Duration.ofDays(24);
+
   private final DataSource dataSource;
   private final Duration idleTimeout;
+  private final AtomicBoolean verified;
 
-  private FencedTransactions(DataSource dataSource, Duration idleTimeout) {
+  private FencedTransactions(DataSource dataSource, Duration idleTimeout, AtomicBoolean verified) {
     this.dataSource = Objects.requireNonNull(dataSource, "dataSource");
     this.idleTimeout = idleTimeout;
+    this.verified = verified;
   }
 
   /**
-   * Uses a database. Its first transaction creates the table if it is missing and the database user
-   * may do so.
+   * Returns fenced transactions for a database, without connecting to it.
+   *
+   * @param dataSource must not return a connection that belongs to an open transaction
    */
   public static FencedTransactions on(DataSource dataSource) {
-    return new FencedTransactions(dataSource, IDLE_TIMEOUT);
+    return new FencedTransactions(dataSource, IDLE_TIMEOUT, new AtomicBoolean());
   }
 
   /**
-   * Sets how long a transaction may wait between two statements. PostgreSQL then ends it and its
-   * connection. The default is 30 s.
+   * Limits how long a transaction may be idle between two statements. The server then rolls it back
+   * and closes its connection, so that the next lock holder can begin. The default is 30 s.
    *
-   * @param atMost at least 1 ms
+   * <p>On PostgreSQL, the limit applies to {@link #run}, {@link #call} and {@link #check}. On MySQL
+   * and MariaDB, it applies to {@code run} and {@code call}, rounded up to whole seconds. SQLite
+   * and H2 have no such limit.
+   *
+   * @param atMost at least 1 ms. Values above 24 days count as 24 days
    * @return a new object with this limit
    */
   public FencedTransactions idleTimeout(Duration atMost) {
-    if (atMost.toMillis() < 1) {
+    Duration limit = atMost.compareTo(IDLE_TIMEOUT_MAX) > 0 ? IDLE_TIMEOUT_MAX : atMost;
+    if (limit.toMillis() < 1) {
       throw new IllegalArgumentException(
           "expected an idle timeout of at least 1 ms, found " + atMost);
     }
-    return new FencedTransactions(dataSource, atMost);
+    return new FencedTransactions(dataSource, limit, verified);
   }
 
   /** The work of a transaction. It must not commit, roll back or close the connection. */
@@ -101,7 +97,64 @@ public final class FencedTransactions {
     void run(Connection connection) throws SQLException;
   }
 
-  /** As {@link #call}, for work without a result. */
+  /**
+   * Creates the table {@code quorate_fence} if it is missing, and verifies that it is safe. Call
+   * this at startup or before a transaction that uses {@link #check}. {@link #run} and {@link
+   * #call} prepare the table themselves.
+   *
+   * <p>This method borrows one connection. After its first success it returns immediately. Several
+   * threads and processes may call it at the same time.
+   *
+   * @throws SQLException if the table is unsafe or cannot be created. The message contains the
+   *     {@code CREATE TABLE} statement for this database
+   */
+  public void prepare() throws SQLException {
+    if (!verified.get()) {
+      try (Loan loan = new Loan(dataSource)) {
+        prepare(loan.begin());
+        loan.succeeded();
+      }
+    }
+  }
+
+  /** Takes no Java lock, because the waiting threads would hold connections of the pool. */
+  private void prepare(FenceTable table) throws SQLException {
+    Connection connection = table.connection();
+    if (table.dialect() == Dialect.H2 && !verified.get()) {
+      // H2 shows a new table before it has its primary key. This statement waits for the creator.
+      create(table, /* lastAttempt= */ false);
+    }
+    for (int creations = 1; !verified.get(); creations++) {
+      try {
+        retry(table, () -> verify(table));
+        connection.rollback();
+      } catch (MissingTableException missing) {
+        connection.rollback();
+        if (creations > CREATIONS_MAX) {
+          throw missing;
+        }
+        create(table, creations == CREATIONS_MAX);
+      }
+    }
+  }
+
+  private static void create(FenceTable table, boolean lastAttempt) throws SQLException {
+    try {
+      table.execute(table.dialect().createTable());
+      table.connection().commit();
+    } catch (SQLException e) {
+      if (lastAttempt) {
+        throw new SQLException(
+            "The table quorate_fence is missing and cannot be created. Create it with: "
+                + table.dialect().createTable(),
+            e.getSQLState(),
+            e);
+      }
+      table.connection().rollback();
+    }
+  }
+
+  /** Runs work without a result in a fenced transaction, and commits it. See {@link #call}. */
   public void run(Grant grant, Task task) throws SQLException {
     call(
         grant,
@@ -112,133 +165,140 @@ public final class FencedTransactions {
   }
 
   /**
-   * Runs work in a transaction, and commits it.
+   * Runs work in a fenced transaction, commits it and returns its result. This method borrows one
+   * connection. It tries the check up to 100 times if it conflicts with other transactions. It
+   * never repeats the work.
    *
-   * @throws GrantLostException if a later owner has written. Nothing of this transaction remains
-   * @throws SQLException of the work or the database. The transaction is rolled back, unless the
+   * @throws GrantLostException if a later lock holder has committed. The work has not run
+   * @throws SQLException from the work or the database. The transaction is rolled back, unless the
    *     connection failed during the commit
    */
   public <T> T call(Grant grant, Work<T> work) throws SQLException {
-    try (Connection connection = dataSource.getConnection()) {
-      boolean autoCommit = connection.getAutoCommit();
-      connection.setAutoCommit(false);
-      boolean committed = false;
-      try {
-        begin(connection, grant);
-        T result = work.apply(connection);
-        connection.commit();
-        committed = true;
-        return result;
-      } finally {
-        if (!committed && !connection.isClosed()) {
-          connection.rollback();
-        }
-        if (!connection.isClosed()) {
-          connection.setAutoCommit(autoCommit);
-        }
+    try (Loan loan = new Loan(dataSource)) {
+      FenceTable table = loan.begin();
+      long idleSeconds = idleTimeout.plusMillis(999).toSeconds();
+      if (table.dialect() == Dialect.MARIADB) {
+        loan.set(table, "idle_transaction_timeout", idleSeconds);
+      } else if (table.dialect() == Dialect.MYSQL) {
+        loan.set(table, "wait_timeout", idleSeconds);
       }
+      prepare(table);
+      retry(table, () -> check(table, grant));
+      T result = work.apply(table.connection());
+      table.connection().commit();
+      loan.succeeded();
+      return result;
     }
   }
 
-  /** Nothing was done yet, so a conflict with another transaction is no reason to fail. */
-  private void begin(Connection connection, Grant grant) throws SQLException {
-    while (true) {
+  private interface Attempt {
+    void run() throws SQLException;
+  }
+
+  /** Does not repeat a lock timeout, because that would multiply the configured timeout. */
+  private static void retry(FenceTable table, Attempt attempt) throws SQLException {
+    for (int attempts = 1; ; attempts++) {
       try {
-        check(connection, grant);
+        attempt.run();
         return;
-      } catch (SQLException e) {
-        if (!CONFLICT.equals(e.getSQLState())) {
+      } catch (SQLTransactionRollbackException e) {
+        if (attempts == ATTEMPTS_MAX
+            || (e.getCause() instanceof SQLException cause
+                && table.dialect().isLockTimeout(cause))) {
           throw e;
         }
-        connection.rollback();
+        try {
+          table.connection().rollback();
+        } catch (SQLException rollback) {
+          e.addSuppressed(rollback);
+          throw e;
+        }
       }
     }
   }
 
   /**
-   * Checks and records the token in a transaction of yours. Call it before the first statement that
-   * reads or writes protected data.
+   * Fences a transaction that you manage, for example with JPA. Call it as the first statement of
+   * the transaction, because an earlier read can leave the transaction with an outdated snapshot.
    *
-   * @param connection with a transaction that has begun, or is about to: not in auto-commit mode
-   * @throws GrantLostException if a later owner has written. Roll the transaction back
-   * @throws SQLException with the SQL state 40001 if another transaction has done the same at this
-   *     moment. Roll the transaction back, and repeat it
+   * <p>This method uses only the given connection and never commits. It does not create the table,
+   * so call {@link #prepare} before the transaction. Roll back after any exception.
+   *
+   * @param connection must not be in auto-commit mode
+   * @throws GrantLostException if a later lock holder has committed
+   * @throws SQLTransactionRollbackException after a deadlock, a serialization failure or a lock
+   *     timeout. You may repeat the transaction
+   * @throws SQLException if the table is missing or unsafe, or the database fails
    */
   public void check(Connection connection, Grant grant) throws SQLException {
     if (connection.getAutoCommit()) {
       throw new IllegalStateException(
           "expected a transaction, found a connection in auto-commit mode");
     }
-    limitIdleTime(connection);
-    for (int round = 0; round < ROUNDS_MAX; round++) {
-      if (record(connection, grant)) {
-        return;
-      }
-    }
-    throw new SQLTransactionRollbackException(
-        "Another transaction has just inserted the fence of %s. Repeat this transaction."
-            .formatted(grant.path()),
-        CONFLICT);
+    check(FenceTable.on(connection), grant);
   }
 
-  private void limitIdleTime(Connection connection) throws SQLException {
-    if (connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")) {
-      try (Statement statement = connection.createStatement()) {
-        statement.execute(
-            "SET LOCAL idle_in_transaction_session_timeout = " + idleTimeout.toMillis());
-      }
+  private void check(FenceTable table, Grant grant) throws SQLException {
+    if (!verified.get()) {
+      verify(table);
     }
-  }
-
-  /** Returns false if it has to be repeated, because another transaction inserted the row. */
-  private boolean record(Connection connection, Grant grant) throws SQLException {
-    Savepoint before = connection.setSavepoint();
+    long newest;
     try {
-      return update(connection, grant) || insert(connection, grant);
+      limitIdleTime(table);
+      newest = table.raise(FenceTable.key(grant.path()), grant.fencingToken());
     } catch (SQLException e) {
-      String state = String.valueOf(e.getSQLState());
-      if (CONFLICT.equals(state)) {
-        throw e;
-      }
-      connection.rollback(before);
-      if (NO_TABLE.contains(state)) {
-        createTable(e);
-        return false;
-      }
-      if (state.startsWith(DUPLICATE_KEY)) {
-        return false;
-      }
-      throw e;
+      throw explain(table.dialect(), e, "the fence of " + grant.path());
+    }
+    if (newest > grant.fencingToken()) {
+      throw lost(grant, newest);
     }
   }
 
-  private static boolean update(Connection connection, Grant grant) throws SQLException {
-    try (PreparedStatement update = connection.prepareStatement(UPDATE)) {
-      update.setLong(1, grant.fencingToken());
-      update.setString(2, grant.path());
-      update.setLong(3, grant.fencingToken());
-      return update.executeUpdate() == 1;
+  /** Only PostgreSQL has a setting that ends with the transaction. */
+  private void limitIdleTime(FenceTable table) throws SQLException {
+    if (table.dialect() == Dialect.POSTGRESQL) {
+      table.execute("SET LOCAL idle_in_transaction_session_timeout = " + idleTimeout.toMillis());
     }
   }
 
-  private static boolean insert(Connection connection, Grant grant) throws SQLException {
-    try (PreparedStatement select = connection.prepareStatement(SELECT)) {
-      select.setString(1, grant.path());
-      try (ResultSet row = select.executeQuery()) {
-        if (row.next()) {
-          long newest = row.getLong(1);
-          if (newest > grant.fencingToken()) {
-            throw lost(grant, newest);
-          }
-          return false;
-        }
+  private void verify(FenceTable table) throws SQLException {
+    try {
+      table.verify();
+      verified.set(true);
+    } catch (SQLException e) {
+      SQLException explained = explain(table.dialect(), e, "the table quorate_fence");
+      if (explained instanceof SQLTransactionRollbackException
+          || explained instanceof MissingTableException
+          || String.valueOf(e.getSQLState()).startsWith("08")) { // The connection failed.
+        throw explained;
       }
+      throw new SQLException(
+          "The table quorate_fence cannot be used: %s%nThe user needs SELECT, INSERT and UPDATE on a table with this definition: %s"
+              .formatted(e.getMessage(), table.dialect().createTable()),
+          e.getSQLState(),
+          e.getErrorCode(),
+          e);
     }
-    try (PreparedStatement insert = connection.prepareStatement(INSERT)) {
-      insert.setString(1, grant.path());
-      insert.setLong(2, grant.fencingToken());
-      return insert.executeUpdate() == 1;
+  }
+
+  /** Gives the failures that a caller can handle the same type on all databases. */
+  private SQLException explain(Dialect dialect, SQLException e, String subject) {
+    if (dialect.isMissingTable(e)) {
+      verified.set(false);
+      return new MissingTableException(dialect, e);
     }
+    if (dialect.isLockTimeout(e) || dialect.isConflict(e)) {
+      String failure =
+          dialect.isLockTimeout(e)
+              ? "timed out waiting for"
+              : "conflicted with another transaction over";
+      return new SQLTransactionRollbackException(
+          "The transaction %s %s. Roll it back and repeat it.".formatted(failure, subject),
+          Dialect.SERIALIZATION_FAILURE,
+          e.getErrorCode(),
+          e);
+    }
+    return e;
   }
 
   private static GrantLostException lost(Grant grant, long newest) {
@@ -251,34 +311,15 @@ public final class FencedTransactions {
         newest);
   }
 
-  /** Uses a connection of its own, because some databases commit before they create a table. */
-  private void createTable(SQLException missing) throws SQLException {
-    try (Connection connection = dataSource.getConnection();
-        Statement statement = connection.createStatement()) {
-      connection.setAutoCommit(true);
-      statement.execute(TABLE);
-    } catch (SQLException e) {
-      if (!exists()) {
-        e.addSuppressed(missing);
-        throw new SQLException(
-            "The table quorate_fence is missing and cannot be created. Create it with: " + TABLE,
-            e.getSQLState(),
-            e);
-      }
-    }
-  }
-
-  /** Whether another process has created the table. */
-  private boolean exists() throws SQLException {
-    try (Connection connection = dataSource.getConnection();
-        PreparedStatement select = connection.prepareStatement(SELECT)) {
-      select.setString(1, "");
-      return select.execute();
-    } catch (SQLException e) {
-      if (NO_TABLE.contains(String.valueOf(e.getSQLState()))) {
-        return false;
-      }
-      throw e;
+  private static final class MissingTableException extends SQLException {
+    MissingTableException(Dialect dialect, SQLException cause) {
+      super(
+          "The table quorate_fence is missing. Call FencedTransactions.prepare() before the"
+              + " transaction begins, or create the table with: "
+              + dialect.createTable(),
+          cause.getSQLState(),
+          cause.getErrorCode(),
+          cause);
     }
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Transactions in a relational database that only the present owner of a grant can commit: {@link
- * io.quorate.recipes.jdbc.FencedTransactions}.
+ * Transactions in a relational database that refuse the late writes of an earlier lock holder:
+ * {@link io.quorate.recipes.jdbc.FencedTransactions}.
  */
 @NullMarked
 package io.quorate.recipes.jdbc;

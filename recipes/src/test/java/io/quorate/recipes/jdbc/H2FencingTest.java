@@ -9,68 +9,125 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.recipes.Grant;
 import io.quorate.server.embedded.EmbeddedEnsemble;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
-import java.sql.ResultSet;
+import java.sql.DatabaseMetaData;
+import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.sql.Statement;
+import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.Arrays;
+import java.util.List;
 import javax.sql.DataSource;
-import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@link FencingContract} with H2, which waits for a paused owner until the lock timeout. */
+/** {@link FencingContract} with H2, and the tests that need no particular database. */
 class H2FencingTest extends FencingContract {
-  private final JdbcDataSource source = new JdbcDataSource();
-
   H2FencingTest() {
-    source.setURL("jdbc:h2:mem:fencing;DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=20000");
+    super(TestDatabase.H2);
+  }
+
+  /** H2 does not list a transaction that waits for an inserted row. It repeats the insert. */
+  @Override
+  int waiters() {
+    return (int)
+        Thread.getAllStackTraces().values().stream()
+            .map(Arrays::toString)
+            .filter(stack -> stack.contains("waitForThisToEnd") || stack.contains("dml.Insert"))
+            .count();
   }
 
   @Override
-  DataSource source() {
-    return source;
+  String shortLockTimeout() {
+    return "SET LOCK_TIMEOUT 50";
   }
 
   @Override
-  void awaitNextOwner(Future<?> next) throws Exception {
-    while (!next.isDone() && !isAnybodyBlocked()) {
-      try {
-        next.get(1, TimeUnit.MILLISECONDS);
-      } catch (TimeoutException e) {
-        // Look again.
-      }
+  List<String> ownUnsafeTables() {
+    return List.of(
+        "(nonce UUID, path VARCHAR_IGNORECASE(255) PRIMARY KEY, token BIGINT)",
+        "(nonce UUID, path VARCHAR(64) PRIMARY KEY, token BIGINT)",
+        "(nonce UUID, path VARCHAR(255) PRIMARY KEY, token INT)",
+        "(path VARCHAR(255) PRIMARY KEY, token BIGINT)");
+  }
+
+  @Override
+  String safePath() {
+    return "nonce UUID, path VARCHAR(255)";
+  }
+
+  /** Only an administrator may use the settings in the URL. */
+  @Override
+  DataSource clerk() throws SQLException {
+    execute("CREATE USER clerk PASSWORD 'secret'");
+    String url = database.url().replaceFirst(";.*", "");
+    return source(() -> DriverManager.getConnection(url, "clerk", "secret"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "MODE=Regular",
+        "IGNORECASE=TRUE",
+        "MODE=MySQL;DATABASE_TO_LOWER=TRUE",
+        "MODE=PostgreSQL;DATABASE_TO_LOWER=TRUE"
+      })
+  void databaseWithoutAnyTable_getsTheFence(String settings) throws SQLException {
+    try (Connection connection = DriverManager.getConnection("jdbc:h2:mem:;" + settings)) {
+      FencedTransactions transactions = FencedTransactions.on(only(connection));
+
+      transactions.run(NEW, c -> {});
+
+      assertThatThrownBy(() -> transactions.run(OLD, c -> {}))
+          .isInstanceOf(GrantLostException.class);
     }
   }
 
-  /** H2 does not show that a transaction waits for an inserted row, only for a changed one. */
-  @Override
-  Grant firstOwner() {
-    return new TestGrant(LOCK, 1);
+  /** Processes of different releases must agree on the row of a lock. */
+  @Test
+  void keys_neverChange() {
+    String key = "/locks/m_ller#25bc8356d8d6244ad41ab4567096cb4247451d147ca59b8fe83597bfee050eef";
+
+    assertThat(FenceTable.key("/locks/müller")).isEqualTo(key);
+    assertThat(FenceTable.key(key)).isNotEqualTo(key);
+    assertThat(FenceTable.key("/".repeat(255))).isEqualTo("/".repeat(255));
+    assertThat(FenceTable.key("/".repeat(256))).startsWith("/".repeat(190) + "#").hasSize(255);
   }
 
-  private boolean isAnybodyBlocked() throws SQLException {
-    try (Connection connection = source.getConnection();
-        Statement statement = connection.createStatement();
-        ResultSet row =
-            statement.executeQuery(
-                "SELECT COUNT(*) FROM INFORMATION_SCHEMA.SESSIONS WHERE BLOCKER_ID IS NOT NULL")) {
-      row.next();
-      return row.getInt(1) > 0;
-    }
+  @Override
+  List<Integer> isolationLevels() {
+    return List.of(
+        Connection.TRANSACTION_READ_COMMITTED,
+        Connection.TRANSACTION_REPEATABLE_READ,
+        Connection.TRANSACTION_SERIALIZABLE);
   }
 
   @Test
-  void databaseWithoutAnyTable_getsTheFence() throws SQLException {
-    JdbcDataSource empty = new JdbcDataSource();
-    empty.setURL("jdbc:h2:mem:empty;DB_CLOSE_DELAY=-1");
-    Grant grant = new TestGrant(LOCK, 7);
+  void readUncommitted_isRefused() {
+    assertThatThrownBy(() -> prepared(with(Connection.TRANSACTION_READ_UNCOMMITTED)))
+        .isInstanceOf(SQLFeatureNotSupportedException.class)
+        .hasMessageContaining("READ COMMITTED");
+  }
 
-    String result = FencedTransactions.on(empty).call(grant, connection -> "done");
+  @Test
+  void untestedDatabase_isRefused() {
+    Object oracle =
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {Connection.class, DatabaseMetaData.class},
+            (proxy, method, arguments) ->
+                switch (method.getName()) {
+                  case "getMetaData" -> proxy;
+                  case "getDatabaseProductName" -> "Oracle";
+                  case "getAutoCommit", "isClosed" -> false;
+                  default -> null;
+                });
 
-    assertThat(result).isEqualTo("done");
+    assertThatThrownBy(() -> prepared(source(() -> (Connection) oracle)))
+        .isInstanceOf(SQLFeatureNotSupportedException.class)
+        .hasMessageContainingAll("Oracle", "PostgreSQL");
   }
 
   @Test
