@@ -116,7 +116,7 @@ final class CreateCommand implements Callable<Integer> {
   }
 
   /** Tries the znode first, so that existing parents need no permission. Returns its path. */
-  private static String create(
+  static String create(
       QuorateClient connected,
       String path,
       byte @Nullable [] data,

@@ -1,5 +1,9 @@
 package io.quorate.server.cli;
 
+import io.quorate.client.CreateOptions;
+import io.quorate.client.NoNodeException;
+import io.quorate.client.NodeExistsException;
+import io.quorate.client.QuorateClient;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -17,20 +21,39 @@ final class SetCommand implements Callable<Integer> {
   @Option(names = "--version", paramLabel = "N", description = QuorateCommand.VERSION)
   private @Nullable Integer expected;
 
+  @Option(
+      names = {"-p", "--parents"},
+      description = "Create the znode and its parents if they are missing.")
+  private boolean parents;
+
   SetCommand(QuorateCommand quorate) {
     this.quorate = quorate;
   }
 
   @Override
   public Integer call() throws InterruptedException, IOException {
+    if (parents && expected != null) {
+      throw new IllegalArgumentException("use only one of -p and --version");
+    }
     byte[] data = input.required(quorate.context());
-    quorate.print(
-        "version = "
-            + quorate
-                .client
-                .connect()
-                .set(input.path, data, QuorateCommand.version(expected))
-                .version());
+    quorate.print("version = " + store(quorate.client.connect(), data));
     return ExitCodes.OK;
+  }
+
+  /** Returns the new version. */
+  private int store(QuorateClient client, byte[] data) throws InterruptedException {
+    try {
+      return client.set(input.path, data, QuorateCommand.version(expected)).version();
+    } catch (NoNodeException e) {
+      if (!parents) {
+        throw e;
+      }
+    }
+    try {
+      CreateCommand.create(client, input.path, data, CreateOptions.DEFAULT, true);
+      return 0;
+    } catch (NodeExistsException e) {
+      return client.set(input.path, data).version(); // Another client was faster.
+    }
   }
 }

@@ -48,6 +48,16 @@ class CommandsTest {
   }
 
   @Test
+  void setWithParents_createsOrChanges() {
+    String key = "/config/shop/limits.max";
+
+    assertThat(run("set", key, "100").exitCode()).isOne();
+    assertThat(run("set", "-p", key, "200").out()).isEqualTo("version = 0\n");
+    assertThat(run("set", "-p", key, "300").out()).isEqualTo("version = 1\n");
+    assertThat(run("get", "--raw", key).out()).isEqualTo("300");
+  }
+
+  @Test
   void znode_isCreatedReadChangedListedAndRemoved() {
     assertThat(run("create", "/c", "one").out()).isEqualTo("/c\n");
     assertThat(run("get", "/c").out()).isEqualTo("one\n");
