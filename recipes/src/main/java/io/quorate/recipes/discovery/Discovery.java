@@ -12,6 +12,7 @@ import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.Settled;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -84,6 +85,16 @@ public final class Discovery extends LocalCopy<Instances> {
           isClosed() ? "the discovery is closed" : String.valueOf(notReady().getMessage()));
     }
     return endpoints.pick(service);
+  }
+
+  /**
+   * Picks an instance for a retry, like {@link #pick}.
+   *
+   * @param tried the ids of the instances that this request has tried
+   * @return empty if no other instance takes requests
+   */
+  public Optional<Pick> pickExcept(Set<String> tried) {
+    return isClosed() ? Optional.empty() : endpoints.pickExcept(tried);
   }
 
   /**

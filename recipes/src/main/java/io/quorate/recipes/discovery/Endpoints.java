@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
@@ -74,21 +76,32 @@ final class Endpoints {
   }
 
   synchronized Pick pick(String service) {
+    return pickExcept(Set.of()).orElseThrow(() -> none(service));
+  }
+
+  private NoInstanceException none(String service) {
+    long draining = all.values().stream().filter(it -> it.known.instance().draining()).count();
+    return new NoInstanceException(
+        service,
+        all.isEmpty()
+            ? "it has none"
+            : "%d draining, %d DOWN".formatted(draining, all.size() - draining));
+  }
+
+  synchronized Optional<Pick> pickExcept(Set<String> ids) {
     List<Endpoint> available =
-        all.values().stream().filter(each -> each.known.instance().isAvailable()).toList();
+        all.values().stream()
+            .filter(each -> each.known.instance().isAvailable())
+            .filter(each -> !ids.contains(each.known.instance().id()))
+            .toList();
     if (available.isEmpty()) {
-      long draining = all.values().stream().filter(it -> it.known.instance().draining()).count();
-      throw new NoInstanceException(
-          service,
-          all.isEmpty()
-              ? "it has none"
-              : "%d draining, %d DOWN".formatted(draining, all.size() - draining));
+      return Optional.empty();
     }
     Endpoint chosen = choose(available);
     chosen.outstanding++;
     boolean isTry = chosen.failures > 0;
     chosen.tries += isTry ? 1 : 0;
-    return new Pick(this, chosen, isTry);
+    return Optional.of(new Pick(this, chosen, isTry));
   }
 
   private Endpoint choose(List<Endpoint> available) {

@@ -189,7 +189,9 @@ public record Instance(
    */
   public URI uri() {
     try {
-      return InstanceUri.toUri(uriText);
+      // Curator inserts an IPv6 address without its brackets.
+      return InstanceUri.toUri(
+          host.contains(":") ? uriText.replace("://" + host, "://[" + host + "]") : uriText);
     } catch (URISyntaxException e) {
       throw new IllegalStateException("instance " + id + " has no URI: " + e.getMessage(), e);
     }

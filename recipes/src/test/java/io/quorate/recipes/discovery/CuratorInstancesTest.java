@@ -116,6 +116,7 @@ class CuratorInstancesTest extends EnsembleFixture {
         .hasToString("http://my_host:80");
     assertThat(read(theirs("fd00::7", 80, null, null, null)).uri())
         .hasToString("http://[fd00::7]:80");
+    assertThat(read(theirs("fd00::7", 80, null, USUAL, null)).uri()).hasHost("[fd00::7]");
     assertThat(read(theirs("h", null, null, null, null)).uri()).hasToString("http://h");
   }
 
