@@ -66,10 +66,11 @@
     <spring-boot.version>3.5.16</spring-boot.version>
     <!-- Of its release train 2025.0, which belongs to this version of Spring Boot. -->
     <spring-cloud.version>4.3.0</spring-cloud.version>
-    <spring-jdbc.version>6.2.19</spring-jdbc.version>
+    <spring.version>6.2.19</spring.version>
     <spring-integration.version>6.5.10</spring-integration.version>
     <!-- Only for the classes that Spring Boot 4 has elsewhere. -->
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
+    <asm.version>9.11.1</asm.version>
     <jspecify.version>1.0.0</jspecify.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -382,6 +383,11 @@
       </dependency>
       <dependency>
         <groupId>org.springframework.cloud</groupId>
+        <artifactId>spring-cloud-context</artifactId>
+        <version>${spring-cloud.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.cloud</groupId>
         <artifactId>spring-cloud-loadbalancer</artifactId>
         <version>${spring-cloud.version}</version>
       </dependency>
@@ -398,7 +404,17 @@
       <dependency>
         <groupId>org.springframework</groupId>
         <artifactId>spring-jdbc</artifactId>
-        <version>${spring-jdbc.version}</version>
+        <version>${spring.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework</groupId>
+        <artifactId>spring-test</artifactId>
+        <version>${spring.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm-analysis</artifactId>
+        <version>${asm.version}</version>
       </dependency>
       <!-- Only for @GuardedBy, which Error Prone checks; nothing of it is needed at run time. -->
       <dependency>

@@ -249,7 +249,8 @@ public final class QuorateClientBuilder {
         via, OptionalInt.of(serverId), new ConnectionSecurity(tls, login), requestTimeout);
   }
 
-  private static String defaultClientName() {
+  /** Returns the name that a client has without {@link #clientName}: host name and process id. */
+  public static String defaultClientName() {
     String host;
     try {
       host = InetAddress.getLocalHost().getHostName();

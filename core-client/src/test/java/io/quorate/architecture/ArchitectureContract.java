@@ -91,6 +91,7 @@ public abstract class ArchitectureContract {
           "io.quorate.server.backup",
           "io.quorate.server.audit",
           "io.quorate.tls",
+          "io.quorate.spring.config",
           "io.quorate.server.zookeeper.config",
           "io.quorate.server.zookeeper.migration");
 
@@ -106,6 +107,8 @@ public abstract class ArchitectureContract {
           "io.quorate.server.embedded..",
           "io.quorate.server.cli..",
           "io.quorate.client.dispatch..",
+          "io.quorate.spring", // listeners and reloads may block, so they get threads of their own
+          "io.quorate.spring.config",
           "io.quorate.samples..");
 
   private static final Pattern BROAD_CATCH =
@@ -249,7 +252,7 @@ public abstract class ArchitectureContract {
                             "java\\.io\\.(File|RandomAccessFile|File(In|Out)putStream|FileReader|FileWriter)")))
             .as(
                 "A4: files are touched in storage.file, config, tls, audit, backup,"
-                    + " zookeeper.migration and the composition root only"));
+                    + " zookeeper.migration, spring.config and the composition root only"));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.quorate.spring;
 
 import io.quorate.client.QuorateClient;
+import java.util.List;
 import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
@@ -19,9 +20,9 @@ public class Boot3HealthAutoConfiguration {
 
   @Bean
   @ConditionalOnMissingBean(name = "quorateHealthIndicator")
-  HealthIndicator quorateHealthIndicator(QuorateClient client) {
+  HealthIndicator quorateHealthIndicator(QuorateClient client, List<ProblemSource> sources) {
     return () -> {
-      ClientHealth health = ClientHealth.of(client);
+      ClientHealth health = ClientHealth.of(client, sources);
       return Health.status(health.status()).withDetails(health.details()).build();
     };
   }

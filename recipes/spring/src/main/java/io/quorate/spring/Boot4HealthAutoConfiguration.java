@@ -1,6 +1,7 @@
 package io.quorate.spring;
 
 import io.quorate.client.QuorateClient;
+import java.util.List;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -19,9 +20,9 @@ public class Boot4HealthAutoConfiguration {
 
   @Bean
   @ConditionalOnMissingBean(name = "quorateHealthIndicator")
-  HealthIndicator quorateHealthIndicator(QuorateClient client) {
+  HealthIndicator quorateHealthIndicator(QuorateClient client, List<ProblemSource> sources) {
     return () -> {
-      ClientHealth health = ClientHealth.of(client);
+      ClientHealth health = ClientHealth.of(client, sources);
       return Health.status(health.status()).withDetails(health.details()).build();
     };
   }

@@ -3,6 +3,7 @@ package io.quorate.spring;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.Zxid;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -12,11 +13,11 @@ import java.util.Map;
  *     which is for less than the session timeout: a short reconnect is no reason to take an
  *     application out of service. DOWN while there is no session, also before the first one
  * @param details the state, the connection with its errors, and the server and the session if there
- *     are any
+ *     are any. Problems, such as a rejected configuration, do not change the status
  */
 record ClientHealth(String status, Map<String, Object> details) {
 
-  static ClientHealth of(QuorateClient client) {
+  static ClientHealth of(QuorateClient client, List<ProblemSource> sources) {
     Map<String, Object> details = new LinkedHashMap<>();
     String status =
         switch (client.state()) {
@@ -30,6 +31,10 @@ record ClientHealth(String status, Map<String, Object> details) {
     long session = client.sessionId();
     if (session != 0) {
       details.put("session", Zxid.format(session));
+    }
+    List<String> problems = ProblemSource.problems(sources);
+    if (!problems.isEmpty()) {
+      details.put("problems", problems);
     }
     return new ClientHealth(status, details);
   }

@@ -7,17 +7,19 @@ import java.util.List;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 
-/** Shows at {@code /actuator/quorate} what this process holds. Asks no server. */
+/** Shows at {@code /actuator/quorate} what this process holds, and its problems. Asks no server. */
 @Endpoint(id = "quorate")
 public final class GrantsEndpoint {
   private final Quorate quorate;
+  private final List<ProblemSource> sources;
 
-  GrantsEndpoint(Quorate quorate) {
+  GrantsEndpoint(Quorate quorate, List<ProblemSource> sources) {
     this.quorate = quorate;
+    this.sources = sources;
   }
 
   /** The answer, which can get more fields. */
-  public record Answer(List<Held> grants) {}
+  public record Answer(List<Held> grants, List<String> problems) {}
 
   /**
    * A lock, a leadership, or another grant.
@@ -37,6 +39,7 @@ public final class GrantsEndpoint {
                         grant.path(),
                         now.minus(grant.heldFor()).truncatedTo(ChronoUnit.SECONDS),
                         grant.fencingToken()))
-            .toList());
+            .toList(),
+        ProblemSource.problems(sources));
   }
 }

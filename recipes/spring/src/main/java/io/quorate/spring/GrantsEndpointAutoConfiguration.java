@@ -1,6 +1,7 @@
 package io.quorate.spring;
 
 import io.quorate.Quorate;
+import java.util.List;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -15,7 +16,7 @@ public class GrantsEndpointAutoConfiguration {
 
   @Bean
   @ConditionalOnAvailableEndpoint
-  GrantsEndpoint quorateGrantsEndpoint(Quorate quorate) {
-    return new GrantsEndpoint(quorate);
+  GrantsEndpoint quorateGrantsEndpoint(Quorate quorate, List<ProblemSource> sources) {
+    return new GrantsEndpoint(quorate, sources);
   }
 }

@@ -7,18 +7,19 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a method that runs only while this process leads, for example one with {@code @Scheduled}.
- * In other processes a call returns null at once. When the term ends, the running method is
- * interrupted.
+ * Runs a method only while this process leads, for example one with {@code @Scheduled}. It needs
+ * the property {@code quorate.leader.path}.
  *
- * <p>The annotation needs the property {@code quorate.leader.path}. It also works on a method of an
- * interface. A final, private or static method fails the start of the application, because Spring
- * cannot intercept it. As with Spring's own annotations, a call from within the same object is not
- * intercepted.
+ * <p>In other processes the call is skipped. It returns null, an empty {@code Optional}, a future
+ * of null, or an empty {@code Mono} or {@code Flux}.
  *
- * @see Leadership#term()
+ * <p>When the term ends, a running method is interrupted, and a {@code Mono} or {@code Flux} is
+ * cancelled. The other rules are those of {@link Locked}.
+ *
+ * @see Fenced
+ * @see CurrentGrant
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
-@Target(ElementType.METHOD)
+@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 public @interface LeaderOnly {}

@@ -1,87 +1,204 @@
 package io.quorate.spring;
 
+import io.quorate.Quorate;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
+import io.quorate.data.Zxid;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.leader.Term;
+import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.SmartLifecycle;
 
 /**
- * Takes part in the election of the application, and runs the {@link LeaderOnly} methods while this
- * process leads. Thread-safe.
+ * Takes part in the election of the application, and shows whether this process leads. Thread-safe.
  *
- * <p>When a term ends, the running methods are interrupted. If the leadership was not lost, the
- * next leader waits until they have returned, at most the hand-over time. Protect writes with the
- * {@link Term}'s guard or fencing token.
+ * <p>When a term ends, the running {@link LeaderOnly} methods are interrupted. If the leadership
+ * was not lost, the next leader waits until they have returned, at most the hand-over time.
  */
-public final class Leadership implements AutoCloseable {
-  private final LeaderLatch latch;
+public final class Leadership implements SmartLifecycle, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
+
+  /** How long the first calls wait for the first result of the election. */
+  private static final Duration FIRST_RESULT = Duration.ofSeconds(5);
+
+  private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
+
+  private final Quorate quorate;
+  private final String path;
+  private final Duration handOver;
+  private final QuorateEvents events;
+  private final CompletableFuture<Boolean> decided = new CompletableFuture<>();
 
   // Guarded by this.
+  private @Nullable LeaderLatch latch;
+  private boolean stopped;
   private @Nullable Term present;
-  private final Set<Work> running = new HashSet<>();
+  private final Set<Hold> holds = new HashSet<>();
 
-  /**
-   * @param latch not started yet
-   */
-  public Leadership(LeaderLatch latch) {
-    this.latch = latch.onElected(this::elected).onDeposed(this::deposed).start();
+  Leadership(Quorate quorate, String path, Duration handOver, QuorateEvents events) {
+    this.quorate = quorate;
+    this.path = path;
+    this.handOver = handOver;
+    this.events = events;
   }
 
-  /** The present term; empty if another process leads, or nobody. */
+  /** Returns the present term, or empty if this process does not lead. */
   public synchronized Optional<Term> term() {
     return Optional.ofNullable(present).filter(Term::isHeld);
   }
 
-  private synchronized void elected(Term term) {
-    present = term;
+  synchronized Optional<QuorateException> problem() {
+    return latch == null ? Optional.empty() : latch.problem();
   }
 
-  private synchronized void deposed(Term term) {
-    present = null;
-    running.forEach(work -> work.thread.interrupt());
+  /** Joins the election. Spring calls this after it has created all beans. */
+  @Override
+  public synchronized void start() {
+    stopped = false;
+    if (latch == null) {
+      QuorateClient client = quorate.client().forRecipes();
+      latch =
+          quorate
+              .leader(path, client.clientName())
+              .handOver(handOver)
+              .onElected(this::elected)
+              .onDeposed(this::deposed)
+              .start();
+      client.scheduler().schedule(FIRST_RESULT, () -> decided.complete(true));
+      lookForAnotherLeader(latch, client);
+    }
+  }
+
+  private void lookForAnotherLeader(LeaderLatch election, QuorateClient client) {
+    var unused =
+        election
+            .leaderAsync()
+            .whenComplete(
+                (leader, failure) -> {
+                  if (failure != null
+                      || leader.filter(it -> it.sessionId() != client.sessionId()).isPresent()) {
+                    decided.complete(true);
+                  } else if (!decided.isDone()) {
+                    client
+                        .scheduler()
+                        .schedule(LOOK_AGAIN, () -> lookForAnotherLeader(election, client));
+                  }
+                });
+  }
+
+  private void elected(Term term) {
+    synchronized (this) {
+      present = term;
+    }
+    decided.complete(true);
+    LOG.info(
+        "This process was elected leader of {}, with the fencing token {}.",
+        path,
+        Zxid.format(term.fencingToken()));
+    var unused = events.publish(new LeaderElected(term));
+  }
+
+  private void deposed(Term term) {
+    List<Hold> running;
+    synchronized (this) {
+      present = null;
+      running = List.copyOf(holds);
+    }
+    LOG.info("This process was deposed as leader of {}.", path);
+    running.forEach(Hold::revoke);
+    CompletableFuture<Void> heard = events.publish(new LeaderDeposed(term));
     try {
-      while (!running.isEmpty()) {
-        wait();
-      }
+      awaitCalls();
+      heard.get(handOver.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
-      // Whoever ends the callback threads does not want to wait either.
       Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.warn("The listeners of LeaderDeposed have not finished after {}.", handOver);
     }
   }
 
-  /** Work of the calling thread, to be closed at its end; null if this process does not lead. */
-  synchronized @Nullable Work begin() {
-    return term().isPresent() ? new Work(Thread.currentThread()) : null;
+  private synchronized void awaitCalls() throws InterruptedException {
+    while (!holds.isEmpty()) {
+      wait();
+    }
   }
 
-  /** One call, from its beginning to its end. */
-  final class Work implements AutoCloseable {
-    private final Thread thread;
-
-    private Work(Thread thread) {
-      this.thread = thread;
-      running.add(this);
+  /**
+   * Admits a call, or completes with null if this process does not lead. A call right after the
+   * start waits for the election, because otherwise every process could skip it.
+   */
+  CompletableFuture<@Nullable Hold> acquire(List<Hold> enclosing) {
+    Hold shared = Hold.share(enclosing, path);
+    if (shared != null) {
+      return CompletableFuture.completedFuture(shared);
     }
-
-    @Override
-    public void close() {
-      synchronized (Leadership.this) {
-        running.remove(this);
-        Leadership.this.notifyAll();
+    synchronized (this) {
+      if (stopped) {
+        return CompletableFuture.completedFuture(null);
       }
+      start();
+    }
+    return Guard.then(decided.copy(), done -> CompletableFuture.completedFuture(admit()));
+  }
+
+  private synchronized @Nullable Hold admit() {
+    Hold hold = term().map(term -> new Hold(term, this::ended)).orElse(null);
+    if (hold != null) {
+      holds.add(hold);
+    }
+    return hold;
+  }
+
+  private synchronized void ended(Hold hold) {
+    holds.remove(hold);
+    notifyAll();
+  }
+
+  /** Leaves the election. Running methods are interrupted first. Never throws. */
+  @Override
+  public void stop() {
+    LeaderLatch leaving;
+    synchronized (this) {
+      leaving = latch;
+      latch = null;
+      stopped = true;
+    }
+    decided.complete(true);
+    if (leaving != null) {
+      leaving.close();
     }
   }
 
-  /** Leaves the election; work that runs is interrupted first. Never throws. */
+  /** Leaves the election also if the start of the application has failed. */
   @Override
   public void close() {
-    latch.close();
+    stop();
+  }
+
+  @Override
+  public synchronized boolean isRunning() {
+    return latch != null;
+  }
+
+  /** Returns a phase before that of Spring's schedulers, so the term outlasts their tasks. */
+  @Override
+  public int getPhase() {
+    return -1;
   }
 
   @Override
   public String toString() {
-    return "Leadership(" + latch + ")";
+    return "Leadership(" + path + ")";
   }
 }

@@ -7,35 +7,52 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Runs a method under a lock and in a transaction that only the lock holder can commit.
+ * Runs a method under a lock, so that only one call runs at a time in all processes.
  *
  * <pre>{@code
  * @Locked("/locks/invoice-#{#invoice}")
  * public void charge(String invoice) { ... }
  * }</pre>
  *
- * <p>The lock is released after the transaction has ended. If this process was paused and another
- * one has written under the same lock, the call throws {@code GrantLostException}, and nothing of
- * it remains in the database. Every exception rolls the transaction back. A method with
- * {@code @Transactional} joins this transaction.
+ * <p>The lock is held until the work ends: until the method returns, its {@code CompletableFuture}
+ * completes, or its {@code Mono} or {@code Flux} terminates. If the caller has a transaction, the
+ * lock is held until that transaction ends. A nested call with the same path shares the lock.
  *
- * <p>As with Spring's own annotations, a call from within the same object is not intercepted.
+ * <p>If the lock is lost, the method is interrupted and the call throws {@code GrantLostException}.
+ * A paused process notices the loss too late, so protect database writes with {@link Fenced}.
  *
- * @see io.quorate.recipes.jdbc.FencedTransactions
+ * <p>The application does not start if the lock could not cover a method, for example a final one.
+ *
+ * @see CurrentGrant
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
-@Target(ElementType.METHOD)
+@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 public @interface Locked {
   /**
-   * Returns the path of the lock. Parts in <code>#{...}</code> are SpEL expressions, in which
-   * {@code #name} is a parameter of the method.
+   * Returns the path of the lock. <code>${name}</code> is a property, which is read once at the
+   * start. <code>#{...}</code> is a SpEL expression, in which {@code #name} is a parameter of the
+   * method.
    */
   String value();
 
   /**
-   * Returns how long to wait for the lock, for example {@code 500ms} or {@code 1m}. After this
-   * time, the call throws {@code WaitTimeoutException}.
+   * Returns how long a call waits for the lock, for example {@code 500ms} or {@code 1m}. Then it
+   * throws {@code WaitTimeoutException}, or is skipped. The default is 5 s, and zero with {@link
+   * #skip}.
    */
-  String timeout() default "5s";
+  String timeout() default "";
+
+  /**
+   * Returns whether a call is skipped if it does not get the lock. A skipped call returns null, an
+   * empty {@code Optional}, a future of null, or an empty {@code Mono} or {@code Flux}.
+   */
+  boolean skip() default false;
+
+  /**
+   * Returns how long the lock is held at least, from its acquisition, for example {@code 30s}. The
+   * call itself returns earlier. This keeps a short scheduled job from running again in a process
+   * whose clock is late. With {@link #skip}, this time also outlasts the end of the process.
+   */
+  String holdAtLeast() default "0s";
 }

@@ -4,49 +4,43 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
-import io.quorate.client.Subscription;
+import io.quorate.client.SessionLoss;
+import io.quorate.data.Zxid;
 import io.quorate.recipes.GrantLoss;
-import java.nio.file.Path;
 import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
 
 /**
- * Creates a client, the recipes on it, and the application's part in an election if it has one. A
- * bean of the application replaces each of them. Starting never waits for a server.
+ * Creates the client, the recipes, the events and the election. A bean of the application replaces
+ * the client or the recipes. Creating them never waits for a server.
  */
 @AutoConfiguration
-@ConditionalOnProperty(name = "quorate.enabled", matchIfMissing = true)
+@ConditionalOnBooleanProperty(name = "quorate.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(QuorateProperties.class)
 public class QuorateAutoConfiguration {
+  private static final Logger LOG = LoggerFactory.getLogger(QuorateAutoConfiguration.class);
 
   @Bean
   @ConditionalOnMissingBean
   QuorateClient quorateClient(
       QuorateProperties properties,
+      Environment environment,
       ObjectProvider<MeterRegistry> meters,
       ObjectProvider<QuorateClientCustomizer> customizers) {
     QuorateClientBuilder builder =
-        QuorateClient.builder(String.join(",", properties.connect()))
-            .namespace(properties.namespace())
-            .sessionTimeout(properties.sessionTimeout())
-            .requestTimeout(properties.requestTimeout());
-    if (properties.clientName() != null) {
-      builder.clientName(properties.clientName());
-    }
-    if (properties.tls() != null) {
-      builder.tls(Path.of(properties.tls()));
-    }
-    if (properties.tokenFile() != null) {
-      builder.tokenFile(Path.of(properties.tokenFile()));
-    }
-    properties.credentials().forEach(builder::credential);
+        properties.clientBuilder(environment.getProperty("spring.application.name"));
     meters.ifUnique(builder::meters);
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
     return builder.build();
@@ -58,20 +52,41 @@ public class QuorateAutoConfiguration {
     return Quorate.on(client);
   }
 
-  /** Publishes each {@link GrantLoss} as an event of the application. */
+  /** Publishes each {@link SessionLoss} and {@link GrantLoss} as an event of the application. */
   @Bean
   @Lazy(false)
-  Subscription quorateGrantLosses(Quorate quorate, ApplicationEventPublisher events) {
-    return quorate.onGrantLost(events::publishEvent);
+  QuorateEvents quorateEvents(Quorate quorate, ApplicationEventPublisher application) {
+    QuorateEvents events = new QuorateEvents(application);
+    quorate.onGrantLost(
+        loss -> {
+          var unused = events.publish(loss);
+        });
+    quorate
+        .client()
+        .onSessionLost(
+            loss -> {
+              LOG.warn(
+                  "The session {} is lost, together with its locks and its leadership: {}",
+                  Zxid.format(loss.sessionId()),
+                  loss.reason());
+              var unused = events.publish(loss);
+            });
+    return events;
   }
 
-  @Bean
-  @ConditionalOnMissingBean
+  @Configuration(proxyBeanMethods = false)
   @ConditionalOnProperty("quorate.leader.path")
-  Leadership quorateLeadership(
-      QuorateClient client, Quorate quorate, QuorateProperties properties) {
-    String path = Objects.requireNonNull(properties.leader().path());
-    return new Leadership(
-        quorate.leader(path, client.clientName()).handOver(properties.leader().handOver()));
+  static class Election {
+    @Bean
+    Leadership quorateLeadership(
+        Quorate quorate, QuorateProperties properties, QuorateEvents events) {
+      String path = Objects.requireNonNull(properties.leader().path());
+      return new Leadership(quorate, path, properties.leader().handOver(), events);
+    }
+
+    @Bean
+    ProblemSource quorateElectionProblem(Leadership leadership) {
+      return () -> leadership.problem().map(it -> "The election fails: " + it.getMessage());
+    }
   }
 }

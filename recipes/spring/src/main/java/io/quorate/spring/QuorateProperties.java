@@ -1,31 +1,38 @@
 package io.quorate.spring;
 
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateClientBuilder;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.StringUtils;
 
 /**
  * The properties {@code quorate.*}. An unknown one in a configuration file fails the start.
  *
- * @param enabled false for an application that runs without Quorate: it has no client, and never
- *     runs a {@code @LeaderOnly} method
- * @param connect servers as host:port, in a list or separated by commas; the port is 2181 if left
- *     out. A path behind the last server, as in host:2181/app, contains the namespace
- * @param namespace znode that every path of the application is below; created when it does not
- *     exist
- * @param sessionTimeout after so long without contact the ensemble gives away what the application
- *     holds
- * @param requestTimeout what each operation gets, through all reconnects and retries
- * @param clientName who this is, for people who wait for its locks; by default host and process id
- * @param tls turns TLS on: a directory with ca.crt and optionally tls.crt and tls.key, or a file
- *     with the trusted authorities
- * @param tokenFile file with a token to log in with; it is read again for each connection
- * @param credentials by scheme, such as password: user:password, or digest: user:password
- * @param locks of Spring Integration's LockRegistry
- * @param leader of the tasks that only the leader runs
+ * @param enabled Whether the application uses Quorate. Without it, LeaderOnly methods never run,
+ *     and a Locked method prevents the start.
+ * @param connect Servers as host:port, in a list or separated by commas. The default port is 2181.
+ *     A path after the last server, as in host:2181/app, is a namespace.
+ * @param namespace Path that contains all znodes of the application. The client creates it.
+ * @param sessionTimeout Time without contact to the servers after which the application loses its
+ *     locks, its leadership and its registration.
+ * @param requestTimeout Time limit of each operation, including reconnects and retries.
+ * @param clientName Name that other clients and operators see. The default consists of the
+ *     application name, the host and the process id.
+ * @param tls Directory with ca.crt and optionally tls.crt and tls.key, or a file with the trusted
+ *     certificates. Setting it turns TLS on.
+ * @param tokenFile File with the token for the login. The client reads it for each connection.
+ * @param credentials Credentials as user:password, under the key password or digest.
+ * @param locks Settings of the LockRegistry for Spring Integration.
+ * @param leader Settings of the leader election.
+ * @param config Settings of the configuration import.
+ * @param registration Settings for the registration of this instance.
+ * @param discovery Settings for finding other services.
  */
 @ConfigurationProperties(value = "quorate", ignoreUnknownFields = false)
 public record QuorateProperties(
@@ -39,24 +46,95 @@ public record QuorateProperties(
     @Nullable String tokenFile,
     @DefaultValue Map<String, String> credentials,
     @DefaultValue Locks locks,
-    @DefaultValue Leader leader) {
+    @DefaultValue Leader leader,
+    @DefaultValue Config config,
+    @DefaultValue Registration registration,
+    @DefaultValue Discovery discovery) {
 
   /**
-   * Of the lock registry.
+   * Settings of the lock registry.
    *
-   * @param path znode that the locks are below
+   * @param path Path that contains the locks of the LockRegistry.
    */
   public record Locks(@DefaultValue("/locks") String path) {}
 
   /**
-   * Of the election.
+   * Settings of the leader election.
    *
-   * @param path znode of the election that the application stands in; without one it stands in none
-   * @param handOver how long the title waits, when it is given back, for tasks that still run
+   * @param path Path of the election, for example /leaders/shop. Without it there is no election.
+   * @param handOver Longest time that the next leader waits for the running tasks of this process.
    */
   public record Leader(@Nullable String path, @DefaultValue("10s") Duration handOver) {}
 
-  /** Credentials are left out. */
+  /**
+   * Settings of the configuration import.
+   *
+   * @param localCopy File for a copy of the last valid configuration. The application starts with
+   *     this copy if no server answers.
+   */
+  public record Config(@Nullable String localCopy) {}
+
+  /**
+   * Settings of the registration.
+   *
+   * @param enabled Whether this instance registers under its application name. By default it does
+   *     if it has a name and a web server.
+   * @param host Host name or address that callers use. The default is server.address, or else the
+   *     address of this machine.
+   * @param port Port that callers use. The default is the port of the web server.
+   * @param zone Zone of this instance. Its own calls prefer instances in the same zone.
+   * @param attributes Further data about this instance, which callers see as metadata.
+   * @param drainTime Time for which the instance still answers calls at shutdown, after it has
+   *     asked for no new ones.
+   */
+  public record Registration(
+      @Nullable Boolean enabled,
+      @Nullable String host,
+      @Nullable Integer port,
+      @DefaultValue("") String zone,
+      @DefaultValue Map<String, String> attributes,
+      @DefaultValue("2s") Duration drainTime) {}
+
+  /**
+   * Settings of the discovery.
+   *
+   * @param springCloud Whether the DiscoveryClient and the LoadBalanced clients of Spring Cloud use
+   *     Quorate.
+   */
+  public record Discovery(@DefaultValue("true") boolean springCloud) {}
+
+  /**
+   * Returns a builder for a client with these settings. An empty text counts as not set.
+   *
+   * @param application the value of {@code spring.application.name}
+   */
+  public QuorateClientBuilder clientBuilder(@Nullable String application) {
+    QuorateClientBuilder builder =
+        QuorateClient.builder(String.join(",", connect))
+            .namespace(namespace)
+            .sessionTimeout(sessionTimeout)
+            .requestTimeout(requestTimeout);
+    if (clientName != null && !clientName.isEmpty()) {
+      builder.clientName(clientName);
+    } else if (StringUtils.hasText(application)) {
+      builder.clientName(application + " on " + QuorateClientBuilder.defaultClientName());
+    }
+    if (tls != null && !tls.isEmpty()) {
+      builder.tls(Path.of(tls));
+    }
+    if (tokenFile != null && !tokenFile.isEmpty()) {
+      builder.tokenFile(Path.of(tokenFile));
+    }
+    credentials.forEach(
+        (scheme, credential) -> {
+          if (!credential.isEmpty()) {
+            builder.credential(scheme, credential);
+          }
+        });
+    return builder;
+  }
+
+  /** Leaves the credentials out. */
   @Override
   public String toString() {
     return "QuorateProperties(" + connect + ", " + namespace + ")";

@@ -1,10 +1,10 @@
 /**
- * Quorate in a Spring Boot application, 3.x and 4.x: a client from {@code quorate.*} properties,
- * its health and grants, a lock registry for Spring Integration, load balancing for Spring Cloud,
- * and scheduled tasks that only the leader runs.
+ * Quorate in a Spring Boot application, 3.5 and 4: the client, locks, leader election, events and
+ * health. The subpackages add configuration and discovery.
  *
- * <p>Starting point: {@link io.quorate.spring.QuorateAutoConfiguration}. What Boot 4 moved to other
- * packages has a configuration for each of the two; the one whose classes are missing stays out.
+ * <p>Start with {@link io.quorate.spring.Locked} and {@link io.quorate.spring.LeaderOnly}. {@code
+ * GuardPostProcessor} implements both, and {@link io.quorate.spring.QuorateAutoConfiguration}
+ * creates the client.
  */
 @NullMarked
 package io.quorate.spring;

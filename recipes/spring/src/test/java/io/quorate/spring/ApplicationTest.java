@@ -119,6 +119,7 @@ class ApplicationTest {
   @Test
   void endpointListsWhatIsHeld_andTheApplicationHearsOfALoss(EmbeddedEnsemble ensemble)
       throws InterruptedException {
+    Instant before = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     ConfigurableApplicationContext shop =
         start(
             ensemble,
@@ -127,16 +128,14 @@ class ApplicationTest {
             "quorate.leader.path=/leaders/shop",
             "spring.main.lazy-initialization=true");
     GrantsEndpoint endpoint = shop.getBean(GrantsEndpoint.class);
-    assertThat(endpoint.grants().grants()).isEmpty();
 
-    Instant before = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     Grant grant = shop.getBean(Quorate.class).lock("/locks/held").acquire(PATIENCE);
     Leadership leadership = shop.getBean(Leadership.class);
     ensemble.await("the leadership", () -> leadership.term().isPresent());
 
     assertThat(endpoint.grants().grants())
         .extracting(GrantsEndpoint.Held::path, GrantsEndpoint.Held::fencingToken)
-        .containsExactly(
+        .containsExactlyInAnyOrder(
             tuple("/locks/held", grant.fencingToken()),
             tuple("/leaders/shop", leadership.term().orElseThrow().fencingToken()));
     assertThat(endpoint.grants().grants())

@@ -6,6 +6,7 @@ import io.quorate.client.QuorateClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +21,7 @@ final class ClientHealthTest {
       while (!client.describeConnection().contains("refused")) {
         LockSupport.parkNanos(1_000_000);
       }
-      ClientHealth health = ClientHealth.of(client);
+      ClientHealth health = ClientHealth.of(client, List.of());
       assertThat(health.status()).isEqualTo("DOWN");
       assertThat(health.details().get("connection").toString())
           .contains("127.0.0.1:" + port, "refused");

@@ -1,101 +1,483 @@
 package io.quorate.spring;
 
+import static io.quorate.spring.Applications.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.Quorate;
 import io.quorate.client.GrantLostException;
 import io.quorate.client.QuorateClient;
-import io.quorate.client.Subscription;
+import io.quorate.client.SessionLoss;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
-import io.quorate.recipes.jdbc.FencedTransactions;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
-import javax.sql.DataSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Test;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.transaction.annotation.Transactional;
+import org.springframework.core.PriorityOrdered;
+import org.springframework.stereotype.Component;
+import reactor.core.Disposable;
+import reactor.core.publisher.Mono;
 
-/** A {@link Locked} method against a real server and H2. */
+/** The rules of {@link Locked} beyond {@link MatrixTest}, against a real server. */
 @QuorateEnsemble(servers = 1)
 class LockedTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  @RegisterExtension final Applications applications = new Applications();
 
-  /** Stands for a service of an application. */
-  static class Billing {
-    private final JdbcTemplate db;
+  private final EmbeddedEnsemble ensemble;
 
-    Billing(JdbcTemplate db) {
-      this.db = db;
+  LockedTest(EmbeddedEnsemble ensemble) {
+    this.ensemble = ensemble;
+  }
+
+  /** The parameter of a method. */
+  public record Order(String customer) {}
+
+  static class Work {
+    @Locked("/locks/${region}/#{#order.customer}-#{#p1}-#{@names.prefix()}")
+    public String named(Order order, int number, Supplier<String> body) {
+      return body.get();
     }
 
-    @Locked(value = "/locks/invoice-#{#invoice}", timeout = "3s")
-    @Transactional
-    public int charge(String invoice, Runnable meanwhile) throws IOException {
-      int row = db.update("INSERT INTO charged VALUES (?)", invoice);
-      meanwhile.run();
-      if (invoice.equals("bad")) {
-        throw new IOException("no paper");
-      }
-      return row;
+    @Locked(value = "/locks/#{#key}", timeout = "${wait:200ms}")
+    public Object value(Object key, Callable<?> body) throws Exception {
+      return body.call();
+    }
+
+    @Locked(value = "/locks/#{#key}", timeout = "200ms")
+    public CompletableFuture<String> future(String key, CompletableFuture<String> work) {
+      return work;
+    }
+
+    @Locked(value = "/locks/#{#key}", timeout = "1m")
+    public Mono<String> mono(String key, Mono<String> work) {
+      return work;
+    }
+
+    @Locked(value = "/locks/#{#key}", skip = true, holdAtLeast = "1h")
+    public Optional<String> hourly(String key) {
+      return Optional.of("ran");
+    }
+
+    @Locked(value = "/locks/#{#key}", skip = true, holdAtLeast = "300ms")
+    public Optional<String> often(String key) {
+      return Optional.of("ran");
     }
   }
 
-  @Configuration(proxyBeanMethods = false)
-  @EnableAutoConfiguration
-  static class Shop {
+  /** A bean that a path uses. */
+  @Component("names")
+  public static class Names {
+    public String prefix() {
+      return "x";
+    }
+  }
+
+  private ConfigurableApplicationContext start() {
+    return applications.start(ensemble, Work.class, Names.class, "region=eu");
+  }
+
+  private static boolean isFree(QuorateClient other, String path) throws InterruptedException {
+    try (Grant grant = Quorate.on(other).lock(path).tryAcquire()) {
+      return grant != null;
+    }
+  }
+
+  private static void awaitFree(QuorateClient other, String path) throws InterruptedException {
+    Quorate.on(other).lock(path).acquire(PATIENCE).close();
+  }
+
+  /** ShedLock #1284 and #1753. */
+  @Test
+  void path_resolvesPropertiesParametersAndBeans() {
+    ConfigurableApplicationContext shop = start();
+    CurrentGrant current = shop.getBean(CurrentGrant.class);
+
+    assertThat(shop.getBean(Work.class).named(new Order("ann"), 7, () -> current.get().path()))
+        .isEqualTo("/locks/eu/ann-7-x");
+    assertThatThrownBy(current::get).hasMessageContaining("No @Locked");
+  }
+
+  @Test
+  void argumentWithoutAText_failsTheCall() {
+    Work work = start().getBean(Work.class);
+
+    for (Object key : new Object[] {null, "", new Object(), new int[1]}) {
+      assertThatThrownBy(() -> work.value(key, () -> "ran"))
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageContaining("/locks/#{#key}");
+    }
+  }
+
+  static class MisspeltParameter {
+    @Locked("/locks/#{#invoce}")
+    public void run(String invoice) {}
+  }
+
+  static class MisspeltProperty {
+    @Locked("/locks/#{#order.custmer}")
+    public void run(Order order) {}
+  }
+
+  static class ParameterWithoutHash {
+    @Locked("/locks/#{invoice}")
+    public void run(String invoice) {}
+  }
+
+  static class ParameterWithoutBraces {
+    @Locked("/locks/#invoice")
+    public void run(String invoice) {}
+  }
+
+  static class UnknownPlaceholder {
+    @Locked("/locks/${app.region}")
+    public void run() {}
+  }
+
+  static class UnknownBean {
+    @Locked("/locks/#{@nobody}")
+    public void run() {}
+  }
+
+  static class RelativePath {
+    @Locked("report")
+    public void run() {}
+  }
+
+  static class ObjectWithoutText {
+    @Locked("/locks/#{#names}")
+    public void run(Names names) {}
+  }
+
+  static class TimeoutWithoutUnit {
+    @Locked(value = "/locks/a", timeout = "5")
+    public void run() {}
+  }
+
+  static class NegativeHold {
+    @Locked(value = "/locks/a", holdAtLeast = "-1s")
+    public void run() {}
+  }
+
+  static class InitCallback implements InitializingBean {
+    @Locked("/locks/a")
+    @Override
+    public void afterPropertiesSet() {}
+  }
+
+  static class SelfCallWithAnotherLock {
+    @Locked("/locks/#{#key}")
+    public void run(String key) {
+      if (key.length() > 1) {
+        run(key.substring(1));
+      }
+    }
+  }
+
+  static Stream<Arguments> mistakes() {
+    return Stream.of(
+        Arguments.of(MisspeltParameter.class, "uses #invoce, but the parameters are [invoice"),
+        Arguments.of(MisspeltProperty.class, "uses custmer, but Order has no such"),
+        Arguments.of(ParameterWithoutHash.class, "Write a parameter as #{#name}"),
+        Arguments.of(ParameterWithoutBraces.class, "Write a parameter as #{#name}"),
+        Arguments.of(UnknownPlaceholder.class, "app.region"),
+        Arguments.of(UnknownBean.class, "no such bean"),
+        Arguments.of(RelativePath.class, "Expected a path such as /locks/report"),
+        Arguments.of(ObjectWithoutText.class, "has no toString"),
+        Arguments.of(TimeoutWithoutUnit.class, "with a unit"),
+        Arguments.of(NegativeHold.class, "from zero"),
+        Arguments.of(InitCallback.class, "without the proxy"),
+        Arguments.of(SelfCallWithAnotherLock.class, "calls it directly"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("mistakes")
+  void mistake_failsAlsoALazyStart(Class<?> bean, String message) {
+    assertThat(applications.refusal(ensemble, bean, "spring.main.lazy-initialization=true"))
+        .contains("@Locked cannot protect " + bean.getName(), message);
+  }
+
+  @Test
+  void withoutQuorate_theStartFails() {
+    assertThat(applications.refusal(ensemble, Cycle.class, "quorate.enabled=false"))
+        .contains("quorate.enabled is false");
+  }
+
+  static class EarlyProcessor implements BeanPostProcessor, PriorityOrdered {
+    @Override
+    public int getOrder() {
+      return 0;
+    }
+  }
+
+  static class NeedsItEarly {
     @Bean
-    Billing billing(JdbcTemplate db) {
-      return new Billing(db);
+    static EarlyProcessor early(SameLock bean) {
+      return new EarlyProcessor();
     }
   }
 
   @Test
-  void methodRunsUnderTheLock_andALateWriteIsRefused(EmbeddedEnsemble ensemble, QuorateClient other)
+  void beanThatIsCreatedBeforeTheProcessor_failsTheStart() {
+    assertThat(applications.refusal(ensemble, NeedsItEarly.class, SameLock.class))
+        .contains("has no proxy");
+  }
+
+  static class Cycle {
+    @Autowired Cycle self;
+    @Autowired CurrentGrant current;
+
+    public String outer() {
+      return self.inner();
+    }
+
+    @Locked("/locks/cycle")
+    public String inner() {
+      return current.get().path();
+    }
+  }
+
+  static class SameLock {
+    @Locked("/locks/same")
+    public int outer() {
+      return inner();
+    }
+
+    @Locked("/locks/same")
+    public int inner() {
+      return 1;
+    }
+  }
+
+  interface Repository {
+    @Locked("/locks/#{#id}")
+    String find(String id);
+  }
+
+  static class WithoutClasses {
+    @Bean
+    Repository lambda(CurrentGrant current) {
+      return id -> current.get().path();
+    }
+
+    @Bean
+    Repository mapper(CurrentGrant current) {
+      return (Repository)
+          Proxy.newProxyInstance(
+              Repository.class.getClassLoader(),
+              new Class<?>[] {Repository.class},
+              (proxy, method, arguments) ->
+                  method.getName().equals("find")
+                      ? current.get().path()
+                      : method.invoke(this, arguments));
+    }
+
+    /** Spring Data builds its repositories like this. */
+    @Bean
+    Repository repository(CurrentGrant current) {
+      ProxyFactory factory = new ProxyFactory(new ArrayList<>());
+      factory.setInterfaces(Repository.class);
+      factory.addAdvice((MethodInterceptor) call -> current.get().path());
+      return (Repository) factory.getProxy();
+    }
+  }
+
+  @Test
+  void beanThatOnlyHasAnInterface_isLocked() {
+    assertThat(
+            applications
+                .start(ensemble, WithoutClasses.class)
+                .getBeansOfType(Repository.class)
+                .values())
+        .extracting(repository -> repository.find("7"))
+        .containsExactly("/locks/7", "/locks/7", "/locks/7");
+  }
+
+  /** ShedLock #136. */
+  @Test
+  void selfCall_isAllowedThroughTheProxy_orUnderTheSameLock() {
+    ConfigurableApplicationContext shop =
+        applications.start(
+            ensemble, Cycle.class, SameLock.class, "spring.main.allow-circular-references=true");
+
+    assertThat(shop.getBean(Cycle.class).outer()).isEqualTo("/locks/cycle");
+    assertThat(shop.getBean(SameLock.class).outer()).isOne();
+  }
+
+  /** ShedLock #1496 and #1497. */
+  @Test
+  void nestedCalls_shareTheLock_untilTheOutermostEnds(QuorateClient other) throws Exception {
+    Work work = start().getBean(Work.class);
+
+    Object freeAfterInner =
+        work.value(
+            "a",
+            () -> {
+              work.value("b", () -> work.value("a", () -> "ran"));
+              work.mono("a", Mono.just("ran")).block(PATIENCE);
+              return isFree(other, "/locks/a");
+            });
+
+    assertThat(freeAfterInner).isEqualTo(false);
+    Mono<String> inner = work.mono("a", Mono.just("ran"));
+    assertThat(work.mono("a", Mono.delay(Duration.ofMillis(1)).then(inner)).block(PATIENCE))
+        .isEqualTo("ran");
+    awaitFree(other, "/locks/a");
+  }
+
+  @Test
+  void otherThreadOfTheSameProcess_doesNotShareTheLock() throws Exception {
+    Work work = start().getBean(Work.class);
+    CompletableFuture<String> done = CompletableFuture.completedFuture("ran");
+
+    Object failure =
+        work.value(
+            "mine",
+            () ->
+                catchThrowable(
+                    CompletableFuture.supplyAsync(() -> work.future("mine", done).join())::join));
+
+    assertThat((Throwable) failure).hasCauseInstanceOf(WaitTimeoutException.class);
+  }
+
+  @Test
+  void exception_releasesTheLock_andArrivesUnchanged(QuorateClient other) throws Exception {
+    Work work = start().getBean(Work.class);
+    IOException fault = new IOException("no paper");
+
+    assertThatThrownBy(
+            () ->
+                work.value(
+                    "e1",
+                    () -> {
+                      throw fault;
+                    }))
+        .isSameAs(fault);
+    assertThatThrownBy(work.future("e2", CompletableFuture.failedFuture(fault))::join)
+        .cause()
+        .isSameAs(fault);
+    assertThatThrownBy(work.mono("e3", Mono.error(fault))::block).cause().isSameAs(fault);
+
+    for (String key : List.of("e1", "e2", "e3")) {
+      awaitFree(other, "/locks/" + key);
+    }
+  }
+
+  /** ShedLock #5. */
+  @Test
+  void cancelledFuture_keepsTheLockWhileItsWorkRuns(QuorateClient other) throws Exception {
+    CompletableFuture<String> running = new CompletableFuture<>();
+
+    start().getBean(Work.class).future("cancelled", running).cancel(true);
+
+    assertThat(isFree(other, "/locks/cancelled")).isFalse();
+    running.complete("done");
+    awaitFree(other, "/locks/cancelled");
+  }
+
+  /** Redisson #2224. */
+  @Test
+  void cancelledSubscription_releasesTheLock_orLeavesItsQueue(QuorateClient other)
       throws Exception {
-    try (ConfigurableApplicationContext shop =
-        new SpringApplicationBuilder(Shop.class)
-            .properties(
-                "quorate.connect=" + ensemble.connectString(),
-                "spring.main.banner-mode=off",
-                "logging.level.root=WARN")
-            .run()) {
-      JdbcTemplate db = shop.getBean(JdbcTemplate.class);
-      db.execute("CREATE TABLE charged (invoice VARCHAR(10))");
-      Billing billing = shop.getBean(Billing.class);
+    Work work = start().getBean(Work.class);
+    Quorate onlooker = Quorate.on(other);
+    IntSupplier requests = () -> onlooker.requestsAsync("/locks/mono").join().size();
 
-      assertThat(billing.charge("1", () -> {})).isEqualTo(1);
-      assertThatThrownBy(() -> billing.charge("bad", () -> {})).isInstanceOf(IOException.class);
+    Disposable holder = work.mono("mono", Mono.never()).subscribe();
+    Disposable waiter = work.mono("mono", Mono.never()).subscribe();
+    ensemble.await("a holder and a waiter", () -> requests.getAsInt() == 2);
 
-      try (Grant held = Quorate.on(other).lock("/locks/invoice-2").acquire(PATIENCE)) {
-        assertThatThrownBy(() -> billing.charge("2", () -> {}))
-            .isInstanceOf(WaitTimeoutException.class);
-        assertThat(held.isHeld()).isTrue();
-      }
+    waiter.dispose();
+    ensemble.await("the holder alone", () -> requests.getAsInt() == 1);
+    holder.dispose();
+    ensemble.await("a free lock", () -> requests.getAsInt() == 0);
+  }
 
-      DataSource source = shop.getBean(DataSource.class);
-      QuorateClient client = shop.getBean(QuorateClient.class);
-      Grant lost = shop.getBean(Quorate.class).lock("/locks/invoice-3").acquire(PATIENCE);
-      try (Subscription pause = ensemble.freeze(client)) {
-        ensemble.expireSession(client);
-        try (Grant next = Quorate.on(other).lock("/locks/invoice-3").acquire(PATIENCE)) {
-          FencedTransactions.on(source).run(next, connection -> {});
-        }
-      }
-      assertThatThrownBy(() -> FencedTransactions.on(source).run(lost, connection -> {}))
-          .isInstanceOf(GrantLostException.class);
+  @Test
+  void lostLock_endsEachKindOfCallWithAnException() throws Exception {
+    ConfigurableApplicationContext shop = start();
+    Work work = shop.getBean(Work.class);
+    CompletableFuture<String> running = new CompletableFuture<>();
+    CompletableFuture<String> future = work.future("l1", running);
+    CountDownLatch subscribed = new CountDownLatch(1);
+    CompletableFuture<String> mono =
+        work.mono("l2", Mono.<String>never().doOnSubscribe(it -> subscribed.countDown()))
+            .toFuture();
+    subscribed.await();
 
-      assertThat(db.queryForList("SELECT invoice FROM charged", String.class)).containsExactly("1");
-      assertThat(db.queryForList("SELECT path FROM quorate_fence ORDER BY path", String.class))
-          .containsExactly("/locks/invoice-1", "/locks/invoice-3");
+    Throwable blocking =
+        catchThrowable(
+            () ->
+                work.value(
+                    "l3",
+                    () -> {
+                      ensemble.expireSession(shop.getBean(QuorateClient.class));
+                      return new CountDownLatch(1).await(1, TimeUnit.MINUTES);
+                    }));
+    running.complete("too late");
+
+    assertThat(blocking).isInstanceOf(GrantLostException.class);
+    assertThat(Thread.interrupted()).as("an interrupt that is left").isFalse();
+    assertThatThrownBy(future::join).hasCauseInstanceOf(GrantLostException.class);
+    assertThatThrownBy(mono::join).hasCauseInstanceOf(GrantLostException.class);
+    shop.getBean(Applications.Events.class).next(SessionLoss.class);
+  }
+
+  @Test
+  void undeclaredLazyResult_failsTheCall() {
+    Work work = start().getBean(Work.class);
+
+    assertThatThrownBy(() -> work.value("lazy", () -> Mono.just("later")))
+        .hasMessageContaining("Declare the real return type");
+  }
+
+  @Test
+  void minimumHold_skipsOtherCalls_alsoAfterTheProcessHasEnded(QuorateClient other)
+      throws Exception {
+    ConfigurableApplicationContext first = start();
+    Work second = start().getBean(Work.class);
+
+    assertThat(first.getBean(Work.class).hourly("hourly")).isPresent();
+
+    assertThat(isFree(other, "/locks/hourly")).isFalse();
+    assertThat(first.getBean(Work.class).hourly("hourly")).isEmpty();
+    assertThat(second.hourly("hourly")).isEmpty();
+    first.close();
+    assertThat(second.hourly("hourly")).isEmpty();
+  }
+
+  /** ShedLock #2031. */
+  @Test
+  void minimumHold_endsByItself_afterEachRun(QuorateClient other) throws Exception {
+    Work work = start().getBean(Work.class);
+
+    for (int run = 0; run < 2; run++) {
+      ensemble.await("a run", () -> work.often("often").isPresent());
+      awaitFree(other, "/locks/often");
     }
   }
 }

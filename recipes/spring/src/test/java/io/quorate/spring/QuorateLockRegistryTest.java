@@ -101,7 +101,7 @@ class QuorateLockRegistryTest {
         .isInstanceOf(ExecutionException.class)
         .hasCauseInstanceOf(InterruptedException.class);
     registry.obtain("a").unlock();
-    assertThat(registry.size()).isZero();
+    assertThat(Quorate.on(client).grants()).isEmpty();
   }
 
   @Test
@@ -124,10 +124,10 @@ class QuorateLockRegistryTest {
       registry.obtain(key).unlock();
     }
 
-    assertThat(registry.size()).isEqualTo(1);
+    assertThat(Quorate.on(client).grants()).hasSize(1);
     assertThat(elsewhere(() -> registry.obtain("held").tryLock())).isFalse();
     registry.obtain("held").unlock();
-    assertThat(registry.size()).isZero();
+    assertThat(Quorate.on(client).grants()).isEmpty();
   }
 
   @Test
@@ -135,7 +135,7 @@ class QuorateLockRegistryTest {
     for (String key : new String[] {"a/b", "a b", "a%2Fb", "ä", ".", "..", "%2E"}) {
       registry.obtain(key).lock();
     }
-    assertThat(registry.size()).isEqualTo(7);
+    assertThat(Quorate.on(client).grants()).hasSize(7);
 
     assertThatThrownBy(() -> registry.obtain(new Object())).hasMessageContaining("every process");
     assertThatThrownBy(() -> registry.obtain("")).hasMessageContaining("not empty");

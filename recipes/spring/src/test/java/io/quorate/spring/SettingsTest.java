@@ -3,6 +3,7 @@ package io.quorate.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.server.embedded.EmbeddedEnsemble;
@@ -38,7 +39,7 @@ class SettingsTest {
     QuorateAutoConfiguration.class,
     QuorateLockRegistryAutoConfiguration.class,
     Boot3HealthAutoConfiguration.class,
-    LeaderOnlyAutoConfiguration.class
+    GuardAutoConfiguration.class
   })
   static class Shop {}
 
@@ -98,6 +99,22 @@ class SettingsTest {
   }
 
   @Test
+  void descriptionsForTheIde_areSentences() throws Exception {
+    Path file =
+        Path.of(QuorateProperties.class.getProtectionDomain().getCodeSource().getLocation().toURI())
+            .resolve("META-INF/spring-configuration-metadata.json");
+    String page = Files.readString(Path.of("..", "..", "docs", "spring.md"));
+
+    assertThat(new ObjectMapper().readTree(file.toFile()).get("properties"))
+        .isNotEmpty()
+        .allSatisfy(
+            property -> {
+              assertThat(property.path("description").asText()).matches("[A-Z][^{}@<>]+\\.");
+              assertThat(page).contains("`" + property.get("name").asText());
+            });
+  }
+
+  @Test
   void unknownProperty_failsTheStart() {
     assertThatThrownBy(() -> start(Object::new, "quorate.conect=127.0.0.1:1"))
         .hasStackTraceContaining("quorate.conect");
@@ -132,8 +149,6 @@ class SettingsTest {
     }
   }
 
-  static final class Unextendable extends Counting {}
-
   static Stream<Supplier<Task>> tasks() {
     return Stream.of(
         Counting::new,
@@ -147,16 +162,6 @@ class SettingsTest {
     return factory.getProxy();
   }
 
-  @ParameterizedTest
-  @MethodSource("tasks")
-  void methodOfAnInterface_runsOnlyInTheLeader(Supplier<Task> task) {
-    try (ConfigurableApplicationContext application = start(task, ELECTION)) {
-      Task bean = (Task) application.getBean("bean");
-      bean.run();
-      assertThat(runs(bean)).isZero();
-    }
-  }
-
   private static int runs(Task task) {
     return ((Counting) AopProxyUtils.getSingletonTarget(task)).runs.get();
   }
@@ -168,51 +173,6 @@ class SettingsTest {
       bean.run();
       assertThat(runs(bean)).isZero();
     }
-  }
-
-  static class FinalMethod {
-    @LeaderOnly
-    public final void run() {}
-  }
-
-  static class FinalMethodOfAnInterface implements Task {
-    @Override
-    public final void run() {}
-  }
-
-  static class PrivateMethod {
-    @SuppressWarnings("UnusedMethod") // Spring would call it, for example by @Scheduled
-    @LeaderOnly
-    private void run() {}
-  }
-
-  static class StaticMethod {
-    @LeaderOnly
-    static void run() {}
-  }
-
-  static class PrimitiveResult {
-    @LeaderOnly
-    public int run() {
-      return 1;
-    }
-  }
-
-  static Stream<Supplier<?>> beansWithoutEffect() {
-    return Stream.of(
-        FinalMethod::new,
-        FinalMethodOfAnInterface::new,
-        PrivateMethod::new,
-        StaticMethod::new,
-        PrimitiveResult::new,
-        Unextendable::new);
-  }
-
-  @ParameterizedTest
-  @MethodSource("beansWithoutEffect")
-  void methodThatCannotBeIntercepted_failsTheStart(Supplier<?> bean) {
-    assertThatThrownBy(() -> start(bean, ELECTION))
-        .hasStackTraceContaining(bean.get().getClass().getSimpleName());
   }
 
   @ParameterizedTest

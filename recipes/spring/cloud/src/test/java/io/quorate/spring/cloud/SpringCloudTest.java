@@ -11,7 +11,6 @@ import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
-import io.quorate.spring.QuorateLoadBalancer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +30,7 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
-import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
+import org.springframework.cloud.zookeeper.discovery.ZookeeperDiscoveryClient;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -52,7 +51,6 @@ class SpringCloudTest {
   @Configuration(proxyBeanMethods = false)
   @EnableAutoConfiguration
   @EnableConfigurationProperties(Limits.class)
-  @LoadBalancerClients(defaultConfiguration = QuorateLoadBalancer.class)
   @RestController
   static class Pay {
     @Bean
@@ -179,6 +177,22 @@ class SpringCloudTest {
         .flatMap(Optional::stream)
         .map(ZnodeStat::ephemeralOwner)
         .toList();
+  }
+
+  @Test
+  void instancesOfBothKinds_findEachOther(EmbeddedEnsemble ensemble, QuorateClient client)
+      throws InterruptedException {
+    try (Registration ours =
+        Quorate.on(client).register("ours", Instance.at("10.0.0.3", 8080)).start()) {
+      ours.await(PATIENCE);
+      DiscoveryClient theirs = pay.getBean(ZookeeperDiscoveryClient.class);
+
+      ensemble.await("our instance", () -> !theirs.getInstances("ours").isEmpty());
+      assertThat(theirs.getInstances("ours").get(0).getUri()).hasToString("http://10.0.0.3:8080");
+      assertThat(pay.getBean("quorateDiscoveryClient", DiscoveryClient.class).getInstances("pay"))
+          .singleElement()
+          .returns("127.0.0.1", ServiceInstance::getHost);
+    }
   }
 
   @Test

@@ -1,0 +1,166 @@
+package io.quorate.spring.cloud;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.Quorate;
+import io.quorate.client.QuorateClient;
+import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.discovery.Registration;
+import io.quorate.server.embedded.EmbeddedEnsemble;
+import io.quorate.server.embedded.QuorateEnsemble;
+import java.net.ConnectException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.loadbalancer.LoadBalanced;
+import org.springframework.cloud.client.loadbalancer.reactive.ReactiveLoadBalancer;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.reactive.function.client.WebClient;
+import reactor.core.publisher.Mono;
+
+/** Spring Cloud's annotations and interfaces on our client, with its ZooKeeper starters off. */
+@QuorateEnsemble(servers = 1)
+class OwnClientTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+  private static ConfigurableApplicationContext pay;
+
+  @Configuration(proxyBeanMethods = false)
+  @EnableAutoConfiguration
+  @RestController
+  static class Pay {
+    @Bean
+    @LoadBalanced
+    RestClient.Builder restClient() {
+      return RestClient.builder();
+    }
+
+    @Bean
+    @LoadBalanced
+    WebClient.Builder webClient() {
+      return WebClient.builder();
+    }
+
+    @Bean
+    @RefreshScope
+    IntSupplier limit(@Value("${limits.max:1}") int max) {
+      return () -> max;
+    }
+
+    @RequestMapping("/hello")
+    String hello() {
+      return "hello";
+    }
+  }
+
+  @BeforeAll
+  static void start(EmbeddedEnsemble ensemble) {
+    pay =
+        SpringApplication.run(
+            Pay.class,
+            "--server.port=0",
+            "--spring.application.name=pay",
+            "--spring.config.import=quorate:",
+            "--spring.cloud.zookeeper.enabled=false",
+            "--spring.cloud.discovery.client.simple.instances.elsewhere[0].uri=http://127.0.0.1:1",
+            "--quorate.connect=" + ensemble.connectString(),
+            "--quorate.registration.drain-time=0s",
+            "--spring.main.banner-mode=off",
+            "--logging.level.root=ERROR");
+  }
+
+  @AfterAll
+  static void close() {
+    pay.close();
+  }
+
+  private static String post(boolean reactive, String url) {
+    return reactive
+        ? pay.getBean("webClient", WebClient.Builder.class)
+            .build()
+            .post()
+            .uri(url)
+            .retrieve()
+            .bodyToMono(String.class)
+            .block(PATIENCE)
+        : pay.getBean("restClient", RestClient.Builder.class)
+            .build()
+            .post()
+            .uri(url)
+            .retrieve()
+            .body(String.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void loadBalancedCalls_passADeadInstance(
+      boolean reactive, EmbeddedEnsemble ensemble, QuorateClient other) throws Exception {
+    DiscoveryClient discovery = pay.getBean(DiscoveryClient.class);
+    Instance instance = Instance.at("127.0.0.1", 1).id("dead-" + reactive);
+    try (Registration dead = Quorate.on(other).register("pay", instance).start()) {
+      ensemble.await(
+          "both instances",
+          () ->
+              discovery.getInstances("pay").stream()
+                  .anyMatch(each -> each.getInstanceId().equals(instance.id())));
+
+      for (int i = 0; i < 4; i++) {
+        assertThat(post(reactive, "http://pay/hello")).isEqualTo("hello");
+      }
+      assertThat(discovery.getServices()).contains("pay");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void serviceOfAnotherRegistry_isLeftToSpringCloud(boolean reactive) {
+    assertThatThrownBy(() -> post(reactive, "http://elsewhere/hello"))
+        .hasCauseInstanceOf(ConnectException.class);
+  }
+
+  @Test
+  void cacheOfSpringCloud_followsTheInstances(EmbeddedEnsemble ensemble, QuorateClient other)
+      throws InterruptedException {
+    ReactiveLoadBalancer<ServiceInstance> balancer =
+        pay.getBean(LoadBalancerClientFactory.class).getInstance("stock");
+    BooleanSupplier found = () -> Mono.from(balancer.choose()).block(PATIENCE).hasServer();
+    try (Registration one =
+        Quorate.on(other).register("stock", Instance.at("10.0.0.1", 80)).start()) {
+      ensemble.await("the instance", found);
+    }
+    ensemble.await("no instance", PATIENCE, () -> !found.getAsBoolean());
+  }
+
+  @Test
+  void refreshScope_followsTheImport_alsoAfterSpringCloudsOwnRefresh(
+      EmbeddedEnsemble ensemble, QuorateClient other) throws InterruptedException {
+    IntSupplier limit = pay.getBean(IntSupplier.class);
+    assertThat(limit.getAsInt()).isOne();
+
+    Quorate.on(other).configTree("/config/pay").update(Map.of("limits.max", "2"));
+
+    ensemble.await("the new limit", () -> limit.getAsInt() == 2);
+    pay.getBean(ContextRefresher.class).refresh();
+    assertThat(limit.getAsInt()).isEqualTo(2);
+  }
+}

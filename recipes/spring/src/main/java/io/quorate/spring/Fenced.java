@@ -1,0 +1,31 @@
+package io.quorate.spring;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Runs a {@link Locked} or {@link LeaderOnly} method in a database transaction that cannot overlap
+ * with a transaction of the next lock holder or leader.
+ *
+ * <pre>{@code
+ * @Locked("/locks/invoice-#{#invoice}")
+ * @Fenced
+ * public void charge(String invoice) { ... }
+ * }</pre>
+ *
+ * <p>A call of a paused process either commits before the next holder's transaction begins, or
+ * throws {@code GrantLostException} and is rolled back.
+ *
+ * <p>If the method also has {@code @Transactional}, its transaction manager, isolation level,
+ * timeout and rollback rules apply. Otherwise every exception rolls the transaction back. If the
+ * caller has a transaction, the method joins it. SQL errors arrive as {@code DataAccessException}.
+ *
+ * @see io.quorate.recipes.jdbc.FencedTransactions
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
+public @interface Fenced {}

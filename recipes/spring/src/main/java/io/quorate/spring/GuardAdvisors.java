@@ -1,0 +1,157 @@
+package io.quorate.spring;
+
+import io.quorate.Quorate;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.Pointcut;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.StaticMethodMatcherPointcut;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.cloud.client.loadbalancer.Request;
+import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.core.env.Environment;
+import org.springframework.scheduling.config.TaskManagementConfigUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Creates the advisors of guarded methods, and refuses each method that they cannot protect. */
+final class GuardAdvisors {
+  private final ConfigurableListableBeanFactory beans;
+  private final Environment environment;
+  private final CurrentGrant current;
+  private final Supplier<Quorate> quorate;
+  private final Map<GuardedMethod, List<Advisor>> advisors = new ConcurrentHashMap<>();
+
+  GuardAdvisors(
+      ConfigurableListableBeanFactory beans, Environment environment, CurrentGrant current) {
+    this.beans = beans;
+    this.environment = environment;
+    this.current = current;
+    this.quorate = SingletonSupplier.of(() -> beans.getBean(Quorate.class));
+  }
+
+  /**
+   * Returns the advisors of a method, the outermost first.
+   *
+   * @throws IllegalStateException if they cannot protect it
+   */
+  List<Advisor> of(GuardedMethod method) {
+    try {
+      return advisors.computeIfAbsent(method, this::create);
+    } catch (IllegalArgumentException e) {
+      throw method.refusal(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private List<Advisor> create(GuardedMethod method) {
+    if (method.isAsync()
+        && beans.containsBean(TaskManagementConfigUtils.ASYNC_EXECUTION_ASPECT_BEAN_NAME)) {
+      throw new IllegalArgumentException(
+          "With AspectJ weaving, @Async would move the work out of the lock. Use proxy mode.");
+    }
+    List<MethodInterceptor> chain = new ArrayList<>();
+    if (method.has(LeaderOnly.class)) {
+      chain.add(interceptor(method, leaderGuard()));
+    }
+    if (method.has(Locked.class)) {
+      chain.add(interceptor(method, lockGuard(method)));
+    }
+    if (chain.isEmpty()) {
+      throw new IllegalArgumentException("It needs @Locked or @LeaderOnly on the same method.");
+    }
+    if (method.has(Fenced.class)) {
+      String jdbc = "org.springframework.jdbc.datasource.DataSourceUtils";
+      if (!ClassUtils.isPresent(jdbc, beans.getBeanClassLoader())) {
+        throw new IllegalArgumentException("It needs spring-jdbc on the class path.");
+      }
+      chain.add(new FencedCall(method, beans, current));
+    }
+    Pointcut pointcut = new Only(method);
+    return chain.stream().<Advisor>map(each -> new DefaultPointcutAdvisor(pointcut, each)).toList();
+  }
+
+  private MethodInterceptor interceptor(GuardedMethod method, Guard guard) {
+    return ResultShape.of(method) == ResultShape.REACTIVE
+        ? new GuardedSubscription(method, guard, current)
+        : new GuardedCall(method, guard, current, quorate);
+  }
+
+  private Guard lockGuard(GuardedMethod method) {
+    if (!exists(Quorate.class)) {
+      throw new IllegalArgumentException(
+          "The application has no client, because quorate.enabled is false. In a test, use"
+              + " @EmbeddedQuorate.");
+    }
+    MergedAnnotation<Locked> found = method.annotation(Locked.class);
+    Locked locked = found.synthesize();
+    Method annotated = found.getSource() instanceof Method source ? source : method.method();
+    String template = environment.resolveRequiredPlaceholders(locked.value());
+    return new LockGuard(
+        quorate, locked, new LockPath(template, method, annotated, beans), environment);
+  }
+
+  private Guard leaderGuard() {
+    boolean enabled = exists(Quorate.class);
+    if (enabled && !exists(Leadership.class)) {
+      throw new IllegalArgumentException(
+          "It needs an election. Set the property quorate.leader.path, for example to"
+              + " /leaders/shop.");
+    }
+    Supplier<Leadership> leadership = SingletonSupplier.of(() -> beans.getBean(Leadership.class));
+    return new Guard() {
+      @Override
+      public boolean skips() {
+        return true;
+      }
+
+      @Override
+      public Request request(MethodInvocation call) {
+        return enabled
+            ? leadership.get()::acquire
+            : enclosing -> CompletableFuture.completedFuture(null);
+      }
+    };
+  }
+
+  private boolean exists(Class<?> type) {
+    return BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, type, true, false).length > 0;
+  }
+
+  /** Creates the beans that the calls need, so that a fault shows at the start. */
+  void prepare() {
+    advisors.forEach(
+        (method, chain) -> {
+          if (method.has(Fenced.class)) {
+            try {
+              ((FencedCall) chain.get(chain.size() - 1).getAdvice()).prepare();
+            } catch (RuntimeException e) {
+              throw method.refusal(String.valueOf(e.getMessage()), e);
+            }
+          }
+        });
+  }
+
+  /** Matches one method, under each of its declarations. */
+  private static final class Only extends StaticMethodMatcherPointcut {
+    private final GuardedMethod guarded;
+
+    Only(GuardedMethod guarded) {
+      this.guarded = guarded;
+    }
+
+    @Override
+    public boolean matches(Method method, Class<?> targetClass) {
+      return AopUtils.getMostSpecificMethod(method, guarded.beanType()).equals(guarded.method());
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package io.quorate.spring;
+
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Role;
+import org.springframework.core.env.Environment;
+
+/**
+ * Gives {@link Locked}, {@link LeaderOnly} and {@link Fenced} their effect. It has no condition,
+ * because without it the methods would run unprotected.
+ */
+@AutoConfiguration
+public class GuardAutoConfiguration {
+  // The methods are static, because Spring creates a post-processor before all other beans.
+
+  @Bean
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  static CurrentGrant quorateCurrentGrant() {
+    return new CurrentGrant();
+  }
+
+  @Bean
+  static GuardPostProcessor quorateGuardPostProcessor(
+      ConfigurableListableBeanFactory beans, Environment environment, CurrentGrant current) {
+    return new GuardPostProcessor(beans, environment, current);
+  }
+}

@@ -1,0 +1,234 @@
+package io.quorate.spring;
+
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopInfrastructureBean;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Puts a proxy around each bean with {@link Locked} or {@link LeaderOnly} methods. It fails the
+ * start if such a method could run unprotected.
+ */
+final class GuardPostProcessor
+    implements SmartInstantiationAwareBeanPostProcessor, SmartInitializingSingleton, Ordered {
+
+  /** These must run inside the lock. They are names, because transactions are optional. */
+  private static final Set<String> INNER_ADVICE =
+      Set.of(
+          "org.springframework.transaction.interceptor.TransactionInterceptor",
+          "org.springframework.cache.interceptor.CacheInterceptor");
+
+  private final ConfigurableListableBeanFactory beans;
+  private final GuardAdvisors advisors;
+  private final Map<Class<?>, List<GuardedMethod>> methods = new ConcurrentHashMap<>();
+  private final Set<String> exposedEarly = ConcurrentHashMap.newKeySet();
+  private final Set<Class<?>> scanned = ConcurrentHashMap.newKeySet();
+
+  GuardPostProcessor(
+      ConfigurableListableBeanFactory beans, Environment environment, CurrentGrant current) {
+    this.beans = beans;
+    this.advisors = new GuardAdvisors(beans, environment, current);
+  }
+
+  /** Comes before the processors that look for listeners, because they must find the proxy. */
+  @Override
+  public int getOrder() {
+    return Ordered.LOWEST_PRECEDENCE - 1;
+  }
+
+  /** Refuses a bean before Spring calls its init methods. */
+  @Override
+  public boolean postProcessAfterInstantiation(Object bean, String name) {
+    check(guardedMethods(bean), name);
+    return true;
+  }
+
+  @Override
+  public Object getEarlyBeanReference(Object bean, String name) {
+    exposedEarly.add(name);
+    return protect(bean, name);
+  }
+
+  @Override
+  public Object postProcessAfterInitialization(Object bean, String name) {
+    return exposedEarly.remove(name) ? bean : protect(bean, name);
+  }
+
+  private Object protect(Object bean, String name) {
+    List<GuardedMethod> guarded = guardedMethods(bean);
+    if (guarded.isEmpty() || isProtected(bean, guarded)) {
+      return bean;
+    }
+    List<Advisor> added = check(guarded, name);
+    GuardedMethod first = guarded.get(0);
+    if (bean instanceof Advised proxy) {
+      if (proxy.isFrozen()) {
+        throw first.refusal("The bean already has a frozen proxy. Do not freeze it.", null);
+      }
+      requireReachable(bean, guarded);
+      int position = position(proxy, guarded);
+      for (Advisor advisor : added) {
+        proxy.addAdvisor(position++, advisor);
+      }
+      return bean;
+    }
+    Class<?> type = bean.getClass();
+    boolean interfacesOnly = Proxy.isProxyClass(type) || ClassUtils.isLambdaClass(type);
+    if (!interfacesOnly && (Modifier.isFinal(type.getModifiers()) || type.isSealed())) {
+      throw first.refusal(
+          "Spring cannot extend a final class, a sealed class or a record. Use an open class.",
+          null);
+    }
+    ProxyFactory factory = new ProxyFactory(bean);
+    // An application may inject the bean by its class.
+    factory.setProxyTargetClass(!interfacesOnly);
+    factory.addAdvisors(added);
+    return factory.getProxy(
+        type.getClassLoader() == null ? beans.getBeanClassLoader() : type.getClassLoader());
+  }
+
+  private List<GuardedMethod> guardedMethods(Object bean) {
+    if (bean instanceof AopInfrastructureBean) {
+      return List.of(); // The target of a scoped proxy is a bean of its own.
+    }
+    List<GuardedMethod> guarded = guardedMethods(AopProxyUtils.ultimateTargetClass(bean));
+    // A repository declares methods that its target class does not have.
+    return guarded.isEmpty() && Proxy.isProxyClass(bean.getClass())
+        ? guardedMethods(bean.getClass())
+        : guarded;
+  }
+
+  private List<GuardedMethod> guardedMethods(Class<?> type) {
+    return methods.computeIfAbsent(ClassUtils.getUserClass(type), GuardedMethod::of);
+  }
+
+  private boolean isProtected(@Nullable Object bean, List<GuardedMethod> guarded) {
+    return bean instanceof Advised proxy
+        && (proxy.indexOf(advisors.of(guarded.get(0)).get(0)) >= 0
+            || isProtected(AopProxyUtils.getSingletonTarget(bean), guarded));
+  }
+
+  /** Returns the advisors for the methods of one class. */
+  private List<Advisor> check(List<GuardedMethod> guarded, String name) {
+    List<Advisor> all = new ArrayList<>();
+    for (GuardedMethod method : guarded) {
+      try {
+        method.requireInterceptable(callbacks(name));
+      } catch (IllegalArgumentException e) {
+        throw method.refusal(String.valueOf(e.getMessage()), null);
+      }
+      all.addAll(advisors.of(method));
+    }
+    Class<?> type = guarded.isEmpty() ? null : guarded.get(0).beanType();
+    // In a bean that has only interfaces, "this" is the proxy.
+    if (type != null && !type.isInterface() && !scanned.contains(type)) {
+      SelfCalls.requireNone(type, guarded);
+      scanned.add(type);
+    }
+    return all;
+  }
+
+  private List<String> callbacks(String name) {
+    if (!beans.containsBeanDefinition(name)
+        || !(beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition)) {
+      return List.of();
+    }
+    return Stream.of(definition.getInitMethodNames(), definition.getDestroyMethodNames())
+        .filter(Objects::nonNull)
+        .flatMap(Stream::of)
+        .flatMap(
+            method ->
+                method.equals(AbstractBeanDefinition.INFER_METHOD)
+                    ? Stream.of("close", "shutdown")
+                    : Stream.of(method))
+        .toList();
+  }
+
+  private static void requireReachable(Object proxy, List<GuardedMethod> guarded) {
+    for (GuardedMethod method : guarded) {
+      if (AopUtils.isJdkDynamicProxy(proxy)
+          && !method.isInOneOf(List.of(proxy.getClass().getInterfaces()))) {
+        throw method.refusal(
+            "The bean has a proxy for its interfaces, but none of them declares this method.",
+            null);
+      }
+    }
+  }
+
+  /**
+   * Returns the place of our advisors: outside transactions and caches, and otherwise innermost. So
+   * advice that changes the thread or retries, such as {@code @Async}, stays outside the lock.
+   */
+  private static int position(Advised proxy, List<GuardedMethod> guarded) {
+    Advisor[] present = proxy.getAdvisors();
+    // Without an implementation in the target, one of the advisors answers the call itself.
+    boolean noTarget = guarded.get(0).beanType().isInterface();
+    int position = noTarget ? 0 : present.length;
+    for (int i = present.length - 1; i >= 0; i--) {
+      if (present[i].getAdvice() instanceof AsyncExecutionInterceptor) {
+        return Math.max(position, i + 1);
+      }
+      if (isInner(present[i].getAdvice().getClass())) {
+        position = Math.min(position, i);
+      }
+    }
+    return position;
+  }
+
+  private static boolean isInner(@Nullable Class<?> advice) {
+    return advice != null
+        && (INNER_ADVICE.contains(advice.getName()) || isInner(advice.getSuperclass()));
+  }
+
+  /** Checks the beans that this processor has not seen: lazy ones, and those created too early. */
+  @Override
+  public void afterSingletonsInstantiated() {
+    for (String name : beans.getBeanDefinitionNames()) {
+      boolean pending =
+          !beans.containsSingleton(name) && !beans.getBeanDefinition(name).isAbstract();
+      Class<?> type = pending ? beans.getType(name, false) : null;
+      if (type != null && !guardedMethods(type).isEmpty()) {
+        check(guardedMethods(type), name);
+        if (beans.isSingleton(name)) {
+          beans.getBean(name);
+        }
+      }
+    }
+    for (String name : beans.getSingletonNames()) {
+      Object bean = beans.getSingleton(name);
+      List<GuardedMethod> guarded = bean == null ? List.of() : guardedMethods(bean);
+      if (!guarded.isEmpty() && !isProtected(bean, guarded)) {
+        throw guarded
+            .get(0)
+            .refusal(
+                ("The bean '%s' has no proxy. It was registered as a finished object, or a"
+                        + " BeanPostProcessor depends on it. Let Spring create it, and inject it"
+                        + " there with @Lazy.")
+                    .formatted(name),
+                null);
+      }
+    }
+    advisors.prepare();
+  }
+}

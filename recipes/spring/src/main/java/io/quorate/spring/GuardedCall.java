@@ -1,0 +1,167 @@
+package io.quorate.spring;
+
+import io.quorate.Quorate;
+import io.quorate.client.GrantLostException;
+import io.quorate.client.QuorateException;
+import io.quorate.client.Subscription;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** Runs a method that returns a value or a future, and holds its grant until the work ends. */
+final class GuardedCall implements MethodInterceptor {
+  private static final boolean HAS_TRANSACTIONS =
+      ClassUtils.isPresent(
+          "org.springframework.transaction.support.TransactionSynchronizationManager",
+          GuardedCall.class.getClassLoader());
+
+  private final Method method;
+  private final Guard guard;
+  private final CurrentGrant current;
+  private final Supplier<Quorate> quorate;
+  private final boolean returnsFuture;
+  private final boolean fenced;
+
+  GuardedCall(GuardedMethod guarded, Guard guard, CurrentGrant current, Supplier<Quorate> quorate) {
+    this.method = guarded.method();
+    this.guard = guard;
+    this.current = current;
+    this.quorate = quorate;
+    this.returnsFuture = ResultShape.of(guarded) == ResultShape.FUTURE;
+    this.fenced = guarded.has(Fenced.class);
+    Class<?> result = method.getReturnType();
+    if (guard.skips() && result.isPrimitive() && result != void.class) {
+      throw new IllegalArgumentException(
+          "It returns %s, but a skipped call has no result. Return void or an Optional."
+              .formatted(result));
+    }
+  }
+
+  @Override
+  public @Nullable Object invoke(MethodInvocation call) throws Throwable {
+    List<Hold> enclosing = current.holds();
+    Hold hold;
+    try {
+      hold = acquire(call, enclosing);
+    } catch (QuorateException e) {
+      if (returnsFuture) {
+        return CompletableFuture.failedFuture(e);
+      }
+      throw e;
+    }
+    if (hold == null) {
+      return skipped();
+    }
+    try {
+      hold.requireHeld();
+      if (HAS_TRANSACTIONS) {
+        CallersTransaction.keep(hold, current);
+      }
+      Object result = proceed(call, hold, enclosing);
+      if (result instanceof CompletionStage<?> work
+          && call.getMethod().getReturnType().isAssignableFrom(CompletableFuture.class)) {
+        return holdUntil(work, hold);
+      }
+      if (result != null && !returnsFuture && ResultShape.isLater(result.getClass())) {
+        throw new IllegalStateException(
+            "%s returned a %s, whose work would continue after the release of %s. Declare the real return type."
+                .formatted(method, result.getClass().getName(), hold.grant().path()));
+      }
+      // A fenced transaction that has committed is valid, whatever has happened to the grant.
+      if (!fenced) {
+        hold.requireHeld();
+      }
+      return result;
+    } finally {
+      hold.leave();
+    }
+  }
+
+  private @Nullable Hold acquire(MethodInvocation call, List<Hold> enclosing)
+      throws InterruptedException {
+    List<Hold> usable = enclosing;
+    if (HAS_TRANSACTIONS) {
+      usable = Stream.concat(enclosing.stream(), CallersTransaction.holds(current)).toList();
+    }
+    CompletableFuture<@Nullable Hold> request = guard.request(call).acquire(usable);
+    try {
+      return request.isDone() && !request.isCompletedExceptionally()
+          ? request.join()
+          : quorate.get().client().join(request);
+    } catch (InterruptedException | RuntimeException e) {
+      if (!request.cancel(false) && !request.isCompletedExceptionally()) {
+        Optional.ofNullable(request.join()).ifPresent(Hold::leave);
+      }
+      if (e instanceof InterruptedException) {
+        throwUndeclared(e);
+      }
+      throw e;
+    }
+  }
+
+  /** Spring would wrap an undeclared exception, and lose the interrupt. */
+  private void throwUndeclared(Exception interrupt) {
+    if (!ReflectionUtils.declaresException(method, InterruptedException.class)) {
+      Thread.currentThread().interrupt();
+      CancellationException cancelled =
+          new CancellationException("The thread was interrupted before " + method + " could run.");
+      cancelled.initCause(interrupt);
+      throw cancelled;
+    }
+  }
+
+  private @Nullable Object proceed(MethodInvocation call, Hold hold, List<Hold> enclosing)
+      throws Throwable {
+    try (Subscription interruptible = hold.interruptible()) {
+      Object result = current.proceed(call, hold.inside(enclosing));
+      if (returnsFuture && result instanceof Future<?> work && !(work instanceof CompletionStage)) {
+        // Only @Async methods get here, and Spring would wait on this thread as well.
+        work.get();
+      }
+      return result;
+    } catch (Throwable e) { // thread top: the application's method
+      if (hold.grant().isHeld() || e instanceof GrantLostException || e instanceof Error) {
+        throw e;
+      }
+      // The exception is probably the result of our interrupt.
+      GrantLostException lost = hold.lost();
+      lost.addSuppressed(e);
+      throw fenced ? e : lost;
+    }
+  }
+
+  /** Returns a new future, because cancelling the original one would not stop its work. */
+  private static CompletableFuture<?> holdUntil(CompletionStage<?> work, Hold hold) {
+    hold.join();
+    CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
+    var unused =
+        work.whenComplete(
+            (value, failure) -> {
+              boolean held = hold.grant().isHeld();
+              hold.leave();
+              if (failure != null || !held) {
+                result.completeExceptionally(failure != null ? failure : hold.lost());
+              }
+              result.complete(value);
+            });
+    return result;
+  }
+
+  private @Nullable Object skipped() {
+    if (returnsFuture) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return method.getReturnType() == Optional.class ? Optional.empty() : null;
+  }
+}

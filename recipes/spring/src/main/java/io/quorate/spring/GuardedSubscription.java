@@ -1,0 +1,98 @@
+package io.quorate.spring;
+
+import io.quorate.client.Subscription;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.reactivestreams.Publisher;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.core.ReactiveAdapter;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+import reactor.util.context.ContextView;
+
+/**
+ * Runs a method that returns a reactive type. Each subscription acquires the grant, calls the
+ * method, and holds the grant until it ends. Needs Reactor.
+ */
+final class GuardedSubscription implements MethodInterceptor {
+  private final Guard guard;
+  private final CurrentGrant current;
+  private final ReactiveAdapter adapter;
+
+  GuardedSubscription(GuardedMethod guarded, Guard guard, CurrentGrant current) {
+    this.guard = guard;
+    this.current = current;
+    this.adapter = Objects.requireNonNull(ResultShape.adapter(guarded));
+    if (guard.skips() && !adapter.supportsEmpty()) {
+      throw new IllegalArgumentException(
+          "It returns %s, but a skipped call has no result. Return a type that can be empty."
+              .formatted(adapter.getReactiveType().getSimpleName()));
+    }
+  }
+
+  @Override
+  public Object invoke(MethodInvocation call) {
+    ProxyMethodInvocation original = (ProxyMethodInvocation) call;
+    ProxyMethodInvocation template = (ProxyMethodInvocation) original.invocableClone();
+    Guard.Request request = guard.request(call);
+    return adapter.fromPublisher(
+        adapter.isMultiValue()
+            ? Flux.deferContextual(context -> subscribe(template, request, context))
+            // Mono.from would cancel after the value, before the grant is checked and released.
+            : Flux.deferContextual(context -> subscribe(template, request, context))
+                .singleOrEmpty());
+  }
+
+  private Flux<Object> subscribe(
+      ProxyMethodInvocation call, Guard.Request request, ContextView context) {
+    // The key is the bean, so that two applications in one JVM do not share their holds.
+    List<Hold> outer = Objects.requireNonNull(context.getOrDefault(current, List.<Hold>of()));
+    List<Hold> enclosing = Stream.concat(current.holds().stream(), outer.stream()).toList();
+    return Flux.using(
+        () -> request.acquire(enclosing),
+        acquired ->
+            Mono.fromFuture(acquired, true)
+                // The future completes on a callback thread, which must not run the method.
+                .publishOn(Schedulers.boundedElastic())
+                .flatMapMany(hold -> run(call, hold, hold.inside(enclosing))),
+        acquired -> {
+          if (!acquired.cancel(false) && !acquired.isCompletedExceptionally()) {
+            Optional.ofNullable(acquired.join()).ifPresent(Hold::leave);
+          }
+        });
+  }
+
+  private Flux<Object> run(ProxyMethodInvocation call, Hold hold, List<Hold> holds) {
+    CompletableFuture<Boolean> revoked = hold.revoked();
+    return Flux.defer(() -> proceed(call, hold, holds))
+        .contextWrite(context -> context.put(current, holds))
+        .takeUntilOther(Mono.fromFuture(revoked, true).publishOn(Schedulers.boundedElastic()))
+        .concatWith(
+            Mono.defer(
+                () ->
+                    revoked.isDone() || !hold.grant().isHeld()
+                        ? Mono.error(hold.lost())
+                        : Mono.empty()));
+  }
+
+  private Publisher<Object> proceed(ProxyMethodInvocation call, Hold hold, List<Hold> holds) {
+    // The method may still run after a cancellation, so it counts as a call of its own.
+    if (!hold.join()) {
+      return Mono.empty();
+    }
+    try (Subscription interruptible = hold.interruptible()) {
+      hold.requireHeld();
+      return adapter.toPublisher(current.proceed(call.invocableClone(), holds));
+    } catch (Throwable e) { // thread top: the application's method
+      return Mono.error(e);
+    } finally {
+      hold.leave();
+    }
+  }
+}

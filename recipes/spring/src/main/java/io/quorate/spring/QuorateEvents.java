@@ -1,0 +1,87 @@
+package io.quorate.spring;
+
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
+
+/**
+ * Publishes Quorate's events to the application, in order and on one thread of its own. So a
+ * listener may wait for Quorate. Events wait until Spring has registered all listeners.
+ * Thread-safe.
+ */
+public final class QuorateEvents implements SmartLifecycle, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(QuorateEvents.class);
+
+  private final ApplicationEventPublisher application;
+  private final ExecutorService thread;
+  private final CompletableFuture<Boolean> started = new CompletableFuture<>();
+  private final Set<CompletableFuture<Void>> pending = ConcurrentHashMap.newKeySet();
+  private volatile boolean running;
+
+  QuorateEvents(ApplicationEventPublisher application) {
+    this.application = application;
+    CustomizableThreadFactory threads = new CustomizableThreadFactory("quorate-events-");
+    threads.setDaemon(true);
+    this.thread = Executors.newSingleThreadExecutor(threads);
+  }
+
+  /** Queues an event. The future completes after the listeners or the shutdown, and never fails. */
+  public CompletableFuture<Void> publish(Object event) {
+    CompletableFuture<Void> heard = new CompletableFuture<>();
+    pending.add(heard);
+    try {
+      thread.execute(() -> deliver(event, heard));
+    } catch (RejectedExecutionException e) {
+      heard.complete(null);
+    }
+    return heard.whenComplete((done, failure) -> pending.remove(heard));
+  }
+
+  private void deliver(Object event, CompletableFuture<Void> heard) {
+    try {
+      if (started.join()) {
+        application.publishEvent(event);
+      }
+    } catch (RuntimeException e) {
+      LOG.error("A listener of {} has failed.", event, e);
+    } finally {
+      heard.complete(null);
+    }
+  }
+
+  @Override
+  public void start() {
+    running = true;
+    started.complete(true);
+  }
+
+  @Override
+  public void stop() {
+    running = false;
+  }
+
+  @Override
+  public boolean isRunning() {
+    return running;
+  }
+
+  @Override
+  public int getPhase() {
+    return Integer.MIN_VALUE;
+  }
+
+  @Override
+  public void close() {
+    started.complete(false);
+    thread.shutdownNow();
+    pending.forEach(heard -> heard.complete(null));
+  }
+}

@@ -1,0 +1,221 @@
+package io.quorate.spring;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Method;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.Handle;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
+import org.objectweb.asm.tree.AbstractInsnNode;
+import org.objectweb.asm.tree.ClassNode;
+import org.objectweb.asm.tree.FieldInsnNode;
+import org.objectweb.asm.tree.InvokeDynamicInsnNode;
+import org.objectweb.asm.tree.MethodInsnNode;
+import org.objectweb.asm.tree.MethodNode;
+import org.objectweb.asm.tree.analysis.Analyzer;
+import org.objectweb.asm.tree.analysis.AnalyzerException;
+import org.objectweb.asm.tree.analysis.BasicInterpreter;
+import org.objectweb.asm.tree.analysis.BasicValue;
+import org.objectweb.asm.tree.analysis.Frame;
+import org.springframework.core.BridgeMethodResolver;
+import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Finds calls of a guarded method on {@code this}. Such a call bypasses the proxy, so the method
+ * would run without its lock.
+ *
+ * <p>It reads the bytecode of the bean's class, its supertypes and their inner classes. A call on
+ * another object, such as an injected proxy of the same bean, is not reported.
+ */
+final class SelfCalls {
+  /** Stands for {@code this}. Its type differs from all that the interpreter creates. */
+  private static final BasicValue THIS = new BasicValue(Type.getObjectType("this"));
+
+  private final Class<?> beanType;
+  private final Map<String, GuardedMethod> bySignature = new HashMap<>();
+  private final Set<String> supertypes = new HashSet<>();
+
+  private SelfCalls(Class<?> beanType, List<GuardedMethod> methods) {
+    this.beanType = beanType;
+    methods.forEach(each -> bySignature.put(signature(each.method()), each));
+    // A supertype calls a generic method by its erased signature.
+    ReflectionUtils.doWithMethods(
+        beanType,
+        bridge -> {
+          GuardedMethod bridged =
+              bySignature.get(signature(BridgeMethodResolver.findBridgedMethod(bridge)));
+          if (bridged != null) {
+            bySignature.put(signature(bridge), bridged);
+          }
+        },
+        Method::isBridge);
+  }
+
+  /**
+   * @throws IllegalStateException if the class calls one of its guarded methods directly
+   */
+  static void requireNone(Class<?> beanType, List<GuardedMethod> methods) {
+    SelfCalls calls = new SelfCalls(beanType, methods);
+    calls.addSupertypes(beanType);
+    calls.supertypes.forEach(name -> calls.scan(name, true));
+  }
+
+  private static String signature(Method method) {
+    return method.getName() + Type.getMethodDescriptor(method);
+  }
+
+  private void addSupertypes(@Nullable Class<?> type) {
+    if (type != null && type != Object.class && supertypes.add(Type.getInternalName(type))) {
+      addSupertypes(type.getSuperclass());
+      Stream.of(type.getInterfaces()).forEach(this::addSupertypes);
+    }
+  }
+
+  private void scan(String name, boolean isBean) {
+    ClassNode type = read(name);
+    if (type == null) {
+      return;
+    }
+    for (MethodNode caller : type.methods) {
+      boolean suspect =
+          (caller.access & Opcodes.ACC_BRIDGE) == 0
+              && Stream.of(caller.instructions.toArray()).anyMatch(each -> callee(each) != null);
+      if (suspect) {
+        scan(name, caller, isBean);
+      }
+    }
+    type.innerClasses.stream()
+        .map(inner -> inner.name)
+        .filter(inner -> inner.startsWith(name + "$") && inner.indexOf('$', name.length() + 1) < 0)
+        .forEach(inner -> scan(inner, false));
+  }
+
+  /** Returns null for a generated class, which has no class file. */
+  private @Nullable ClassNode read(String name) {
+    try (InputStream file = beanType.getResourceAsStream("/" + name + ".class")) {
+      if (file == null) {
+        return null;
+      }
+      byte[] bytes = file.readAllBytes();
+      // ASM rejects versions that are newer than itself, although the instructions are the same.
+      bytes[7] = (byte) Math.min(bytes[7], Opcodes.V17);
+      ClassNode type = new ClassNode();
+      new ClassReader(bytes).accept(type, ClassReader.SKIP_DEBUG);
+      return type;
+    } catch (IOException e) {
+      throw new UncheckedIOException("Cannot read the class " + name, e);
+    }
+  }
+
+  private void scan(String owner, MethodNode caller, boolean isBean) {
+    Frame<BasicValue>[] frames;
+    try {
+      frames = new Analyzer<>(new TrackingThis(isBean)).analyze(owner, caller);
+    } catch (AnalyzerException e) {
+      throw new IllegalStateException("Cannot analyze " + owner + "." + caller.name, e);
+    }
+    GuardedMethod guardedCaller = isBean ? bySignature.get(caller.name + caller.desc) : null;
+    for (int i = 0; i < frames.length; i++) {
+      AbstractInsnNode instruction = caller.instructions.get(i);
+      GuardedMethod callee = callee(instruction);
+      if (callee != null
+          && frames[i] != null
+          && THIS.equals(receiver(instruction, frames[i]))
+          && !isCovered(instruction, callee, guardedCaller)) {
+        throw callee.refusal(
+            ("%s.%s calls it directly, which bypasses Spring's proxy. Move one of the two methods"
+                    + " to another bean.")
+                .formatted(Type.getObjectType(owner).getClassName(), caller.name),
+            null);
+      }
+    }
+  }
+
+  /** Returns the guarded method that an instruction calls or refers to. */
+  private @Nullable GuardedMethod callee(AbstractInsnNode instruction) {
+    if (instruction instanceof MethodInsnNode call && call.getOpcode() != Opcodes.INVOKESTATIC) {
+      return bySignature.get(call.name + call.desc);
+    }
+    if (instruction instanceof InvokeDynamicInsnNode lambda
+        && lambda.bsmArgs.length > 1
+        && lambda.bsmArgs[1] instanceof Handle reference) {
+      return bySignature.get(reference.getName() + reference.getDesc());
+    }
+    return null;
+  }
+
+  private static @Nullable BasicValue receiver(
+      AbstractInsnNode instruction, Frame<BasicValue> frame) {
+    int depth =
+        instruction instanceof MethodInsnNode call
+            ? Type.getArgumentTypes(call.desc).length + 1
+            : Type.getArgumentTypes(((InvokeDynamicInsnNode) instruction).desc).length;
+    return depth == 0 ? null : frame.getStack(frame.getStackSize() - depth);
+  }
+
+  /** Returns whether the caller already provides everything that the callee promises. */
+  private static boolean isCovered(
+      AbstractInsnNode instruction, GuardedMethod callee, @Nullable GuardedMethod caller) {
+    if (caller == null || !(instruction instanceof MethodInsnNode)) {
+      return false;
+    }
+    if (caller.equals(callee) && instruction.getOpcode() == Opcodes.INVOKESPECIAL) {
+      return true; // An overriding method calls super.
+    }
+    Optional<Locked> needed = locked(callee);
+    boolean sameLock =
+        needed.isEmpty() || (needed.equals(locked(caller)) && !needed.get().value().contains("#{"));
+    return sameLock
+        && ResultShape.of(callee) == ResultShape.VALUE
+        && (caller.has(LeaderOnly.class) || !callee.has(LeaderOnly.class))
+        && (!callee.has(Fenced.class)
+            || (caller.has(Fenced.class) && needed.equals(locked(caller))));
+  }
+
+  private static Optional<Locked> locked(GuardedMethod method) {
+    return method.annotation(Locked.class).synthesize(MergedAnnotation::isPresent);
+  }
+
+  /** Follows {@code this} through local variables, casts and the field of an inner class. */
+  private final class TrackingThis extends BasicInterpreter {
+    private final boolean isBean;
+
+    TrackingThis(boolean isBean) {
+      super(Opcodes.ASM9);
+      this.isBean = isBean;
+    }
+
+    @Override
+    public BasicValue newParameterValue(boolean isInstanceMethod, int local, Type type) {
+      return isBean && isInstanceMethod && local == 0 ? THIS : newValue(type);
+    }
+
+    @Override
+    public BasicValue unaryOperation(AbstractInsnNode instruction, BasicValue value)
+        throws AnalyzerException {
+      boolean outer =
+          instruction instanceof FieldInsnNode field
+              && field.getOpcode() == Opcodes.GETFIELD
+              && field.name.startsWith("this$")
+              && supertypes.contains(Type.getType(field.desc).getInternalName());
+      boolean cast = instruction.getOpcode() == Opcodes.CHECKCAST && THIS.equals(value);
+      return outer || cast ? THIS : super.unaryOperation(instruction, value);
+    }
+
+    @Override
+    public BasicValue merge(BasicValue one, BasicValue other) {
+      return THIS.equals(one) || THIS.equals(other) ? THIS : super.merge(one, other);
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package io.quorate.spring.config;
+
+import io.quorate.Quorate;
+import io.quorate.spring.QuorateAutoConfiguration;
+import io.quorate.spring.QuorateEvents;
+import io.quorate.spring.QuorateProperties;
+import org.springframework.beans.factory.InjectionPoint;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.DependencyDescriptor;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Scope;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/** Applies changes of the configuration that {@code spring.config.import=quorate:} has loaded. */
+@AutoConfiguration(after = QuorateAutoConfiguration.class)
+public class ConfigImportAutoConfiguration {
+  /** Static, because Spring creates a post-processor before all other beans. */
+  @Bean
+  static PropertiesBeans quoratePropertiesBeans(
+      ConfigurableListableBeanFactory beans, ConfigurableEnvironment environment) {
+    return new PropertiesBeans(beans, environment);
+  }
+
+  @Bean
+  @Scope(BeanDefinition.SCOPE_PROTOTYPE)
+  @SuppressWarnings("unchecked") // T is the type that the injection point declares
+  <T> Live<T> quorateLive(
+      InjectionPoint point,
+      PropertiesBeans propertiesBeans,
+      ConfigurableEnvironment environment,
+      ObjectProvider<Quorate> quorate) {
+    Class<?> type = ((DependencyDescriptor) point).getResolvableType().getGeneric(0).toClass();
+    if (CentralProperties.of(environment) == null && quorate.getIfAvailable() != null) {
+      throw new IllegalStateException(
+          "Live<%s> would never change. Add the property spring.config.import=quorate:"
+              .formatted(type.getSimpleName()));
+    }
+    return propertiesBeans.live((Class<T>) type);
+  }
+
+  @Bean
+  @Conditional(HasImport.class)
+  @ConditionalOnBean(QuorateEvents.class)
+  Reloader quorateConfigReloader(
+      ConfigurableEnvironment environment,
+      ConfigurableListableBeanFactory beans,
+      PropertiesBeans propertiesBeans,
+      Quorate quorate,
+      QuorateProperties properties,
+      QuorateEvents events) {
+    return new Reloader(environment, beans, propertiesBeans, quorate.client(), properties, events);
+  }
+
+  static final class HasImport implements Condition {
+    @Override
+    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+      return CentralProperties.of((ConfigurableEnvironment) context.getEnvironment()) != null;
+    }
+  }
+}

@@ -1,0 +1,117 @@
+package io.quorate.spring.config;
+
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateClientBuilder;
+import io.quorate.client.UnavailableException;
+import io.quorate.spring.QuorateProperties;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
+import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
+import org.springframework.context.ApplicationListener;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
+
+/**
+ * Reads the configuration when the environment is complete, before Spring creates any bean. It uses
+ * a client of its own, and closes it at once.
+ */
+final class InitialLoad implements ApplicationListener<ApplicationContextInitializedEvent> {
+  private static final Logger LOG = LoggerFactory.getLogger(InitialLoad.class);
+
+  /** How long an application that can start without servers waits for them. */
+  private static final Duration SHORT_WAIT = Duration.ofSeconds(5);
+
+  @Override
+  public void onApplicationEvent(ApplicationContextInitializedEvent event) {
+    ConfigurableEnvironment environment = event.getApplicationContext().getEnvironment();
+    MutablePropertySources sources = environment.getPropertySources();
+    List<ImportLocation> imports =
+        sources.stream()
+            .filter(ImportLocation.Marker.class::isInstance)
+            .map(marker -> ((ImportLocation.Marker) marker).location)
+            .toList();
+    if (imports.isEmpty() || sources.contains(CentralProperties.NAME)) {
+      return;
+    }
+    if (imports.size() > 1) {
+      throw new IllegalStateException("Expected one import from Quorate, found " + imports + ".");
+    }
+    QuorateProperties properties =
+        Binder.get(environment)
+            .bindOrCreate(
+                "quorate",
+                Bindable.of(QuorateProperties.class),
+                new NoUnboundElementsBindHandler(
+                    BindHandler.DEFAULT, new UnboundElementsSourceFilter()));
+    if (!properties.enabled()) {
+      return;
+    }
+    ImportLocation location = imports.get(0);
+    Levels levels = Levels.of(location.root, environment);
+    String application = environment.getProperty("spring.application.name");
+    CentralProperties central =
+        new CentralProperties(levels, read(location, levels, properties, application));
+    // It overrides all application files, also those of profiles.
+    PropertySource<?> firstFile =
+        sources.stream()
+            .filter(
+                each ->
+                    each instanceof OriginTrackedMapPropertySource
+                        || each instanceof ImportLocation.Marker)
+            .findFirst()
+            .orElseThrow();
+    sources.addBefore(firstFile.getName(), central);
+    Set<String> keys = central.getSource().keySet();
+    LogLevels.of(environment, keys).apply(event.getApplicationContext().getBeanFactory());
+    IneffectiveKeys.report(environment, keys);
+  }
+
+  private static Map<String, String> read(
+      ImportLocation location,
+      Levels levels,
+      QuorateProperties properties,
+      @Nullable String application) {
+    LocalFile copy = LocalFile.of(properties);
+    boolean hasFallback = location.optional || (copy != null && Files.exists(copy.file()));
+    QuorateClientBuilder builder = properties.clientBuilder(application);
+    if (hasFallback && properties.requestTimeout().compareTo(SHORT_WAIT) > 0) {
+      builder.requestTimeout(SHORT_WAIT);
+    }
+    try (QuorateClient client = builder.build()) {
+      Map<String, String> texts = levels.read(client, Map.of());
+      LOG.info("Read {} configuration znodes from {}.", texts.size(), levels.paths());
+      return texts;
+    } catch (UnavailableException e) {
+      Map<String, String> copied = copy == null ? null : copy.read(levels, properties);
+      if (copied == null && !location.optional) {
+        throw new IllegalStateException(
+            ("Cannot import the configuration %s, because no server answers. Check quorate.connect."
+                    + " To start without servers, set quorate.config.local-copy or import"
+                    + " optional:quorate:. %s")
+                .formatted(location, e.getMessage()),
+            e);
+      }
+      LOG.warn(
+          "No server answers, so the application starts {}. {}",
+          copied == null ? "without its central configuration" : "with its local copy",
+          e.getMessage());
+      return copied == null ? Map.of() : copied;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("The import of " + location + " was interrupted.", e);
+    }
+  }
+}

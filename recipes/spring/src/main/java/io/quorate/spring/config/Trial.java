@@ -1,0 +1,112 @@
+package io.quorate.spring.config;
+
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
+import org.springframework.boot.context.properties.ConstructorBound;
+import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.context.annotation.AnnotationConfigUtils;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.env.AbstractEnvironment;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.util.function.SingletonSupplier;
+
+/** An environment with a change that is not in effect yet. It binds new objects to test it. */
+final class Trial {
+  private final ConfigurableEnvironment before;
+  private final ConfigurableEnvironment after = new AbstractEnvironment() {};
+  private final ConfigurableListableBeanFactory beans;
+  private final Set<ConfigurationPropertyName> changed = new HashSet<>();
+  private final Supplier<GenericApplicationContext> context = SingletonSupplier.of(this::context);
+
+  Trial(
+      ConfigurableEnvironment before,
+      CentralProperties next,
+      Set<String> keys,
+      ConfigurableListableBeanFactory beans) {
+    this.before = before;
+    this.beans = beans;
+    for (PropertySource<?> source : before.getPropertySources()) {
+      if (!ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)) {
+        after.getPropertySources().addLast(source instanceof CentralProperties ? next : source);
+      }
+    }
+    ConfigurationPropertySources.attach(after);
+    after.setActiveProfiles(before.getActiveProfiles());
+    after.setConversionService(before.getConversionService());
+    keys.forEach(key -> changed.add(ConfigurationPropertyName.adapt(key, '.')));
+    after.getPropertySources().forEach(this::addDependentKeys);
+  }
+
+  /** A property also changes if its placeholder refers to a changed one. */
+  private void addDependentKeys(PropertySource<?> source) {
+    if (source instanceof EnumerablePropertySource<?> listed) {
+      for (String key : listed.getPropertyNames()) {
+        if (listed.getProperty(key) instanceof CharSequence text && changes(text.toString())) {
+          changed.add(
+              source instanceof SystemEnvironmentPropertySource
+                  ? ConfigurationPropertyName.adapt(key, '_')
+                  : ConfigurationPropertyName.adapt(key, '.'));
+        }
+      }
+    }
+  }
+
+  ConfigurableEnvironment environment() {
+    return after;
+  }
+
+  /** Returns whether the placeholders in a text get other values. */
+  boolean changes(String text) {
+    return text.contains("${")
+        && !text.contains("${random.")
+        && !before.resolvePlaceholders(text).equals(after.resolvePlaceholders(text));
+  }
+
+  /** Returns whether a property at or below this prefix changes. */
+  boolean changesBelow(String prefix) {
+    ConfigurationPropertyName root = ConfigurationPropertyName.of(prefix);
+    return changed.stream().anyMatch(name -> root.equals(name) || root.isAncestorOf(name));
+  }
+
+  /**
+   * Creates a {@code @ConfigurationProperties} bean again. Spring Boot binds and validates it as it
+   * would at the next start.
+   *
+   * @throws BeansException if the values are invalid
+   */
+  Object create(String name, Class<?> type) {
+    GenericApplicationContext scratch = context.get();
+    RootBeanDefinition definition =
+        ((RootBeanDefinition) beans.getMergedBeanDefinition(name)).cloneBeanDefinition();
+    definition.setScope(BeanDefinition.SCOPE_PROTOTYPE);
+    if (definition.getAttribute(BindMethod.class.getName()) == BindMethod.VALUE_OBJECT) {
+      definition.setInstanceSupplier(
+          () -> ConstructorBound.from(scratch.getBeanFactory(), name, type));
+    }
+    scratch.registerBeanDefinition(name, definition);
+    return scratch.getBean(name);
+  }
+
+  /** It has no parent context, because its events must not reach the application. */
+  private GenericApplicationContext context() {
+    GenericApplicationContext scratch = new GenericApplicationContext();
+    scratch.setEnvironment(after);
+    scratch.setClassLoader(beans.getBeanClassLoader());
+    scratch.getBeanFactory().setParentBeanFactory(beans);
+    scratch.getBeanFactory().setConversionService(beans.getConversionService());
+    AnnotationConfigUtils.registerAnnotationConfigProcessors(scratch);
+    ConfigurationPropertiesBindingPostProcessor.register(scratch);
+    scratch.refresh();
+    return scratch;
+  }
+}

@@ -1,0 +1,54 @@
+package io.quorate.spring.discovery;
+
+import io.quorate.Quorate;
+import io.quorate.recipes.discovery.Strategy;
+import io.quorate.spring.QuorateAutoConfiguration;
+import io.quorate.spring.QuorateProperties;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.http.client.ClientHttpRequestInterceptor;
+import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
+
+/** Registers this instance, and creates the load balancers for Spring's HTTP clients. */
+@AutoConfiguration(after = QuorateAutoConfiguration.class)
+@ConditionalOnBean({Quorate.class, QuorateProperties.class})
+public class DiscoveryAutoConfiguration {
+  @Bean
+  @ConditionalOnBooleanProperty(name = "quorate.registration.enabled", matchIfMissing = true)
+  SelfRegistration quorateRegistration(
+      ApplicationContext application, Quorate quorate, QuorateProperties properties) {
+    return new SelfRegistration(application, quorate, properties.registration());
+  }
+
+  @Bean
+  Balancer quorateBalancer(
+      Quorate quorate, QuorateProperties properties, ObjectProvider<Strategy> own) {
+    String zone = properties.registration().zone();
+    Strategy strategy = own.getIfAvailable(Strategy::roundRobin);
+    return new Balancer(quorate, zone.isEmpty() ? strategy : strategy.preferZone(zone));
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(ClientHttpRequestInterceptor.class)
+  static class Blocking {
+    @Bean
+    LoadBalancingInterceptor quorateLoadBalancingInterceptor(Balancer balancer) {
+      return new LoadBalancingInterceptor(balancer);
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(ExchangeFilterFunction.class)
+  static class Reactive {
+    @Bean
+    LoadBalancingFilter quorateLoadBalancingFilter(Balancer balancer) {
+      return new LoadBalancingFilter(balancer);
+    }
+  }
+}

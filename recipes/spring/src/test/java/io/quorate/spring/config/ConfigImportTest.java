@@ -1,0 +1,412 @@
+package io.quorate.spring.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.Quorate;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.SessionLoss;
+import io.quorate.data.Acl;
+import io.quorate.data.Identity;
+import io.quorate.server.embedded.EmbeddedEnsemble;
+import io.quorate.server.embedded.QuorateEnsemble;
+import io.quorate.spring.Applications;
+import io.quorate.spring.ProblemSource;
+import jakarta.annotation.PostConstruct;
+import jakarta.validation.constraints.Min;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.util.Assert;
+import org.springframework.validation.annotation.Validated;
+
+/** Goal: an application always has complete and valid values. Method: a real server. */
+@QuorateEnsemble(servers = 1, scope = QuorateEnsemble.Scope.METHOD)
+class ConfigImportTest {
+  private static final String IMPORT = "spring.config.import=quorate:";
+  private static final String NAME = "spring.application.name=shop";
+
+  @RegisterExtension final Applications applications = new Applications();
+
+  private EmbeddedEnsemble ensemble;
+  private QuorateClient client;
+  private ConfigurableApplicationContext shop;
+
+  @BeforeEach
+  void connect(EmbeddedEnsemble servers, QuorateClient operator) {
+    ensemble = servers;
+    client = operator;
+  }
+
+  @Validated
+  @ConfigurationProperties("limits")
+  record Limits(
+      @DefaultValue("10") @Min(1) int max,
+      @DefaultValue("10") int min,
+      @DefaultValue List<String> hosts,
+      @DefaultValue Map<String, String> labels) {}
+
+  /** Has setters, and a rule of its own. */
+  @ConfigurationProperties("pool")
+  public static class Pool {
+    private int size = 3;
+
+    public int getSize() {
+      return size;
+    }
+
+    public void setSize(int size) {
+      this.size = size;
+    }
+
+    @PostConstruct
+    void check() {
+      Assert.isTrue(size < 100, "the pool is too large");
+    }
+  }
+
+  /** A class of a library. */
+  public static class Retry extends Pool {}
+
+  @Configuration(proxyBeanMethods = false)
+  @EnableConfigurationProperties({Limits.class, Pool.class})
+  static class Shop {
+    @Autowired Live<Limits> limits;
+
+    @Value("${greeting.count:1}")
+    int greetings;
+
+    @Bean
+    @ConfigurationProperties("retry")
+    Retry retry() {
+      Retry retry = new Retry();
+      retry.setSize(7);
+      return retry;
+    }
+  }
+
+  private void start(Object... more) {
+    Object[] parts = Stream.concat(Stream.of(Shop.class, NAME), Stream.of(more)).toArray();
+    shop = applications.start(ensemble, parts);
+  }
+
+  private Limits limits() {
+    return shop.getBean(Shop.class).limits.get();
+  }
+
+  private Pool pool() {
+    return shop.getBean("pool-" + Pool.class.getName(), Pool.class);
+  }
+
+  private <T> T next(Class<T> event) throws InterruptedException {
+    return shop.getBean(Applications.Events.class).next(event);
+  }
+
+  private List<String> problems() {
+    return ProblemSource.problems(shop.getBeanProvider(ProblemSource.class).stream().toList());
+  }
+
+  /** Stores keys such as {@code shop/limits.max} and their texts in one transaction. */
+  private void set(String... keysAndTexts) throws InterruptedException {
+    Map<String, String> values = new HashMap<>();
+    for (int i = 0; i < keysAndTexts.length; i += 2) {
+      values.put(keysAndTexts[i], keysAndTexts[i + 1]);
+    }
+    Quorate.on(client).configTree("/config").update(values);
+  }
+
+  /** Spring Cloud Consul #702, Spring Cloud Zookeeper #281. */
+  @Test
+  void levels_overrideEachOther_andTheLocalFiles(@TempDir Path directory) throws Exception {
+    Files.writeString(
+        directory.resolve("application.properties"), IMPORT + "\nquorate.connect=127.0.0.1:1");
+    Files.writeString(
+        directory.resolve("application-prod.properties"),
+        "a=file\nfile=file\nquorate.connect=" + ensemble.connectString());
+    List<String> levels = List.of("application", "application,prod", "shop", "shop,prod");
+    for (int level = 0; level < levels.size(); level++) {
+      for (String key : List.of("a", "b", "c", "d", "e").subList(level, 5)) {
+        set(levels.get(level) + "/" + key, levels.get(level));
+      }
+    }
+    set("shop,test/a", "other profile", "pay/a", "other application");
+
+    start(
+        "spring.config.additional-location=" + directory + "/",
+        "spring.profiles.active=prod",
+        "e=argument");
+
+    assertThat(Stream.of("a", "b", "c", "d", "e", "file").map(shop.getEnvironment()::getProperty))
+        .containsExactly(
+            "application", "application,prod", "shop", "shop,prod", "argument", "file");
+  }
+
+  /** Spring Cloud Consul #235. */
+  @Test
+  void documents_areRead_andKeysOverrideThem() throws Exception {
+    set(
+        "application/application.properties",
+        "limits.labels.city=Zürich 東京\nlimits.hosts[0]=a\nlimits.hosts[1]=b\nlimits.MIN=1",
+        "shop/application.yaml",
+        """
+        limits: {max: 20, min: 2, hosts: [c]}
+        ---
+        spring.config.activate.on-profile: prod
+        limits.min: 3
+        ---
+        spring.config.activate.on-profile: "!prod"
+        limits.min: 4
+        """,
+        "shop/limits/max",
+        "30");
+
+    start(IMPORT, "spring.profiles.active=prod");
+
+    assertThat(limits()).isEqualTo(new Limits(30, 3, List.of("c"), Map.of("city", "Zürich 東京")));
+  }
+
+  /** Spring Cloud Commons #1133, #1161 and #1372. */
+  @Test
+  void changesArrive_andDeletedKeysReturnToTheirDefaults() throws Exception {
+    start(IMPORT);
+    Pool injected = pool();
+    Retry retry = shop.getBean(Retry.class);
+
+    set(
+        "shop/a.yml",
+        "{limits: {max: 5, hosts: [a, b], labels.x: y}, pool.size: 4, retry.size: 8}");
+
+    assertThat(next(ConfigurationChanged.class).keys()).contains("limits.max", "pool.size");
+    assertThat(limits()).isEqualTo(new Limits(5, 10, List.of("a", "b"), Map.of("x", "y")));
+    assertThat(new ObjectMapper().writeValueAsString(List.of(injected, retry)))
+        .isEqualTo("[{\"size\":4},{\"size\":8}]");
+
+    set("shop/a.yml", "limits.hosts: [a]");
+
+    next(ConfigurationChanged.class);
+    assertThat(limits()).isEqualTo(new Limits(10, 10, List.of("a"), Map.of()));
+    assertThat(List.of(injected.getSize(), retry.getSize())).containsExactly(3, 7);
+  }
+
+  @Test
+  void placeholderInALocalValue_followsTheCentralOne() throws Exception {
+    start(IMPORT, "limits.max=${size:2}");
+
+    set("application/size", "9");
+
+    next(ConfigurationChanged.class);
+    assertThat(limits().max()).isEqualTo(9);
+  }
+
+  /** Spring Cloud Commons #1129. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          shop/limits.max         | -5             | limits.max must be greater than or equal to 1, found '-5'
+          shop/limits.max         | many           | limits.max
+          shop/pool.size          | 100            | the pool is too large
+          shop/retry.size         | x              | retry.size
+          shop/greeting.count     | x              | greeting.count
+          shop/logging.level.shop | LOUD           | logging.level.shop
+          shop/quorate.conect     | x              | quorate.conect
+          shop/application.yaml   | a: [           | application.yaml is invalid
+          shop/application.yaml   | limits.max=5   | application.yaml is invalid
+          shop/limits/min         | 1              | Two znodes
+          """)
+  void invalidChange_changesNothing_untilItIsCorrected(String key, String text, String reason)
+      throws Exception {
+    start(IMPORT, "logging.level.root=OFF");
+
+    set(key, text, "shop/limits.min", "2");
+
+    assertThat(next(ConfigurationRejected.class).reason()).contains(reason);
+    assertThat(problems()).singleElement().asString().contains(reason);
+    assertThat(limits()).isEqualTo(new Limits(10, 10, List.of(), Map.of()));
+    assertThat(shop.getEnvironment().getProperty("limits.min")).isNull();
+    assertThat(pool().getSize()).isEqualTo(3);
+
+    client.delete("/config/" + key);
+
+    next(ConfigurationChanged.class);
+    assertThat(limits().min()).isEqualTo(2);
+    assertThat(problems()).isEmpty();
+  }
+
+  /** Spring Cloud Commons #1727. */
+  @Test
+  void transactionOverTwoLevels_arrivesAsOne() throws Exception {
+    start(IMPORT);
+    AtomicBoolean writing = new AtomicBoolean(true);
+    Live<Limits> live = shop.getBean(Shop.class).limits;
+    CompletableFuture<Set<Limits>> seen =
+        CompletableFuture.supplyAsync(
+            () -> {
+              Set<Limits> all = new HashSet<>();
+              do {
+                all.add(live.get());
+                Thread.onSpinWait();
+              } while (writing.get());
+              return all;
+            });
+
+    for (int value = 11; value <= 200; value++) {
+      set("application/limits.min", "" + value, "shop/limits.max", "" + value);
+      if (value % 20 == 0) {
+        int last = value;
+        ensemble.await("the value " + last, () -> limits().max() == last);
+      }
+    }
+    writing.set(false);
+
+    assertThat(seen.join()).hasSizeGreaterThan(1).allMatch(each -> each.min() == each.max());
+  }
+
+  /** Spring Cloud Commons #260. */
+  @Test
+  void logLevel_isSetAtTheStart_andReset() throws Exception {
+    Logger logger = LoggerFactory.getLogger("shop.Billing");
+    set("shop/logging.level.shop.Billing", "debug");
+    start(IMPORT);
+    assertThat(logger.isDebugEnabled()).isTrue();
+
+    client.delete("/config/shop/logging.level.shop.Billing");
+
+    next(ConfigurationChanged.class);
+    assertThat(logger.isDebugEnabled()).isFalse();
+  }
+
+  record Holder(Limits limits) {}
+
+  @Test
+  void valueThatCannotChange_isNamedInTheLog() throws Exception {
+    start(IMPORT, Holder.class, "pool.size=5", "logging.level.io.quorate.spring=INFO");
+    ch.qos.logback.core.read.ListAppender<ch.qos.logback.classic.spi.ILoggingEvent> log =
+        new ch.qos.logback.core.read.ListAppender<>();
+    log.start();
+    ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger("io.quorate.spring")).addAppender(log);
+
+    set("shop/limits.max", "5", "shop/greeting.count", "2", "shop/pool.size", "6");
+
+    next(ConfigurationChanged.class);
+    log.stop();
+    assertThat(log.list.toString())
+        .contains("The configuration has changed: [greeting.count, limits.max, pool.size]")
+        .contains("inject Live<Limits>", "@Value(\"${greeting.count:1}\")")
+        .contains("pool.size has no effect, because commandLineArgs overrides it");
+  }
+
+  @Test
+  void localCopy_startsTheApplicationInAnOutage_withTheLastValidValues(@TempDir Path directory)
+      throws Exception {
+    Path file = directory.resolve("copies/shop");
+    String copy = "quorate.config.local-copy=" + file;
+    set("shop/limits.max", "5");
+    start(IMPORT, copy, "logging.level.root=OFF");
+    set("shop/limits.max", "6");
+    next(ConfigurationChanged.class);
+    set("shop/limits.max", "-1");
+    next(ConfigurationRejected.class);
+    shop.close();
+    set("shop/limits.max", "7");
+    ensemble.kill(1);
+
+    start(IMPORT, copy, "quorate.request-timeout=1s");
+
+    assertThat(limits().max()).isEqualTo(6);
+    assertThat(Files.getPosixFilePermissions(file)).hasSize(2);
+    assertThat(
+            applications.refusal(
+                ensemble,
+                IMPORT,
+                "spring.application.name=pay",
+                copy,
+                "quorate.request-timeout=200ms"))
+        .contains("does not fit");
+    ensemble.restart(1);
+    next(ConfigurationChanged.class);
+    assertThat(limits().max()).isEqualTo(7);
+  }
+
+  /** Spring Boot #35683. */
+  @Test
+  void withoutAServer_onlyAnOptionalImportStarts_andCatchesUp() throws Exception {
+    set("shop/limits.max", "5");
+    ensemble.kill(1);
+
+    assertThat(applications.refusal(ensemble, IMPORT, NAME, "quorate.request-timeout=200ms"))
+        .contains("no server answers", "optional:quorate:");
+    start("spring.config.import=optional:quorate:", "quorate.request-timeout=1s");
+
+    assertThat(limits().max()).isEqualTo(10);
+    ensemble.restart(1);
+    next(ConfigurationChanged.class);
+    assertThat(limits().max()).isEqualTo(5);
+  }
+
+  @Test
+  void changeAfterALostSession_arrives() throws Exception {
+    start(IMPORT);
+    QuorateClient own = shop.getBean(QuorateClient.class);
+    own.sync();
+
+    ensemble.expireSession(own);
+    next(SessionLoss.class);
+    set("shop/limits.max", "5");
+
+    ensemble.await("the new limit", () -> limits().max() == 5);
+  }
+
+  @Test
+  void importThatCannotWork_failsTheStart() throws Exception {
+    assertThat(applications.refusal(ensemble, Shop.class)).contains("would never change");
+    assertThat(applications.refusal(ensemble, IMPORT)).contains("spring.application.name");
+    assertThat(applications.refusal(ensemble, "spring.config.import=quorate:host:2181"))
+        .contains("quorate.connect");
+    assertThat(applications.refusal(ensemble, IMPORT + ",quorate:/more", NAME))
+        .contains("Expected one import");
+
+    set("shop/limits.max", "-5");
+    assertThat(applications.refusal(ensemble, Shop.class, IMPORT, NAME)).contains("Min.limits.max");
+
+    client.set("/config/shop", "limits.max: 5".getBytes(UTF_8));
+    assertThat(applications.refusal(ensemble, IMPORT, NAME))
+        .contains("/config/shop/application.yaml");
+
+    client.setAcl("/config/shop", List.of(new Acl(Acl.ALL, new Identity("ip", "10.9.9.9"))));
+    assertThat(applications.refusal(ensemble, "spring.config.import=optional:quorate:", NAME))
+        .contains("/config/shop");
+  }
+
+  @Test
+  void disabled_importsNothing() {
+    start(IMPORT, "quorate.enabled=false", "limits.max=2");
+
+    assertThat(limits().max()).isEqualTo(2);
+  }
+}

@@ -1,0 +1,201 @@
+package io.quorate.spring.discovery;
+
+import static io.quorate.spring.Applications.PATIENCE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import io.quorate.Quorate;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.SessionLoss;
+import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.discovery.NoInstanceException;
+import io.quorate.recipes.discovery.Registration;
+import io.quorate.server.embedded.EmbeddedEnsemble;
+import io.quorate.server.embedded.QuorateEnsemble;
+import io.quorate.spring.Applications;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.http.HttpMethod;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.client.RestTemplate;
+import org.springframework.web.reactive.function.client.WebClient;
+
+/** Each HTTP client of Spring against instances that answer, refuse connections, or break them. */
+@QuorateEnsemble(servers = 1, scope = QuorateEnsemble.Scope.METHOD)
+class LoadBalancingTest {
+  @RegisterExtension final Applications applications = new Applications();
+
+  private final List<HttpServer> servers = new ArrayList<>();
+  private final List<String> requests = new CopyOnWriteArrayList<>();
+  private EmbeddedEnsemble ensemble;
+  private Quorate instances;
+  private ConfigurableApplicationContext shop;
+
+  enum Client {
+    REST_CLIENT,
+    REST_TEMPLATE,
+    WEB_CLIENT
+  }
+
+  @BeforeEach
+  void start(EmbeddedEnsemble started, QuorateClient other) {
+    ensemble = started;
+    instances = Quorate.on(other);
+    shop = applications.start(ensemble);
+  }
+
+  @AfterEach
+  void stop() {
+    servers.forEach(server -> server.stop(0));
+  }
+
+  private String call(Client client, HttpMethod method, String url) {
+    LoadBalancingInterceptor interceptor = shop.getBean(LoadBalancingInterceptor.class);
+    URI uri = URI.create(url);
+    return switch (client) {
+      case REST_CLIENT ->
+          RestClient.builder()
+              .requestInterceptor(interceptor)
+              .build()
+              .method(method)
+              .uri(uri)
+              .retrieve()
+              .body(String.class);
+      case REST_TEMPLATE -> {
+        RestTemplate template = new RestTemplate();
+        template.setInterceptors(List.of(interceptor));
+        yield template.exchange(uri, method, null, String.class).getBody();
+      }
+      case WEB_CLIENT ->
+          WebClient.builder()
+              .filter(shop.getBean(LoadBalancingFilter.class))
+              .build()
+              .method(method)
+              .uri(uri)
+              .retrieve()
+              .bodyToMono(String.class)
+              .block(PATIENCE);
+    };
+  }
+
+  /** The balancer begins with the lowest id. The instance "breaks" closes each connection. */
+  private Registration answering(String id, String path) throws Exception {
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          requests.add(id + " " + exchange.getRequestURI());
+          if (!id.equals("breaks")) {
+            exchange.sendResponseHeaders(200, id.length());
+            exchange.getResponseBody().write(id.getBytes(UTF_8));
+          }
+          exchange.close();
+        });
+    server.start();
+    servers.add(server);
+    return register(Instance.at("127.0.0.1", server.getAddress().getPort()).id(id).path(path));
+  }
+
+  private Registration register(Instance instance) throws InterruptedException {
+    Registration registration = instances.register("pay", instance).start();
+    registration.await(PATIENCE);
+    return registration;
+  }
+
+  /** Spring Cloud Commons #834. */
+  @ParameterizedTest
+  @EnumSource
+  void callThatCannotConnect_goesToAnotherInstance(Client client) throws Exception {
+    register(Instance.at("127.0.0.1", 1).id("dead"));
+    answering("live", "/shop");
+
+    assertThat(call(client, HttpMethod.POST, "http://pay/a%20b?c=d%26e")).isEqualTo("live");
+    assertThat(requests).containsExactly("live /shop/a%20b?c=d%26e");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void brokenPost_isNotRepeated_andItsInstanceRests(Client client) throws Exception {
+    answering("breaks", "");
+    answering("live", "");
+
+    assertThatThrownBy(() -> call(client, HttpMethod.POST, "http://pay/first"))
+        .hasRootCauseInstanceOf(IOException.class);
+    for (int i = 0; i < 3; i++) {
+      assertThat(call(client, HttpMethod.POST, "http://pay/later")).isEqualTo("live");
+    }
+    assertThat(requests).doesNotContain("live /first", "breaks /later");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void brokenGet_goesToAnotherInstance(Client client) throws Exception {
+    answering("breaks", "");
+    answering("live", "");
+
+    assertThat(call(client, HttpMethod.GET, "http://pay/")).isEqualTo("live");
+    assertThat(requests).contains("breaks /");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void withoutAnInstanceThatAnswers_theCallFails(Client client) throws Exception {
+    register(Instance.at("127.0.0.1", 1));
+    register(Instance.at("127.0.0.1", 2));
+
+    assertThatThrownBy(() -> call(client, HttpMethod.GET, "http://pay/"))
+        .hasCauseInstanceOf(ConnectException.class);
+    assertThatThrownBy(() -> call(client, HttpMethod.GET, "http://no_body/"))
+        .isInstanceOf(NoInstanceException.class)
+        .hasMessageContaining("no_body");
+  }
+
+  @Test
+  void afterAnOutage_callsReachTheInstancesBeforeTheyRegisterAgain() throws Exception {
+    Registration only = answering("a", "");
+    Balancer balancer = shop.getBean(Balancer.class);
+    assertThat(call(Client.REST_CLIENT, HttpMethod.GET, "http://pay/")).isEqualTo("a");
+    ensemble.expireSession(shop.getBean(QuorateClient.class));
+    shop.getBean(Applications.Events.class).next(SessionLoss.class);
+
+    only.close();
+    ensemble.await("no instance", () -> balancer.available("pay").isEmpty());
+
+    assertThat(call(Client.REST_CLIENT, HttpMethod.GET, "http://pay/")).isEqualTo("a");
+  }
+
+  /** Spring Cloud Commons #1215 and #1254. */
+  @Test
+  void calls_alternate_avoidADrainingInstance_andNeedNoServer() throws Exception {
+    Registration first = answering("a", "");
+    answering("b", "");
+    Supplier<String> twoCalls =
+        () ->
+            call(Client.REST_CLIENT, HttpMethod.GET, "http://pay/")
+                + call(Client.WEB_CLIENT, HttpMethod.GET, "http://pay/");
+    assertThat(twoCalls.get()).isEqualTo("ab");
+
+    first.drain();
+    ensemble.await("only the other instance", () -> twoCalls.get().equals("bb"));
+    ensemble.kill(1);
+
+    assertThat(twoCalls.get()).isEqualTo("bb");
+  }
+}
