@@ -1,6 +1,8 @@
 package shop;
 
+import io.quorate.spring.Fenced;
 import io.quorate.spring.Locked;
+import io.quorate.spring.config.Live;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Service;
 
@@ -8,20 +10,21 @@ import org.springframework.stereotype.Service;
 @Service
 public class Billing {
   private final JdbcClient db;
-  private final Prices prices;
+  private final Live<Prices> prices;
 
-  Billing(JdbcClient db, Prices prices) {
+  Billing(JdbcClient db, Live<Prices> prices) {
     this.db = db;
     this.prices = prices;
   }
 
   /** Runs in a transaction, which fails if another instance has got the lock in the meantime. */
   @Locked("/locks/invoice-#{#order.customer()}")
+  @Fenced
   public void charge(Order order) {
     if (isCharged(order)) {
       return; // The queue can deliver an order twice.
     }
-    int price = prices.of(order);
+    int price = prices.get().of(order.price());
     int total = total(order.customer()) + price;
     db.sql("INSERT INTO charge (order_id, customer, price) VALUES (?, ?, ?)")
         .params(order.id(), order.customer(), price)

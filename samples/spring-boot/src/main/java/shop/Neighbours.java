@@ -3,37 +3,33 @@ package shop;
 import io.quorate.Quorate;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
+import io.quorate.spring.discovery.LoadBalancingInterceptor;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
-import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.context.event.ApplicationReadyEvent;
-import org.springframework.context.event.EventListener;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.stereotype.Component;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestClientException;
 
-/** Service discovery: the instances find each other, and ask each other for their state. */
+/** Service discovery: the starter registers each instance, and the instances call each other. */
 @Component
 class Neighbours {
-  private final Quorate quorate;
-  private final Instance self;
   private final Discovery shops;
   private final RestClient http;
+  private final RestClient anyShop;
 
-  Neighbours(Quorate quorate, @Value("${server.port}") int port) {
-    this.quorate = quorate;
-    self = Instance.at("127.0.0.1", port);
+  Neighbours(Quorate quorate, LoadBalancingInterceptor balancer) {
     shops = quorate.discover("shop").start();
     JdkClientHttpRequestFactory requests = new JdkClientHttpRequestFactory();
     requests.setReadTimeout(Duration.ofSeconds(1));
     http = RestClient.builder().requestFactory(requests).build();
+    anyShop = http.mutate().baseUrl("http://shop").requestInterceptor(balancer).build();
   }
 
-  @EventListener(ApplicationReadyEvent.class)
-  void register() {
-    quorate.register("shop", self).start();
+  /** Asks one instance after the other. */
+  String stateOfAny() {
+    return anyShop.get().uri("/state").retrieve().body(String.class);
   }
 
   /** Returns the answer of each instance by its address. */

@@ -1,12 +1,15 @@
 package shop;
 
+import io.quorate.Quorate;
 import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.spring.Leadership;
+import io.quorate.spring.config.Live;
 import java.util.List;
 import java.util.Map;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
@@ -24,26 +27,29 @@ class Web {
 
   private final JdbcClient db;
   private final WorkQueue<Order> orders;
-  private final Prices prices;
+  private final Live<Prices> prices;
+  private final Quorate quorate;
   private final Neighbours neighbours;
   private final Leadership leadership;
 
   Web(
       JdbcClient db,
       WorkQueue<Order> orders,
-      Prices prices,
+      Live<Prices> prices,
+      Quorate quorate,
       Neighbours neighbours,
       Leadership leadership) {
     this.db = db;
     this.orders = orders;
     this.prices = prices;
+    this.quorate = quorate;
     this.neighbours = neighbours;
     this.leadership = leadership;
   }
 
   record Overview(
       Map<String, Object> instances,
-      Prices.Settings prices,
+      Prices prices,
       List<Map<String, Object>> invoices,
       List<Map<String, Object>> reports) {}
 
@@ -51,7 +57,7 @@ class Web {
   Overview overview() {
     return new Overview(
         neighbours.states(),
-        prices.settings(),
+        prices.get(),
         db.sql(INVOICES).query().listOfRows(),
         db.sql(REPORTS).query().listOfRows());
   }
@@ -63,6 +69,16 @@ class Web {
     return new State(ProcessHandle.current().pid(), leadership.term().isPresent());
   }
 
+  @GetMapping("/any")
+  String stateOfAny() {
+    return neighbours.stateOfAny();
+  }
+
+  @PostMapping("/quotes/{listPrice}")
+  String quote(@PathVariable int listPrice) {
+    return "" + prices.get().of(listPrice);
+  }
+
   @PutMapping("/orders/{id}")
   void order(@PathVariable String id, @RequestParam String customer, @RequestParam int price)
       throws InterruptedException {
@@ -71,6 +87,6 @@ class Web {
 
   @PutMapping("/discount/{percent}")
   void discount(@PathVariable int percent) throws InterruptedException {
-    prices.change(new Prices.Settings(percent));
+    quorate.configTree("/config/shop").update(Map.of("prices.discount", "" + percent));
   }
 }

@@ -3,8 +3,6 @@ package shop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.time.Duration;
@@ -59,14 +57,7 @@ class FaultsTest {
 
   @BeforeEach
   void start() throws IOException {
-    List<ServerSocket> free = new ArrayList<>();
-    for (int i = 0; i < 3; i++) {
-      free.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-    }
-    for (ServerSocket each : free) {
-      ports.add(each.getLocalPort());
-      each.close();
-    }
+    ports.addAll(LocalShop.freePorts());
     shop = new LocalShop(ports);
     db = JdbcClient.create(shop.database);
   }
@@ -116,16 +107,22 @@ class FaultsTest {
     customers.get();
   }
 
+  /** Gives each transaction a row of its own, so that none of them meets another. */
   private void openFence() {
-    db.sql("CREATE VIEW quorate_fence AS SELECT '' AS path, 0::bigint AS token").update();
-    db.sql("CREATE FUNCTION pass() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END'")
+    shop.awaitInstances();
+    db.sql(
+            """
+            CREATE FUNCTION pass() RETURNS trigger LANGUAGE plpgsql
+            AS 'BEGIN NEW.path := gen_random_uuid(); RETURN NEW; END'
+            """)
         .update();
     db.sql(
             """
-            CREATE TRIGGER pass INSTEAD OF INSERT OR UPDATE ON quorate_fence
-            FOR EACH ROW EXECUTE FUNCTION pass()
+            CREATE TRIGGER pass BEFORE INSERT ON quorate_fence
+            FOR EACH ROW WHEN (NEW.path LIKE '/%') EXECUTE FUNCTION pass()
             """)
         .update();
+    db.sql("DELETE FROM quorate_fence").update();
   }
 
   /** Returns when all instances are busy. */

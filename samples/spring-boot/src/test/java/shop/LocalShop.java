@@ -3,13 +3,17 @@ package shop;
 import com.zaxxer.hikari.HikariDataSource;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import io.quorate.server.security.Users;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,17 +22,19 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestClientException;
 
 /**
- * The whole shop on this machine: three Quorate servers, PostgreSQL, and a process for each
- * instance. An instance that ends is started again.
+ * The whole shop on this machine: three Quorate servers that require TLS and a token, PostgreSQL,
+ * and a process for each instance. An instance that ends is started again.
  */
 final class LocalShop implements AutoCloseable {
   private static final Path LOGS = Path.of("target", "logs");
   private static final RestClient HTTP = client();
 
-  final EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(3);
+  final EmbeddedEnsemble ensemble;
   final HikariDataSource database = new HikariDataSource();
   private final EmbeddedPostgres postgres;
   private final List<Integer> ports;
+  private final Path token;
+  private final Path authority;
   private final Map<Integer, Process> instances = new ConcurrentHashMap<>();
   private final AtomicInteger turn = new AtomicInteger();
   private boolean closed;
@@ -55,11 +61,42 @@ final class LocalShop implements AutoCloseable {
   /** Starts everything, and does not wait for the instances. */
   LocalShop(List<Integer> ports) throws IOException {
     this.ports = ports;
+    Path secrets = Files.createTempDirectory(Path.of("target"), "secrets").toAbsolutePath();
+    String secret = UUID.randomUUID().toString();
+    token = Files.writeString(secrets.resolve("token"), secret);
+    Path users = Files.writeString(secrets.resolve("users"), Users.tokenLine("shop", secret));
+    ensemble =
+        EmbeddedEnsemble.builder()
+            .servers(3)
+            .tls(true)
+            .setting("auth.users.file", users.toString())
+            .setting("auth.required", "on")
+            .start();
+    // Without a certificate of its own, an instance depends on its token.
+    authority = ensemble.certificate("CN=unused").resolve("ca.crt");
     postgres = EmbeddedPostgres.start();
     database.setDataSource(postgres.getPostgresDatabase());
     Files.createDirectories(LOGS);
     ports.forEach(this::start);
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
+  }
+
+  /** Returns the arguments that connect an application to the servers. */
+  List<String> connection() {
+    return List.of(
+        "--quorate.connect=" + ensemble.connectString(),
+        "--quorate.tls=" + authority,
+        "--quorate.token-file=" + token);
+  }
+
+  /** Returns three ports that are free at the moment. */
+  static List<Integer> freePorts() throws IOException {
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    try (ServerSocket one = new ServerSocket(0, 1, loopback);
+        ServerSocket two = new ServerSocket(0, 1, loopback);
+        ServerSocket three = new ServerSocket(0, 1, loopback)) {
+      return List.of(one.getLocalPort(), two.getLocalPort(), three.getLocalPort());
+    }
   }
 
   private synchronized void start(int port) {
@@ -80,9 +117,10 @@ final class LocalShop implements AutoCloseable {
                 + postgres.getJdbcUrl("postgres", "postgres")
                 + "&ApplicationName="
                 + port,
-            "--quorate.connect=" + ensemble.connectString(),
+            "--server.address=127.0.0.1",
             "--quorate.session-timeout=3s",
             "--logging.level.root=INFO");
+    java.command().addAll(connection());
     java.redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(LOGS.resolve(port + ".log").toFile()));
     try {
@@ -99,7 +137,7 @@ final class LocalShop implements AutoCloseable {
       ensemble.await(
           "instance " + port + ", see " + LOGS.toAbsolutePath(),
           Duration.ofMinutes(3),
-          () -> isDone(HTTP.get().uri(uri(port) + "/state")));
+          () -> isDone(HTTP.get().uri(uri(port) + "/actuator/health/readiness")));
     }
   }
 
@@ -130,6 +168,14 @@ final class LocalShop implements AutoCloseable {
     } catch (RestClientException e) {
       return false;
     }
+  }
+
+  /** Shuts an instance down gracefully, and waits until its successor is ready. */
+  void restart(int port) {
+    Process old = instances.get(port);
+    old.destroy();
+    old.onExit().join();
+    awaitInstances();
   }
 
   /** Sends a signal: KILL, STOP or CONT. */

@@ -45,6 +45,9 @@ class StarterTest {
             .run(
                 "--server.port=0",
                 "--spring.sql.init.mode=never",
+                "--quorate.tls=",
+                "--quorate.token-file=",
+                "--quorate.registration.drain-time=0s",
                 "--management.endpoint.health.show-details=always",
                 "--quorate.connect=" + ensemble.connectString())) {
       ensemble.await("health UP", () -> health(application).contains("\"status\":\"UP\""));

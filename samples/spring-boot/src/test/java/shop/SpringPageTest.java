@@ -1,0 +1,72 @@
+package shop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
+
+import io.quorate.Quorate;
+import io.quorate.client.QuorateClient;
+import io.quorate.server.embedded.EmbeddedEnsemble;
+import io.quorate.server.embedded.QuorateEnsemble;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The application at the top of {@code docs/spring.md} compiles as it stands there, and works. */
+@QuorateEnsemble(servers = 1)
+class SpringPageTest {
+  @TempDir private Path directory;
+
+  private static String firstBlock(String language) throws Exception {
+    String page = Files.readString(Path.of("..", "..", "docs", "spring.md"));
+    int begin = page.indexOf("```" + language + "\n") + language.length() + 4;
+    return page.substring(begin, page.indexOf("```", begin));
+  }
+
+  @Test
+  void firstApplication_doesTheFourJobs(EmbeddedEnsemble ensemble, QuorateClient client)
+      throws Exception {
+    Path source = Files.writeString(directory.resolve("Shop.java"), firstBlock("java"));
+    Files.writeString(directory.resolve("application.properties"), firstBlock("properties"));
+    String libraries =
+        Stream.of(System.getProperty("surefire.test.class.path").split(File.pathSeparator))
+            .filter(entry -> entry.endsWith(".jar"))
+            .filter(entry -> !entry.matches(".*(jdbc|actuator|integration|test|reactor)[^/]*"))
+            .collect(Collectors.joining(File.pathSeparator));
+    String[] compile = {"-parameters", "-cp", libraries, "-d", "" + directory, "" + source};
+    assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, compile)).isZero();
+
+    File log = directory.resolve("log").toFile();
+    Process shop =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                directory + File.pathSeparator + libraries,
+                "shop.Shop",
+                "--server.port=0",
+                "--quorate.connect=" + ensemble.connectString())
+            .redirectErrorStream(true)
+            .redirectOutput(log)
+            .start();
+    try {
+      awaitLine(ensemble, shop, log, "charged 7, limit 100");
+      Quorate.on(client).configTree("/config/shop").update(Map.of("limits.max", "200"));
+      awaitLine(ensemble, shop, log, "charged 7, limit 200");
+    } finally {
+      shop.destroyForcibly().waitFor();
+    }
+  }
+
+  private static void awaitLine(EmbeddedEnsemble ensemble, Process shop, File log, String line) {
+    ensemble.await(
+        line, Duration.ofMinutes(2), () -> !shop.isAlive() || contentOf(log).contains(line));
+    assertThat(contentOf(log)).contains(line);
+  }
+}
