@@ -71,6 +71,7 @@ final class LocalShop implements AutoCloseable {
             .tls(true)
             .setting("auth.users.file", users.toString())
             .setting("auth.required", "on")
+            .setting("auth.open.root", "on")
             .start();
     // Without a certificate of its own, an instance depends on its token.
     authority = ensemble.certificate("CN=unused").resolve("ca.crt");

@@ -4,12 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
-import io.quorate.client.SessionLoss;
-import io.quorate.data.Zxid;
-import io.quorate.recipes.GrantLoss;
 import java.util.Objects;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -30,8 +25,6 @@ import org.springframework.core.env.Environment;
 @ConditionalOnBooleanProperty(name = "quorate.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(QuorateProperties.class)
 public class QuorateAutoConfiguration {
-  private static final Logger LOG = LoggerFactory.getLogger(QuorateAutoConfiguration.class);
-
   @Bean
   @ConditionalOnMissingBean
   QuorateClient quorateClient(
@@ -52,26 +45,10 @@ public class QuorateAutoConfiguration {
     return Quorate.on(client);
   }
 
-  /** Publishes each {@link SessionLoss} and {@link GrantLoss} as an event of the application. */
   @Bean
   @Lazy(false)
   QuorateEvents quorateEvents(Quorate quorate, ApplicationEventPublisher application) {
-    QuorateEvents events = new QuorateEvents(application);
-    quorate.onGrantLost(
-        loss -> {
-          var unused = events.publish(loss);
-        });
-    quorate
-        .client()
-        .onSessionLost(
-            loss -> {
-              LOG.warn(
-                  "The session {} is lost, together with its locks and its leadership: {}",
-                  Zxid.format(loss.sessionId()),
-                  loss.reason());
-              var unused = events.publish(loss);
-            });
-    return events;
+    return new QuorateEvents(quorate, application);
   }
 
   @Configuration(proxyBeanMethods = false)

@@ -1,5 +1,10 @@
 package io.quorate.spring;
 
+import io.quorate.Quorate;
+import io.quorate.client.SessionLoss;
+import io.quorate.client.Subscription;
+import io.quorate.data.Zxid;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,13 +29,28 @@ public final class QuorateEvents implements SmartLifecycle, AutoCloseable {
   private final ExecutorService thread;
   private final CompletableFuture<Boolean> started = new CompletableFuture<>();
   private final Set<CompletableFuture<Void>> pending = ConcurrentHashMap.newKeySet();
+  private final List<Subscription> losses;
   private volatile boolean running;
 
-  QuorateEvents(ApplicationEventPublisher application) {
+  QuorateEvents(Quorate quorate, ApplicationEventPublisher application) {
     this.application = application;
     CustomizableThreadFactory threads = new CustomizableThreadFactory("quorate-events-");
     threads.setDaemon(true);
     this.thread = Executors.newSingleThreadExecutor(threads);
+    this.losses =
+        List.of(quorate.onGrantLost(this::publishLoss), quorate.client().onSessionLost(this::lost));
+  }
+
+  private void lost(SessionLoss loss) {
+    LOG.warn(
+        "The session {} is lost, together with its locks and its leadership: {}",
+        Zxid.format(loss.sessionId()),
+        loss.reason());
+    publishLoss(loss);
+  }
+
+  private void publishLoss(Object loss) {
+    var unused = publish(loss);
   }
 
   /** Queues an event. The future completes after the listeners or the shutdown, and never fails. */
@@ -80,6 +100,8 @@ public final class QuorateEvents implements SmartLifecycle, AutoCloseable {
 
   @Override
   public void close() {
+    // Spring closes the client next, which is no loss to report.
+    losses.forEach(Subscription::close);
     started.complete(false);
     thread.shutdownNow();
     pending.forEach(heard -> heard.complete(null));

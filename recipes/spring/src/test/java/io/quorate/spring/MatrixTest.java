@@ -403,7 +403,7 @@ public class MatrixTest {
     context.getBeanFactory().registerSingleton("quorate", own);
     context.registerBean(Probe.class, () -> new Probe(context.getBean(CurrentGrant.class)));
     if (cell.guarded == Guarded.LEADER_ONLY) {
-      context.registerBean(QuorateEvents.class, () -> new QuorateEvents(context));
+      context.registerBean(QuorateEvents.class, () -> new QuorateEvents(own, context));
       context.registerBean(
           Leadership.class,
           () -> new Leadership(own, path, PATIENCE, context.getBean(QuorateEvents.class)));
