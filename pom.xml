@@ -659,6 +659,10 @@
                 <shadedPattern>io.quorate.shaded.io.netty</shadedPattern>
               </relocation>
               <relocation>
+                <pattern>org.bouncycastle</pattern>
+                <shadedPattern>io.quorate.shaded.org.bouncycastle</shadedPattern>
+              </relocation>
+              <relocation>
                 <pattern>com.google.protobuf</pattern>
                 <shadedPattern>io.quorate.shaded.com.google.protobuf</shadedPattern>
               </relocation>
@@ -680,6 +684,14 @@
                   <exclude>META-INF/services/reactor.blockhound.*</exclude>
                   <exclude>google/protobuf/**</exclude>
                   <exclude>quorate_native.proto</exclude>
+                </excludes>
+              </filter>
+              <filter>
+                <artifact>org.bouncycastle:*</artifact>
+                <excludes>
+                  <exclude>META-INF/BC*</exclude>
+                  <exclude>META-INF/services/**</exclude>
+                  <exclude>META-INF/versions/**</exclude>
                 </excludes>
               </filter>
             </filters>

@@ -115,6 +115,8 @@
               <include>io.quorate:quorate-embedded</include>
               <include>io.netty:netty-codec-http</include>
               <include>io.netty:netty-codec-compression</include>
+              <!-- Spring Cloud brings another version of one of its three jars. -->
+              <include>org.bouncycastle:*</include>
             </includes>
           </artifactSet>
         </configuration>

@@ -457,6 +457,11 @@ final class DefaultQuorateClient extends QuorateClient {
   }
 
   @Override
+  public String namespace() {
+    return core.paths.root();
+  }
+
+  @Override
   public String clientName() {
     return core.clientName;
   }

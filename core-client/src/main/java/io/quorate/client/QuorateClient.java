@@ -542,6 +542,9 @@ public abstract class QuorateClient implements AutoCloseable {
   /** Returns the name of this client. */
   public abstract String clientName();
 
+  /** Returns the path that contains all znodes of this client; {@code /} if it has no namespace. */
+  public abstract String namespace();
+
   /** Returns the session timeout that the server granted, or the requested one before that. */
   public abstract Duration sessionTimeout();
 

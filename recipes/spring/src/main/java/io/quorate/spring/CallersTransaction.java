@@ -44,6 +44,12 @@ final class CallersTransaction implements TransactionSynchronization {
         && TransactionSynchronizationManager.isActualTransactionActive();
   }
 
+  /** Releases before the listeners of the commit, which may need the same lock. */
+  @Override
+  public int getOrder() {
+    return HIGHEST_PRECEDENCE;
+  }
+
   @Override
   public void beforeCommit(boolean readOnly) {
     hold.requireHeld();

@@ -27,5 +27,12 @@ import java.lang.annotation.Target;
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
-@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
-public @interface Fenced {}
+@Target(ElementType.METHOD)
+public @interface Fenced {
+  /**
+   * Returns how long the transaction may be idle between two statements, for example {@code 5m}.
+   * PostgreSQL then rolls it back, so that a paused process cannot block the next lock holder.
+   * Other databases ignore this attribute.
+   */
+  String idleTimeout() default "30s";
+}

@@ -6,6 +6,7 @@ import io.quorate.recipes.jdbc.FencedTransactions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -17,19 +18,21 @@ import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
+import org.springframework.core.env.Environment;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
+import org.springframework.transaction.annotation.TransactionManagementConfigurer;
 import org.springframework.transaction.interceptor.RollbackRuleAttribute;
 import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
-import org.springframework.util.StringUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Runs a {@link Fenced} method in a transaction that begins with the fence. Needs JDBC. */
@@ -37,7 +40,12 @@ final class FencedCall implements MethodInterceptor {
   /** Transactions can conflict at the fence, for example if both insert its row. */
   private static final int ATTEMPTS = 3;
 
+  /** The bean that keeps JPA's entities for a whole web request. */
+  static final String OPEN_IN_VIEW = "openEntityManagerInViewInterceptor";
+
   private final BeanFactory beans;
+  private final Class<?> beanType;
+  private final Duration idleTimeout;
   private final CurrentGrant current;
   private final TransactionAttribute attribute;
   private final Supplier<Database> database = SingletonSupplier.of(this::database);
@@ -48,8 +56,13 @@ final class FencedCall implements MethodInterceptor {
   /**
    * @throws IllegalArgumentException if the work of the method could escape the transaction
    */
-  FencedCall(GuardedMethod guarded, BeanFactory beans, CurrentGrant current) {
+  FencedCall(
+      GuardedMethod guarded, BeanFactory beans, Environment environment, CurrentGrant current) {
     this.beans = beans;
+    this.beanType = guarded.beanType();
+    String idle = guarded.annotation(Fenced.class).synthesize().idleTimeout();
+    this.idleTimeout =
+        LockGuard.duration("idleTimeout", environment.resolveRequiredPlaceholders(idle));
     this.current = current;
     if (ResultShape.of(guarded) != ResultShape.VALUE) {
       throw new IllegalArgumentException(
@@ -75,29 +88,58 @@ final class FencedCall implements MethodInterceptor {
   }
 
   private Database database() {
-    String qualifier = attribute.getQualifier();
-    PlatformTransactionManager manager;
+
+    TransactionManager manager;
     try {
-      manager =
-          StringUtils.hasText(qualifier)
-              ? BeanFactoryAnnotationUtils.qualifiedBeanOfType(
-                  beans, PlatformTransactionManager.class, qualifier)
-              : beans.getBean(PlatformTransactionManager.class);
+      manager = manager();
     } catch (NoSuchBeanDefinitionException e) {
       throw new IllegalArgumentException(
           "It needs one transaction manager. Configure a DataSource, or choose one of several"
               + " managers with @Transactional(\"name\").",
           e);
     }
+    if (beans.containsBean(OPEN_IN_VIEW) && manager.getClass().getSimpleName().contains("Jpa")) {
+      throw new IllegalArgumentException(
+          "It could overwrite rows with entities that its web request has loaded before it got the"
+              + " lock. Set spring.jpa.open-in-view=false.");
+    }
     // The managers for JDBC and JPA have this property, but no common interface for it.
     BeanWrapper properties = PropertyAccessorFactory.forBeanPropertyAccess(manager);
-    if (properties.isReadableProperty("dataSource")
+    if (manager instanceof PlatformTransactionManager blocking
+        && properties.isReadableProperty("dataSource")
         && properties.getPropertyValue("dataSource") instanceof DataSource source) {
-      return new Database(manager, source, FencedTransactions.on(source));
+      return new Database(blocking, source, FencedTransactions.on(source).idleTimeout(idleTimeout));
     }
     throw new IllegalArgumentException(
         "Expected a transaction manager for JDBC or JPA, found %s."
             .formatted(manager.getClass().getName()));
+  }
+
+  /** Chooses in the same order as Spring, so that the method joins the fenced transaction. */
+  private TransactionManager manager() {
+    String ofMethod = attribute.getQualifier();
+    if (ofMethod != null && !ofMethod.isEmpty()) {
+      return qualified(ofMethod);
+    }
+    String ofClass = BeanFactoryAnnotationUtils.getQualifierValue(beanType);
+    try {
+      return ofClass == null || ofClass.isEmpty() ? defaultManager() : qualified(ofClass);
+    } catch (NoSuchBeanDefinitionException e) {
+      return defaultManager(); // The qualifier of the class has another purpose.
+    }
+  }
+
+  private TransactionManager qualified(String qualifier) {
+    return BeanFactoryAnnotationUtils.qualifiedBeanOfType(
+        beans, TransactionManager.class, qualifier);
+  }
+
+  private TransactionManager defaultManager() {
+    TransactionManagementConfigurer own =
+        beans.getBeanProvider(TransactionManagementConfigurer.class).getIfAvailable();
+    return own == null
+        ? beans.getBean(TransactionManager.class)
+        : own.annotationDrivenTransactionManager();
   }
 
   /** Finds the database, and creates the table of the fence if it is missing. */
@@ -119,7 +161,7 @@ final class FencedCall implements MethodInterceptor {
     try {
       result = call.proceed();
     } catch (Throwable e) { // thread top: the application's method
-      if (attribute.rollbackOn(e) || !hold.grant().isHeld()) {
+      if (attribute.rollbackOn(e) || transaction.isRollbackOnly() || !hold.grant().isHeld()) {
         rollBack(manager, transaction, e);
       } else {
         manager.commit(transaction);

@@ -10,8 +10,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.Pointcut;
+import org.springframework.aop.PointcutAdvisor;
+import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
@@ -26,6 +30,8 @@ import org.springframework.util.function.SingletonSupplier;
 
 /** Creates the advisors of guarded methods, and refuses each method that they cannot protect. */
 final class GuardAdvisors {
+  private static final Logger LOG = LoggerFactory.getLogger(GuardAdvisors.class);
+
   private final ConfigurableListableBeanFactory beans;
   private final Environment environment;
   private final CurrentGrant current;
@@ -74,7 +80,11 @@ final class GuardAdvisors {
       if (!ClassUtils.isPresent(jdbc, beans.getBeanClassLoader())) {
         throw new IllegalArgumentException("It needs spring-jdbc on the class path.");
       }
-      chain.add(new FencedCall(method, beans, current));
+      chain.add(new FencedCall(method, beans, environment, current));
+    }
+    if (ResultShape.of(method) == ResultShape.REACTIVE) {
+      // Aspects inside the lock look for the call on their thread, which is now another one.
+      chain.add(ExposeInvocationInterceptor.INSTANCE);
     }
     Pointcut pointcut = new Only(method);
     return chain.stream().<Advisor>map(each -> new DefaultPointcutAdvisor(pointcut, each)).toList();
@@ -123,12 +133,22 @@ final class GuardAdvisors {
     };
   }
 
+  static boolean isGuard(Advisor advisor) {
+    return advisor instanceof PointcutAdvisor found && found.getPointcut() instanceof Only;
+  }
+
   private boolean exists(Class<?> type) {
     return BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, type, true, false).length > 0;
   }
 
   /** Creates the beans that the calls need, so that a fault shows at the start. */
   void prepare() {
+    if (beans.containsBean(FencedCall.OPEN_IN_VIEW)
+        && advisors.keySet().stream().anyMatch(method -> method.has(Locked.class))) {
+      LOG.warn(
+          "A @Locked method can see entities that its web request has loaded before it got the"
+              + " lock. Set spring.jpa.open-in-view=false.");
+    }
     advisors.forEach(
         (method, chain) -> {
           if (method.has(Fenced.class)) {

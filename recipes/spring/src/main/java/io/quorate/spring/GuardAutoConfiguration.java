@@ -3,6 +3,7 @@ package io.quorate.spring;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
@@ -16,6 +17,7 @@ public class GuardAutoConfiguration {
   // The methods are static, because Spring creates a post-processor before all other beans.
 
   @Bean
+  @ConditionalOnMissingBean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
   static CurrentGrant quorateCurrentGrant() {
     return new CurrentGrant();

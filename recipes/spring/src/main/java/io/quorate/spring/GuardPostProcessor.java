@@ -1,5 +1,8 @@
 package io.quorate.spring;
 
+import io.quorate.Quorate;
+import io.quorate.client.QuorateClient;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -8,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
@@ -22,6 +26,10 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
@@ -31,7 +39,10 @@ import org.springframework.util.ClassUtils;
  * start if such a method could run unprotected.
  */
 final class GuardPostProcessor
-    implements SmartInstantiationAwareBeanPostProcessor, SmartInitializingSingleton, Ordered {
+    implements SmartInstantiationAwareBeanPostProcessor,
+        SmartInitializingSingleton,
+        ApplicationListener<ContextRefreshedEvent>,
+        Ordered {
 
   /** These must run inside the lock. They are names, because transactions are optional. */
   private static final Set<String> INNER_ADVICE =
@@ -42,7 +53,7 @@ final class GuardPostProcessor
   private final ConfigurableListableBeanFactory beans;
   private final GuardAdvisors advisors;
   private final Map<Class<?>, List<GuardedMethod>> methods = new ConcurrentHashMap<>();
-  private final Set<String> exposedEarly = ConcurrentHashMap.newKeySet();
+
   private final Set<Class<?>> scanned = ConcurrentHashMap.newKeySet();
 
   GuardPostProcessor(
@@ -64,22 +75,25 @@ final class GuardPostProcessor
     return true;
   }
 
+  /** In a cycle, Spring would give the bean without its proxy to the scheduler and to listeners. */
   @Override
   public Object getEarlyBeanReference(Object bean, String name) {
-    exposedEarly.add(name);
-    return protect(bean, name);
+    List<GuardedMethod> guarded = guardedMethods(bean);
+    if (!guarded.isEmpty()) {
+      throw guarded
+          .get(0)
+          .refusal("The bean is part of a circular reference. Inject it with @Lazy.", null);
+    }
+    return bean;
   }
 
   @Override
   public Object postProcessAfterInitialization(Object bean, String name) {
-    return exposedEarly.remove(name) ? bean : protect(bean, name);
-  }
-
-  private Object protect(Object bean, String name) {
     List<GuardedMethod> guarded = guardedMethods(bean);
-    if (guarded.isEmpty() || isProtected(bean, guarded)) {
+    if (guarded.isEmpty() || isProtected(bean)) {
       return bean;
     }
+    closeClientAfter(name);
     List<Advisor> added = check(guarded, name);
     GuardedMethod first = guarded.get(0);
     if (bean instanceof Advised proxy) {
@@ -123,10 +137,19 @@ final class GuardPostProcessor
     return methods.computeIfAbsent(ClassUtils.getUserClass(type), GuardedMethod::of);
   }
 
-  private boolean isProtected(@Nullable Object bean, List<GuardedMethod> guarded) {
+  private static boolean isProtected(@Nullable Object bean) {
     return bean instanceof Advised proxy
-        && (proxy.indexOf(advisors.of(guarded.get(0)).get(0)) >= 0
-            || isProtected(AopProxyUtils.getSingletonTarget(bean), guarded));
+        && (Stream.of(proxy.getAdvisors()).anyMatch(GuardAdvisors::isGuard)
+            || isProtected(AopProxyUtils.getSingletonTarget(bean)));
+  }
+
+  /** Lets a bean finish its calls at shutdown before their grants end. */
+  private void closeClientAfter(String name) {
+    for (Class<?> type : List.of(QuorateClient.class, Quorate.class, Leadership.class)) {
+      for (String needed : beans.getBeanNamesForType(type, false, false)) {
+        beans.registerDependentBean(needed, name);
+      }
+    }
   }
 
   /** Returns the advisors for the methods of one class. */
@@ -215,20 +238,55 @@ final class GuardPostProcessor
         }
       }
     }
-    for (String name : beans.getSingletonNames()) {
-      Object bean = beans.getSingleton(name);
-      List<GuardedMethod> guarded = bean == null ? List.of() : guardedMethods(bean);
-      if (!guarded.isEmpty() && !isProtected(bean, guarded)) {
-        throw guarded
-            .get(0)
-            .refusal(
-                ("The bean '%s' has no proxy. It was registered as a finished object, or a"
-                        + " BeanPostProcessor depends on it. Let Spring create it, and inject it"
-                        + " there with @Lazy.")
-                    .formatted(name),
-                null);
+    requireProxies(beans);
+    advisors.prepare();
+    if (!scanned.isEmpty()) {
+      // An executor can wait for its tasks while Spring destroys it.
+      Stream.of(beans.getBeanNamesForType(Executor.class, false, false))
+          .forEach(this::closeClientAfter);
+    }
+  }
+
+  /** Checks the parents and children of our context, whose beans this processor never sees. */
+  @Override
+  public void onApplicationEvent(ContextRefreshedEvent event) {
+    for (ApplicationContext context = event.getApplicationContext();
+        context != null;
+        context = context.getParent()) {
+      if (context instanceof ConfigurableApplicationContext other
+          && other.getBeanFactory() != beans) {
+        requireProxies(other.getBeanFactory());
       }
     }
-    advisors.prepare();
+  }
+
+  private void requireProxies(ConfigurableListableBeanFactory factory) {
+    for (String name : factory.getSingletonNames()) {
+      Object bean = factory.getSingleton(name);
+      List<GuardedMethod> guarded = bean == null ? List.of() : guardedMethods(bean);
+      if (bean != null && !guarded.isEmpty() && !isProtected(bean) && !isMock(bean)) {
+        String reason =
+            factory == beans
+                ? "It was registered as a finished object, or a BeanPostProcessor depends on it."
+                    + " Let Spring create it, and inject it there with @Lazy."
+                : "Its application context does not load the starter. Enable auto-configuration"
+                    + " there.";
+        throw guarded
+            .get(0)
+            .refusal("The bean '%s' has no proxy. %s".formatted(name, reason), null);
+      }
+    }
+  }
+
+  /** A {@code @MockitoBean} has no proxy, but it does not run the real method either. */
+  private boolean isMock(Object bean) {
+    try {
+      Class<?> mockito = ClassUtils.forName("org.mockito.Mockito", beans.getBeanClassLoader());
+      Method details = mockito.getMethod("mockingDetails", Object.class);
+      return (boolean)
+          details.getReturnType().getMethod("isMock").invoke(details.invoke(null, bean));
+    } catch (ReflectiveOperationException e) {
+      return false;
+    }
   }
 }

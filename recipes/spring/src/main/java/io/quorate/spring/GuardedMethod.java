@@ -13,6 +13,7 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.context.annotation.Bean;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
@@ -110,6 +111,10 @@ record GuardedMethod(Class<?> beanType, Method method) {
         && !method.getDeclaringClass().getPackageName().equals(beanType.getPackageName())) {
       throw new IllegalArgumentException(
           "Spring cannot intercept a package-private method of another package. Make it public.");
+    }
+    if (has(Bean.class)) {
+      throw new IllegalArgumentException(
+          "It would cover only the creation of the bean. Annotate a method of the bean's class.");
     }
     boolean callback =
         CALLBACK_ANNOTATIONS.stream().anyMatch(annotations(method)::isPresent)

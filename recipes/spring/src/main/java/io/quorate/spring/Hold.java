@@ -21,6 +21,7 @@ final class Hold {
 
   // Guarded by this.
   private int calls = 1;
+  private boolean stopping;
   private final List<Thread> running = new ArrayList<>();
   private final Set<Thread> interrupted = new HashSet<>();
   private Duration minimum = Duration.ZERO;
@@ -79,6 +80,7 @@ final class Hold {
   /** Asks all calls to stop. */
   void revoke() {
     synchronized (this) {
+      stopping = true;
       running.forEach(Thread::interrupt);
       interrupted.addAll(running);
     }
@@ -94,6 +96,10 @@ final class Hold {
   synchronized Subscription interruptible() {
     Thread thread = Thread.currentThread();
     running.add(thread);
+    if (stopping) {
+      thread.interrupt();
+      interrupted.add(thread);
+    }
     return () -> {
       synchronized (this) {
         running.remove(thread);

@@ -38,11 +38,11 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
   private final String path;
   private final Duration handOver;
   private final QuorateEvents events;
-  private final CompletableFuture<Boolean> decided = new CompletableFuture<>();
 
   // Guarded by this.
   private @Nullable LeaderLatch latch;
   private boolean stopped;
+  private CompletableFuture<Boolean> decided = new CompletableFuture<>();
   private @Nullable Term present;
   private final Set<Hold> holds = new HashSet<>();
 
@@ -75,12 +75,15 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
               .onElected(this::elected)
               .onDeposed(this::deposed)
               .start();
-      client.scheduler().schedule(FIRST_RESULT, () -> decided.complete(true));
-      lookForAnotherLeader(latch, client);
+      CompletableFuture<Boolean> first = new CompletableFuture<>();
+      decided = first;
+      client.scheduler().schedule(FIRST_RESULT, () -> first.complete(true));
+      lookForAnotherLeader(latch, client, first);
     }
   }
 
-  private void lookForAnotherLeader(LeaderLatch election, QuorateClient client) {
+  private static void lookForAnotherLeader(
+      LeaderLatch election, QuorateClient client, CompletableFuture<Boolean> decided) {
     var unused =
         election
             .leaderAsync()
@@ -92,16 +95,19 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
                   } else if (!decided.isDone()) {
                     client
                         .scheduler()
-                        .schedule(LOOK_AGAIN, () -> lookForAnotherLeader(election, client));
+                        .schedule(
+                            LOOK_AGAIN, () -> lookForAnotherLeader(election, client, decided));
                   }
                 });
   }
 
   private void elected(Term term) {
+    CompletableFuture<Boolean> first;
     synchronized (this) {
       present = term;
+      first = decided;
     }
-    decided.complete(true);
+    first.complete(true);
     LOG.info(
         "This process was elected leader of {}, with the fencing token {}.",
         path,
@@ -143,13 +149,15 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
     if (shared != null) {
       return CompletableFuture.completedFuture(shared);
     }
+    CompletableFuture<Boolean> first;
     synchronized (this) {
       if (stopped) {
         return CompletableFuture.completedFuture(null);
       }
       start();
+      first = decided;
     }
-    return Guard.then(decided.copy(), done -> CompletableFuture.completedFuture(admit()));
+    return Guard.then(first.copy(), done -> CompletableFuture.completedFuture(admit()));
   }
 
   private synchronized @Nullable Hold admit() {
@@ -163,32 +171,41 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
   private synchronized void ended(Hold hold) {
     holds.remove(hold);
     notifyAll();
+    if (stopped && holds.isEmpty() && latch != null) {
+      var unused = latch.closeAsync();
+      latch = null;
+    }
+  }
+
+  /** Admits no more calls, and leaves the election when the running ones have ended. */
+  @Override
+  public void stop() {
+    synchronized (this) {
+      stopped = true;
+      if (!holds.isEmpty()) {
+        return;
+      }
+    }
+    close();
   }
 
   /** Leaves the election. Running methods are interrupted first. Never throws. */
   @Override
-  public void stop() {
+  public void close() {
     LeaderLatch leaving;
     synchronized (this) {
       leaving = latch;
       latch = null;
       stopped = true;
     }
-    decided.complete(true);
     if (leaving != null) {
       leaving.close();
     }
   }
 
-  /** Leaves the election also if the start of the application has failed. */
-  @Override
-  public void close() {
-    stop();
-  }
-
   @Override
   public synchronized boolean isRunning() {
-    return latch != null;
+    return latch != null && !stopped;
   }
 
   /** Returns a phase before that of Spring's schedulers, so the term outlasts their tasks. */

@@ -46,9 +46,10 @@ final class LockGuard implements Guard {
         duration("holdAtLeast", environment.resolveRequiredPlaceholders(locked.holdAtLeast()));
   }
 
-  private static Duration duration(String attribute, String text) {
+  /** Parses an attribute of an annotation. */
+  static Duration duration(String attribute, String text) {
     String expected =
-        "Expected a %s with a unit, such as 500ms or 1m, found '%s'.".formatted(attribute, text);
+        "Expected %s with a unit, such as 500ms or 1m, found '%s'.".formatted(attribute, text);
     // Spring reads a bare number as milliseconds, which is rarely the intention here.
     if (text.matches("\\+?0*[1-9]\\d*")) {
       throw new IllegalArgumentException(expected);
@@ -61,7 +62,7 @@ final class LockGuard implements Guard {
     }
     if (duration.isNegative() || duration.toDays() > 365) {
       throw new IllegalArgumentException(
-          "Expected a %s from zero to 365 days, found '%s'.".formatted(attribute, text));
+          "Expected %s from zero to 365 days, found '%s'.".formatted(attribute, text));
     }
     return duration;
   }

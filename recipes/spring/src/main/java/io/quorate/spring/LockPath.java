@@ -1,26 +1,35 @@
 package io.quorate.spring;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorate.data.ZnodePath;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.net.URLEncoder;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.expression.BeanResolver;
+import org.springframework.expression.EvaluationContext;
 import org.springframework.expression.Expression;
 import org.springframework.expression.ExpressionException;
 import org.springframework.expression.common.CompositeStringExpression;
 import org.springframework.expression.common.TemplateParserContext;
+import org.springframework.expression.spel.ExpressionState;
 import org.springframework.expression.spel.SpelNode;
 import org.springframework.expression.spel.ast.BeanReference;
 import org.springframework.expression.spel.ast.CompoundExpression;
+import org.springframework.expression.spel.ast.Literal;
 import org.springframework.expression.spel.ast.MethodReference;
+import org.springframework.expression.spel.ast.OpPlus;
 import org.springframework.expression.spel.ast.PropertyOrFieldReference;
 import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.expression.spel.standard.SpelExpression;
@@ -36,6 +45,9 @@ import org.springframework.util.StringUtils;
  * This class checks the names at the start, and the values at each call.
  */
 final class LockPath {
+  /** The default text of an object, for example inside the text of a list. */
+  private static final Pattern IDENTITY = Pattern.compile("[A-Z]\\w*;?@\\p{XDigit}{5,8}(?![\\w.])");
+
   private final String template;
   private final List<Expression> parts;
   private final Map<String, Integer> parameters = new LinkedHashMap<>();
@@ -128,7 +140,8 @@ final class LockPath {
             ? parameters.get(first.toStringAST().substring(1))
             : null;
     if (index == null) {
-      checkMember(beanType, first);
+      boolean root = node instanceof CompoundExpression && first.toStringAST().equals("#root");
+      checkMember(beanType, root ? node.getChild(1) : first);
       return;
     }
     Class<?> type = method.getParameterTypes()[index];
@@ -191,20 +204,43 @@ final class LockPath {
     context.setBeanResolver(resolver);
     parameters.forEach((name, index) -> context.setVariable(name, call.getArguments()[index]));
     StringBuilder path = new StringBuilder();
+    StringBuilder encoded = new StringBuilder();
     for (Expression part : parts) {
-      Object value = part.getValue(context);
-      if (value == null || value.toString().isEmpty()) {
-        throw new IllegalArgumentException(
-            "Expected a value for %s in the lock path '%s' of %s, found %s."
-                .formatted(
-                    part.getExpressionString(),
-                    template,
-                    method.getName(),
-                    value == null ? "null" : "an empty text"));
+
+      boolean isValue = false;
+      if (part instanceof SpelExpression expression) {
+        checkOperands(expression.getAST(), context);
+        isValue = !path.isEmpty();
       }
-      requireText(value.getClass());
-      path.append(value);
+      String text = text(part.getValue(context), part.getExpressionString());
+      path.append(text);
+      encoded.append(isValue ? URLEncoder.encode(text, UTF_8).replace(".", "%2E") : text);
     }
-    return path.toString();
+    // A valid path stays as it is, so that it names the same lock as in Quorate.lock.
+    return (ZnodePath.isValid(path.toString()) ? path : encoded).toString();
+  }
+
+  /** A concatenation would hide a null, or an object without a text. */
+  private void checkOperands(SpelNode node, EvaluationContext context) {
+    for (int i = 0; node instanceof OpPlus && i < node.getChildCount(); i++) {
+      SpelNode operand = node.getChild(i);
+      if (!(operand instanceof Literal)) {
+        text(operand.getValue(new ExpressionState(context)), operand.toStringAST());
+        checkOperands(operand, context);
+      }
+    }
+  }
+
+  private String text(@Nullable Object value, String expression) {
+    String text = value == null ? "" : value.toString();
+    if (value == null
+        || text.isEmpty()
+        || (!(value instanceof CharSequence) && IDENTITY.matcher(text).find())) {
+      throw new IllegalArgumentException(
+          "Expected an id for %s in the lock path '%s' of %s, found '%s'."
+              .formatted(expression, template, method.getName(), value));
+    }
+    requireText(value.getClass());
+    return text;
   }
 }

@@ -55,6 +55,7 @@ public class QuorateAutoConfiguration {
   @ConditionalOnProperty("quorate.leader.path")
   static class Election {
     @Bean
+    @ConditionalOnMissingBean
     Leadership quorateLeadership(
         Quorate quorate, QuorateProperties properties, QuorateEvents events) {
       String path = Objects.requireNonNull(properties.leader().path());

@@ -67,7 +67,8 @@ public final class QuorateEvents implements SmartLifecycle, AutoCloseable {
 
   private void deliver(Object event, CompletableFuture<Void> heard) {
     try {
-      if (started.join()) {
+      // After the stop, Spring may have destroyed the listeners.
+      if (started.join() && running) {
         application.publishEvent(event);
       }
     } catch (RuntimeException e) {

@@ -29,17 +29,22 @@ enum ResultShape {
       Pattern.compile(
           String.join(
               "|",
-              "java\\.lang\\.(Runnable|Thread)",
-              "java\\.util\\.(Iterator|Spliterator|function\\.\\w+|stream\\.BaseStream)",
-              "java\\.util\\.concurrent\\.(Callable|Future|CompletionStage|Flow\\$Publisher)",
+              "java\\.lang\\.Thread",
+              "java\\.util\\.(Iterator|Spliterator|stream\\.BaseStream)",
+              "java\\.util\\.concurrent\\.(Future|CompletionStage|Flow\\$Publisher)",
               "org\\.reactivestreams\\.Publisher",
               "reactor\\.core\\.Disposable",
               "io\\.reactivex\\..*Source",
               "io\\.smallrye\\.mutiny\\.Uni",
-              "kotlin\\.(Function|sequences\\.Sequence)",
+              "kotlin\\.sequences\\.Sequence",
               "kotlinx\\.coroutines\\.(Job|flow\\.Flow)",
               "org\\.springframework\\.web\\..*\\.(DeferredResult|WebAsyncTask"
                   + "|ResponseBodyEmitter|StreamingResponseBody)"));
+
+  /** The same, but without subtypes. A page of Spring Data, for example, is a {@code Supplier}. */
+  private static final Pattern FUNCTIONS =
+      Pattern.compile(
+          "java\\.(lang\\.Runnable|util\\.function\\.\\w+|util\\.concurrent\\.Callable)|kotlin\\.jvm\\.functions\\.\\w+");
 
   /**
    * @throws IllegalArgumentException if we cannot tell when the work ends
@@ -82,7 +87,7 @@ enum ResultShape {
 
   private static void requireNoLaterWork(ResolvableType[] types, Set<String> seen) {
     for (ResolvableType type : types) {
-      if (isLater(type.toClass())) {
+      if (isLater(type.toClass()) || FUNCTIONS.matcher(type.toClass().getName()).matches()) {
         throw new IllegalArgumentException(
             ("Its result contains a %s, whose work can continue after the release. Return the"
                     + " finished result, or a CompletableFuture, Mono or Flux of it.")

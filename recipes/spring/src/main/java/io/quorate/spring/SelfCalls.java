@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.ClassReader;
@@ -45,6 +46,7 @@ final class SelfCalls {
   private final Class<?> beanType;
   private final Map<String, GuardedMethod> bySignature = new HashMap<>();
   private final Set<String> supertypes = new HashSet<>();
+  private final Set<String> visited = new HashSet<>();
 
   private SelfCalls(Class<?> beanType, List<GuardedMethod> methods) {
     this.beanType = beanType;
@@ -90,9 +92,10 @@ final class SelfCalls {
     for (MethodNode caller : type.methods) {
       boolean suspect =
           (caller.access & Opcodes.ACC_BRIDGE) == 0
-              && Stream.of(caller.instructions.toArray()).anyMatch(each -> callee(each) != null);
+              && Stream.of(caller.instructions.toArray())
+                  .anyMatch(each -> callee(each) != null || staticCallee(each, type) != null);
       if (suspect) {
-        scan(name, caller, isBean);
+        scan(type, caller, isBean && (caller.access & Opcodes.ACC_STATIC) == 0 ? 0 : -1);
       }
     }
     type.innerClasses.stream()
@@ -118,24 +121,44 @@ final class SelfCalls {
     }
   }
 
-  private void scan(String owner, MethodNode caller, boolean isBean) {
+  /**
+   * @param thisLocal the local variable that holds the bean, or -1
+   */
+  private void scan(ClassNode type, MethodNode caller, int thisLocal) {
+    String owner = type.name;
+    if (!visited.add(owner + caller.name + caller.desc + thisLocal)) {
+      return;
+    }
     Frame<BasicValue>[] frames;
     try {
-      frames = new Analyzer<>(new TrackingThis(isBean)).analyze(owner, caller);
+      frames = new Analyzer<>(new TrackingThis(thisLocal)).analyze(owner, caller);
     } catch (AnalyzerException e) {
       throw new IllegalStateException("Cannot analyze " + owner + "." + caller.name, e);
     }
-    GuardedMethod guardedCaller = isBean ? bySignature.get(caller.name + caller.desc) : null;
+    GuardedMethod guardedCaller =
+        thisLocal == 0 ? bySignature.get(caller.name + caller.desc) : null;
     for (int i = 0; i < frames.length; i++) {
       AbstractInsnNode instruction = caller.instructions.get(i);
+      if (frames[i] == null) {
+        continue;
+      }
+      List<BasicValue> arguments = arguments(instruction, frames[i]);
+      MethodNode helper = staticCallee(instruction, type);
+      if (helper != null && arguments.contains(THIS)) {
+        // Kotlin compiles lambdas and default arguments to static methods.
+        int local =
+            arguments.subList(0, arguments.indexOf(THIS)).stream()
+                .mapToInt(BasicValue::getSize)
+                .sum();
+        scan(type, helper, local);
+      }
       GuardedMethod callee = callee(instruction);
       if (callee != null
-          && frames[i] != null
-          && THIS.equals(receiver(instruction, frames[i]))
+          && arguments.indexOf(THIS) == 0
           && !isCovered(instruction, callee, guardedCaller)) {
         throw callee.refusal(
             ("%s.%s calls it directly, which bypasses Spring's proxy. Move one of the two methods"
-                    + " to another bean.")
+                    + " to another bean, or call it on the bean that you inject with @Lazy.")
                 .formatted(Type.getObjectType(owner).getClassName(), caller.name),
             null);
       }
@@ -144,24 +167,53 @@ final class SelfCalls {
 
   /** Returns the guarded method that an instruction calls or refers to. */
   private @Nullable GuardedMethod callee(AbstractInsnNode instruction) {
-    if (instruction instanceof MethodInsnNode call && call.getOpcode() != Opcodes.INVOKESTATIC) {
-      return bySignature.get(call.name + call.desc);
-    }
-    if (instruction instanceof InvokeDynamicInsnNode lambda
-        && lambda.bsmArgs.length > 1
-        && lambda.bsmArgs[1] instanceof Handle reference) {
-      return bySignature.get(reference.getName() + reference.getDesc());
-    }
-    return null;
+    Handle target = target(instruction);
+    return target == null || target.getTag() == Opcodes.H_INVOKESTATIC
+        ? null
+        : bySignature.get(target.getName() + target.getDesc());
   }
 
-  private static @Nullable BasicValue receiver(
-      AbstractInsnNode instruction, Frame<BasicValue> frame) {
-    int depth =
-        instruction instanceof MethodInsnNode call
-            ? Type.getArgumentTypes(call.desc).length + 1
-            : Type.getArgumentTypes(((InvokeDynamicInsnNode) instruction).desc).length;
-    return depth == 0 ? null : frame.getStack(frame.getStackSize() - depth);
+  /** Returns the static method of the same class that an instruction calls or refers to. */
+  private static @Nullable MethodNode staticCallee(AbstractInsnNode instruction, ClassNode type) {
+    Handle target = target(instruction);
+    if (target == null
+        || target.getTag() != Opcodes.H_INVOKESTATIC
+        || !target.getOwner().equals(type.name)) {
+      return null;
+    }
+    return type.methods.stream()
+        .filter(each -> each.name.equals(target.getName()) && each.desc.equals(target.getDesc()))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static @Nullable Handle target(AbstractInsnNode instruction) {
+    if (instruction instanceof MethodInsnNode call) {
+      int tag =
+          call.getOpcode() == Opcodes.INVOKESTATIC
+              ? Opcodes.H_INVOKESTATIC
+              : Opcodes.H_INVOKEVIRTUAL;
+      return new Handle(tag, call.owner, call.name, call.desc, call.itf);
+    }
+    return instruction instanceof InvokeDynamicInsnNode lambda
+            && lambda.bsmArgs.length > 1
+            && lambda.bsmArgs[1] instanceof Handle reference
+        ? reference
+        : null;
+  }
+
+  /** Returns the receiver and the arguments of a call, or the values that a lambda captures. */
+  private static List<BasicValue> arguments(AbstractInsnNode instruction, Frame<BasicValue> frame) {
+    int count = 0;
+    if (instruction instanceof MethodInsnNode call) {
+      count =
+          Type.getArgumentTypes(call.desc).length
+              + (call.getOpcode() == Opcodes.INVOKESTATIC ? 0 : 1);
+    } else if (instruction instanceof InvokeDynamicInsnNode lambda) {
+      count = Type.getArgumentTypes(lambda.desc).length;
+    }
+    int top = frame.getStackSize();
+    return IntStream.range(top - count, top).mapToObj(frame::getStack).toList();
   }
 
   /** Returns whether the caller already provides everything that the callee promises. */
@@ -175,12 +227,18 @@ final class SelfCalls {
     }
     Optional<Locked> needed = locked(callee);
     boolean sameLock =
-        needed.isEmpty() || (needed.equals(locked(caller)) && !needed.get().value().contains("#{"));
+        needed.isEmpty() || locked(caller).filter(held -> covers(held, needed.get())).isPresent();
     return sameLock
         && ResultShape.of(callee) == ResultShape.VALUE
         && (caller.has(LeaderOnly.class) || !callee.has(LeaderOnly.class))
         && (!callee.has(Fenced.class)
-            || (caller.has(Fenced.class) && needed.equals(locked(caller))));
+            || (caller.has(Fenced.class) && needed.isEmpty() == locked(caller).isEmpty()));
+  }
+
+  private static boolean covers(Locked held, Locked needed) {
+    return held.value().equals(needed.value())
+        && !needed.value().contains("#{")
+        && List.of("0s", held.holdAtLeast()).contains(needed.holdAtLeast());
   }
 
   private static Optional<Locked> locked(GuardedMethod method) {
@@ -189,16 +247,16 @@ final class SelfCalls {
 
   /** Follows {@code this} through local variables, casts and the field of an inner class. */
   private final class TrackingThis extends BasicInterpreter {
-    private final boolean isBean;
+    private final int thisLocal;
 
-    TrackingThis(boolean isBean) {
+    TrackingThis(int thisLocal) {
       super(Opcodes.ASM9);
-      this.isBean = isBean;
+      this.thisLocal = thisLocal;
     }
 
     @Override
     public BasicValue newParameterValue(boolean isInstanceMethod, int local, Type type) {
-      return isBean && isInstanceMethod && local == 0 ? THIS : newValue(type);
+      return local == thisLocal ? THIS : newValue(type);
     }
 
     @Override

@@ -31,9 +31,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Primary;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -41,6 +43,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.support.OpenEntityManagerInViewInterceptor;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
@@ -274,6 +277,61 @@ abstract class FencedContract {
 
     assertThat(held).containsExactly(true, true);
     Quorate.on(other).lock("/locks/callers").acquire(PATIENCE).close();
+  }
+
+  static class TwoDatabases {
+    @Bean
+    @Primary
+    PlatformTransactionManager other() {
+      return new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:"));
+    }
+  }
+
+  @Qualifier("transactionManager")
+  static class Qualified {
+    @Locked("/locks/qualified")
+    @Fenced
+    @Transactional
+    public void run() {}
+  }
+
+  @Test
+  void qualifierOfTheClass_choosesTheDatabase() {
+    applications
+        .start(
+            ensemble,
+            Pool.class,
+            Jdbc.class,
+            TwoDatabases.class,
+            Qualified.class,
+            "db.url=" + database.url(),
+            "db.user=" + database.user())
+        .getBean(Qualified.class)
+        .run();
+
+    assertThat(outside.queryForList("SELECT path FROM quorate_fence", String.class))
+        .containsExactly("/locks/qualified");
+  }
+
+  static class OpenInView {
+    @Bean
+    OpenEntityManagerInViewInterceptor openEntityManagerInViewInterceptor() {
+      return new OpenEntityManagerInViewInterceptor();
+    }
+  }
+
+  @Test
+  void entitiesThatLiveForAWholeRequest_failTheStart() {
+    assertThat(
+            applications.refusal(
+                ensemble,
+                Pool.class,
+                Jpa.class,
+                OpenInView.class,
+                Qualified.class,
+                "db.url=" + database.url(),
+                "db.user=" + database.user()))
+        .contains("spring.jpa.open-in-view=false");
   }
 
   @Test

@@ -100,6 +100,17 @@ class LeaderOnlyTest {
   }
 
   @Test
+  void callAfterARestartOfTheContext_waitsForTheElection(EmbeddedEnsemble ensemble) {
+    ConfigurableApplicationContext shop = applications.start(ensemble, Tasks.class, ELECTION);
+
+    shop.stop();
+    shop.start();
+    shop.getBean(Tasks.class).atStart();
+
+    assertThat(shop.getBean(Tasks.class).starts()).isEqualTo(2);
+  }
+
+  @Test
   void nextLeader_waitsForARunningFuture(EmbeddedEnsemble ensemble, QuorateClient other)
       throws InterruptedException {
     ConfigurableApplicationContext shop =

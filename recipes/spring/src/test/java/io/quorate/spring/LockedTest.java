@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -38,7 +39,12 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.PriorityOrdered;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.stereotype.Component;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
@@ -58,6 +64,9 @@ class LockedTest {
   public record Order(String customer) {}
 
   static class Work {
+    @Locked("#{'/locks/a-' + #key}")
+    public void joined(Object key) {}
+
     @Locked("/locks/${region}/#{#order.customer}-#{#p1}-#{@names.prefix()}")
     public String named(Order order, int number, Supplier<String> body) {
       return body.get();
@@ -126,10 +135,11 @@ class LockedTest {
   void argumentWithoutAText_failsTheCall() {
     Work work = start().getBean(Work.class);
 
-    for (Object key : new Object[] {null, "", new Object(), new int[1]}) {
+    for (Object key : new Object[] {null, "", new Object(), new int[1], List.of(new Object())}) {
       assertThatThrownBy(() -> work.value(key, () -> "ran"))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("/locks/#{#key}");
+      assertThatThrownBy(() -> work.joined(key)).isInstanceOf(IllegalArgumentException.class);
     }
   }
 
@@ -248,7 +258,7 @@ class LockedTest {
   }
 
   static class Cycle {
-    @Autowired Cycle self;
+    @Lazy @Autowired Cycle self;
     @Autowired CurrentGrant current;
 
     public String outer() {
@@ -261,13 +271,85 @@ class LockedTest {
     }
   }
 
+  static class EagerCycle {
+    @Autowired EagerCycle self;
+
+    @Locked("/locks/cycle")
+    public void run() {}
+  }
+
+  @Test
+  void circularReference_failsTheStart() {
+    assertThat(
+            applications.refusal(
+                ensemble, EagerCycle.class, "spring.main.allow-circular-references=true"))
+        .contains("Inject it with @Lazy");
+  }
+
+  @Test
+  void childContextWithoutTheStarter_failsItsStart() {
+    try (GenericApplicationContext child = new GenericApplicationContext(start())) {
+      child.registerBean(SameLock.class);
+
+      assertThatThrownBy(child::refresh).hasMessageContaining("does not load the starter");
+    }
+  }
+
+  @EnableAsync
+  static class Background {
+    @Autowired CurrentGrant current;
+
+    @Bean
+    static ThreadPoolTaskExecutor taskExecutor() {
+      ThreadPoolTaskExecutor executor = new ThreadPoolTaskExecutor();
+      executor.setWaitForTasksToCompleteOnShutdown(true);
+      executor.setAwaitTerminationSeconds(60);
+      return executor;
+    }
+
+    @Async
+    @LeaderOnly
+    @Locked("/locks/background")
+    public CompletableFuture<Boolean> run(CountDownLatch begun, Runnable work) {
+      begun.countDown();
+      work.run();
+      return CompletableFuture.completedFuture(
+          current.holds().stream().allMatch(it -> it.grant().isHeld()));
+    }
+  }
+
+  @Test
+  void shutdown_keepsTheGrants_whileAnExecutorWaitsForItsTasks() throws Exception {
+    ConfigurableApplicationContext shop =
+        applications.start(ensemble, Background.class, "quorate.leader.path=/leaders/background");
+    ThreadPoolExecutor pool = shop.getBean(ThreadPoolTaskExecutor.class).getThreadPoolExecutor();
+    CountDownLatch begun = new CountDownLatch(1);
+    CompletableFuture<Boolean> held =
+        shop.getBean(Background.class)
+            .run(begun, () -> ensemble.await("the shutdown", pool::isShutdown));
+    begun.await();
+
+    shop.close();
+
+    assertThat(held).succeedsWithin(PATIENCE).isEqualTo(true);
+  }
+
+  @Test
+  void idThatNoZnodeMayHave_isEncoded() throws Exception {
+    ConfigurableApplicationContext shop = start();
+    Callable<String> path = () -> shop.getBean(CurrentGrant.class).get().path();
+
+    assertThat(shop.getBean(Work.class).value("http://a", path)).isEqualTo("/locks/http%3A%2F%2Fa");
+    assertThat(shop.getBean(Work.class).value("..", path)).isEqualTo("/locks/%2E%2E");
+  }
+
   static class SameLock {
     @Locked("/locks/same")
     public int outer() {
       return inner();
     }
 
-    @Locked("/locks/same")
+    @Locked(value = "/locks/same", timeout = "1s")
     public int inner() {
       return 1;
     }
@@ -320,9 +402,7 @@ class LockedTest {
   /** ShedLock #136. */
   @Test
   void selfCall_isAllowedThroughTheProxy_orUnderTheSameLock() {
-    ConfigurableApplicationContext shop =
-        applications.start(
-            ensemble, Cycle.class, SameLock.class, "spring.main.allow-circular-references=true");
+    ConfigurableApplicationContext shop = applications.start(ensemble, Cycle.class, SameLock.class);
 
     assertThat(shop.getBean(Cycle.class).outer()).isEqualTo("/locks/cycle");
     assertThat(shop.getBean(SameLock.class).outer()).isOne();

@@ -117,6 +117,9 @@ public class MatrixTest {
     VOID("void", "probe.work();"),
     OBJECT("String", "return probe.work();"),
     OPTIONAL("Optional<String>", "return Optional.of(probe.work());"),
+    PAGE(
+        "org.springframework.data.domain.Page<String>",
+        "probe.work(); return org.springframework.data.domain.Page.empty();"),
     COMPLETABLE_FUTURE("CompletableFuture<String>", "return probe.later();"),
     COMPLETION_STAGE("CompletionStage<String>", "return probe.later();"),
     MONO("Mono<String>", "return probe.reactive();"),
@@ -170,9 +173,6 @@ public class MatrixTest {
     GENERIC(
         "interface Job<T> { void run(T t); } class Bean extends Base implements Job<String> {"
             + " GUARD public void run(String s) WORK }"),
-    COMPOSED(
-        "@java.lang.annotation.Retention(java.lang.annotation.RetentionPolicy.RUNTIME)"
-            + " GUARD @interface Mine {} class Bean extends Base { @Mine public void run() WORK }"),
     // The rest is refused.
     FINAL("class Bean extends Base { GUARD public final void run() WORK }"),
     FINAL_FOR_INTERFACE(
@@ -193,6 +193,12 @@ public class MatrixTest {
     SELF_CALL_IN_INNER_CLASS(
         "class Bean extends Base { GUARD public void run() WORK"
             + " Object o = new Object() { void go() { run(); } }; }"),
+    SELF_CALL_IN_STATIC_METHOD(
+        "class Bean extends Base { GUARD public void run() WORK void go() { on(1, this); } static"
+            + " void on(long n, Bean bean) { bean.run(); } }"),
+    BEAN_METHOD(
+        "class Bean { GUARD @org.springframework.context.annotation.Bean Object run() { return 1; }"
+            + " }"),
     TEMPLATE_METHOD(
         "abstract class Top<T> extends Base { abstract void run(T t); void go(T t) { run(t); } }"
             + " class Bean extends Top<String> { GUARD public void run(String s) WORK }");
@@ -471,7 +477,7 @@ public class MatrixTest {
     Method run = ReflectionUtils.findMethod(bean.getClass(), "run", parameters);
     run.setAccessible(true);
     Object result = generic ? run.invoke(bean, "text") : run.invoke(bean);
-    if (cell.result != Result.VOID && cell.result != Result.OBJECT) {
+    if (!Set.of(Result.VOID, Result.OBJECT, Result.PAGE).contains(cell.result)) {
       assertThat(result).as("the result, also of a skipped call (ShedLock #353)").isNotNull();
     }
     return result;

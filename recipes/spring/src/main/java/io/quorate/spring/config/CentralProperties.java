@@ -5,12 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorate.data.ZnodePath;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -20,11 +18,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.PropertySourceLoader;
 import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.MapPropertySource;
@@ -33,13 +31,20 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
 
 /**
- * The properties of all levels as one property source. Immutable: a change replaces the source, so
- * that the environment gets all its keys at once.
+ * The properties of all levels. Immutable: a change replaces this source, so that the environment
+ * gets all its keys at once.
+ *
+ * <p>Its source is an environment with one {@link Layer} for each document and for the single
+ * properties of each level. Spring Boot binds from these layers as it does from local files.
  */
-final class CentralProperties extends MapPropertySource {
+final class CentralProperties extends EnumerablePropertySource<ConfigurableEnvironment> {
   static final String NAME = "quorate";
 
   private static final Pattern DOCUMENT = Pattern.compile("[^/]+\\.(ya?ml|properties)");
+  private static final Pattern MISPLACED_DOCUMENT =
+      Pattern.compile("(.*/)?application\\.(json|ya?ml|properties)");
+  private static final Pattern CONNECTION =
+      Pattern.compile("quorate\\.(enabled|connect|namespace|tls|token|credentials|config).*");
   private static final String ON_PROFILE = "spring.config.activate.on-profile";
 
   final Levels levels;
@@ -47,71 +52,116 @@ final class CentralProperties extends MapPropertySource {
   /** The texts of the znodes by path. */
   final Map<String, String> texts;
 
+  /** The properties of one document, or the single properties of one level. */
+  static final class Layer extends MapPropertySource {
+    Layer(String name, Map<String, Object> properties) {
+      super(name, properties);
+    }
+  }
+
   /**
-   * @throws IllegalArgumentException if a document is invalid
+   * @throws IllegalArgumentException if a document or a key is invalid
    */
   CentralProperties(Levels levels, Map<String, String> texts) {
-    super(NAME, merge(levels, texts));
+    super(NAME, new AbstractEnvironment() {});
     this.levels = levels;
-    this.texts = texts;
+    this.texts = new TreeMap<>(texts);
+    levels.paths().forEach(this::addLevel);
   }
 
-  /** Returns null if the application has no import. */
-  static @Nullable CentralProperties of(ConfigurableEnvironment environment) {
-    return environment.getPropertySources().get(NAME) instanceof CentralProperties found
-        ? found
-        : null;
+  static boolean isImported(ConfigurableEnvironment environment) {
+    return environment.getPropertySources().contains(NAME);
   }
 
-  /** Returns the names of the properties that differ. */
+  @Override
+  public @Nullable Object getProperty(String name) {
+    return layers()
+        .map(layer -> layer.getProperty(name))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
+  }
+
+  @Override
+  public String[] getPropertyNames() {
+    return layers()
+        .flatMap(layer -> layer.getSource().keySet().stream())
+        .distinct()
+        .toArray(String[]::new);
+  }
+
+  private Stream<Layer> layers() {
+    return source.getPropertySources().stream().map(Layer.class::cast);
+  }
+
+  /** Returns the names of the properties that differ in any layer. */
   SortedSet<String> difference(CentralProperties other) {
-    return Stream.concat(source.keySet().stream(), other.source.keySet().stream())
-        .filter(key -> !Objects.equals(source.get(key), other.source.get(key)))
-        .collect(Collectors.toCollection(TreeSet::new));
+    SortedSet<String> keys = new TreeSet<>();
+    Stream.concat(missingIn(other), other.missingIn(this)).forEach(keys::add);
+    return keys;
   }
 
-  private static Map<String, Object> merge(Levels levels, Map<String, String> texts) {
-    Map<String, Object> all = new LinkedHashMap<>();
-    for (String level : levels.paths()) {
-      Map<String, Object> keys = new LinkedHashMap<>();
-      for (Map.Entry<String, String> znode : new TreeMap<>(texts).entrySet()) {
-        if (!znode.getKey().startsWith(level + "/")) {
-          continue;
-        }
-        String key = znode.getKey().substring(level.length() + 1);
-        if (DOCUMENT.matcher(key).matches()) {
-          parse(znode.getKey(), znode.getValue()).stream()
-              .filter(document -> isActive(document, levels))
-              .forEach(document -> override(all, document));
-        } else if (keys.put(key.replace('/', '.'), znode.getValue()) != null) {
-          throw new IllegalArgumentException(
-              "Two znodes below %s give the property %s. Delete one of them."
-                  .formatted(level, key.replace('/', '.')));
-        }
-      }
-      override(all, keys);
+  private Stream<String> missingIn(CentralProperties other) {
+    return layers()
+        .flatMap(
+            layer -> {
+              PropertySource<?> same = other.source.getPropertySources().get(layer.getName());
+              return layer.getSource().entrySet().stream()
+                  .filter(
+                      it -> same == null || !it.getValue().equals(same.getProperty(it.getKey())))
+                  .map(Map.Entry::getKey);
+            });
+  }
+
+  private void addLevel(String level) {
+    Map<String, Object> singles = new LinkedHashMap<>();
+    texts.forEach(
+        (path, text) -> {
+          if (!path.startsWith(level + "/")) {
+            return;
+          }
+          String key = path.substring(level.length() + 1);
+          if (DOCUMENT.matcher(key).matches()) {
+            addDocuments(level, path, text);
+          } else if (MISPLACED_DOCUMENT.matcher(key).matches()) {
+            throw new IllegalArgumentException(
+                "Expected a YAML or properties document directly below %s, found %s."
+                    .formatted(level, path));
+          } else if (singles.put(key.replace('/', '.'), text) != null) {
+            throw new IllegalArgumentException(
+                "Two znodes below %s give the property %s. Delete one of them."
+                    .formatted(level, key.replace('/', '.')));
+          }
+        });
+    addLayer(level, singles);
+  }
+
+  private void addDocuments(String level, String path, String text) {
+    String application = ZnodePath.name(level).split(",", 2)[0];
+    if (Stream.of("application", application)
+        .anyMatch(it -> ZnodePath.name(path).startsWith(it + "-"))) {
+      throw new IllegalArgumentException(
+          "%s would apply to all profiles. Move it to the level of its profile, such as %s,prod."
+              .formatted(path, level));
     }
-    all.remove(ON_PROFILE);
-    return Collections.unmodifiableMap(all);
-  }
-
-  /** Follows Spring's rules for sources: names are relaxed, and a list is replaced as a whole. */
-  private static void override(Map<String, Object> all, Map<String, Object> layer) {
-    Set<ConfigurationPropertyName> replaced =
-        layer.keySet().stream().map(CentralProperties::unit).collect(Collectors.toSet());
-    all.keySet().removeIf(key -> replaced.contains(unit(key)));
-    all.putAll(layer);
-  }
-
-  /** Returns the name of the outermost list that contains a property, or else its own name. */
-  private static ConfigurationPropertyName unit(String key) {
-    ConfigurationPropertyName name = ConfigurationPropertyName.adapt(key, '.');
-    for (int i = 1; i < name.getNumberOfElements(); i++) {
-      if (name.isNumericIndex(i)) {
-        return name.chop(i);
+    List<Map<String, Object>> documents = parse(path, text);
+    for (int i = 0; i < documents.size(); i++) {
+      Map<String, Object> document = documents.get(i);
+      if (isActive(document, levels)) {
+        document.keySet().removeIf(key -> key.startsWith("spring.config.activate."));
+        addLayer(path + " (document " + i + ")", document);
       }
     }
-    return name;
+  }
+
+  private void addLayer(String name, Map<String, Object> properties) {
+    for (String key : properties.keySet()) {
+      if (CONNECTION.matcher(key).matches()) {
+        throw new IllegalArgumentException(
+            "%s sets %s, which the import itself needs. Set it locally.".formatted(name, key));
+      }
+    }
+    source.getPropertySources().addFirst(new Layer(name, properties));
   }
 
   private static List<Map<String, Object>> parse(String path, String text) {
@@ -123,7 +173,9 @@ final class CentralProperties extends MapPropertySource {
     try {
       documents = loader.load(path, new NamedBytes(path, bytes));
     } catch (IOException | RuntimeException e) {
-      throw new IllegalArgumentException("%s is invalid: %s".formatted(path, e.getMessage()), e);
+      // The YAML parser quotes the line, indented. It can contain a secret.
+      String reason = String.valueOf(e.getMessage()).replaceAll("(?m)^ {4}.*$", "");
+      throw new IllegalArgumentException("%s is invalid: %s".formatted(path, reason));
     }
     List<Map<String, Object>> all = new ArrayList<>();
     for (PropertySource<?> document : documents) {

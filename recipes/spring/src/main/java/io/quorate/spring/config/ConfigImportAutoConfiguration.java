@@ -12,12 +12,8 @@ import org.springframework.beans.factory.config.DependencyDescriptor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Condition;
-import org.springframework.context.annotation.ConditionContext;
-import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Scope;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /** Applies changes of the configuration that {@code spring.config.import=quorate:} has loaded. */
 @AutoConfiguration(after = QuorateAutoConfiguration.class)
@@ -38,7 +34,7 @@ public class ConfigImportAutoConfiguration {
       ConfigurableEnvironment environment,
       ObjectProvider<Quorate> quorate) {
     Class<?> type = ((DependencyDescriptor) point).getResolvableType().getGeneric(0).toClass();
-    if (CentralProperties.of(environment) == null && quorate.getIfAvailable() != null) {
+    if (!CentralProperties.isImported(environment) && quorate.getIfAvailable() != null) {
       throw new IllegalStateException(
           "Live<%s> would never change. Add the property spring.config.import=quorate:"
               .formatted(type.getSimpleName()));
@@ -47,22 +43,27 @@ public class ConfigImportAutoConfiguration {
   }
 
   @Bean
-  @Conditional(HasImport.class)
-  @ConditionalOnBean(QuorateEvents.class)
+  @ConditionalOnBean({InitialLoad.Result.class, QuorateEvents.class})
   Reloader quorateConfigReloader(
+      InitialLoad.Result imported,
       ConfigurableEnvironment environment,
       ConfigurableListableBeanFactory beans,
       PropertiesBeans propertiesBeans,
       Quorate quorate,
       QuorateProperties properties,
       QuorateEvents events) {
-    return new Reloader(environment, beans, propertiesBeans, quorate.client(), properties, events);
-  }
-
-  static final class HasImport implements Condition {
-    @Override
-    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-      return CentralProperties.of((ConfigurableEnvironment) context.getEnvironment()) != null;
+    if (!imported.namespace().equals(quorate.client().namespace())) {
+      throw new IllegalStateException(
+          "The import has read the namespace %s, but the application's client uses %s. Set it with quorate.namespace."
+              .formatted(imported.namespace(), quorate.client().namespace()));
     }
+    return new Reloader(
+        imported.central(),
+        environment,
+        beans,
+        propertiesBeans,
+        quorate.client(),
+        properties,
+        events);
   }
 }

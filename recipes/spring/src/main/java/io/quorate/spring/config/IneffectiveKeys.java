@@ -29,7 +29,7 @@ final class IneffectiveKeys {
       }
       ConfigurationPropertyName name = ConfigurationPropertyName.adapt(key, '.');
       for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
-        if (source.getUnderlyingSource() instanceof CentralProperties) {
+        if (source.getUnderlyingSource() instanceof CentralProperties.Layer) {
           break;
         }
         if (source.getConfigurationProperty(name) != null) {

@@ -1,11 +1,14 @@
 package io.quorate.spring.config;
 
 import io.quorate.spring.QuorateProperties;
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -13,16 +16,24 @@ import javax.sql.CommonDataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.TargetSource;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.Aware;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.context.Lifecycle;
+import org.springframework.context.annotation.Bean;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.validation.annotation.Validated;
 
 /**
  * The current object of each {@code @ConfigurationProperties} bean.
@@ -38,7 +49,7 @@ final class PropertiesBeans implements BeanPostProcessor, Ordered {
 
   private final ConfigurableListableBeanFactory beans;
   private final ConfigurableEnvironment environment;
-  private final Set<String> proxied = ConcurrentHashMap.newKeySet();
+  private final Map<String, Object> proxies = new ConcurrentHashMap<>();
   private final Set<String> followed = ConcurrentHashMap.newKeySet();
 
   /** By bean name. Writers hold the lock of this object. */
@@ -57,7 +68,7 @@ final class PropertiesBeans implements BeanPostProcessor, Ordered {
 
   @Override
   public Object postProcessAfterInitialization(Object bean, String name) {
-    if (CentralProperties.of(environment) == null || prefix(name) == null) {
+    if (!CentralProperties.isImported(environment) || prefix(name) == null) {
       return bean;
     }
     Class<?> type = ClassUtils.getUserClass(bean);
@@ -84,8 +95,36 @@ final class PropertiesBeans implements BeanPostProcessor, Ordered {
     factory.setProxyTargetClass(true);
     // Otherwise the proxy has getters of its own, which would appear in JSON.
     factory.setOpaque(true);
-    proxied.add(name);
-    return factory.getProxy(type.getClassLoader());
+    Object proxy = factory.getProxy(type.getClassLoader());
+    proxies.put(name, proxy);
+    copyFields(current(name), proxy);
+    if (AnnotatedElementUtils.hasAnnotation(type, Validated.class)) {
+      hideFromSpringCloud(name);
+    }
+    return proxy;
+  }
+
+  /** Serves code that reads a field directly, such as a final method or an enclosing class. */
+  private static void copyFields(Object bean, Object proxy) {
+    ReflectionUtils.doWithFields(
+        ClassUtils.getUserClass(bean),
+        field -> {
+          ReflectionUtils.makeAccessible(field);
+          field.set(proxy, field.get(bean));
+        },
+        field -> !Modifier.isStatic(field.getModifiers()));
+  }
+
+  /** Spring Cloud's refresh would detach our proxy from the proxy that validates method calls. */
+  private synchronized void hideFromSpringCloud(String name) {
+    if (beans.containsBean("configurationPropertiesRebinder")) {
+      String key = "spring.cloud.refresh.never-refreshable";
+      String names =
+          environment.getProperty(key, "com.zaxxer.hikari.HikariDataSource") + "," + name;
+      environment
+          .getPropertySources()
+          .addFirst(new MapPropertySource("beans that Quorate refreshes", Map.of(key, names)));
+    }
   }
 
   /** Returns null unless the bean has {@code @ConfigurationProperties}. */
@@ -113,24 +152,56 @@ final class PropertiesBeans implements BeanPostProcessor, Ordered {
     return type.getName().startsWith("org.springframework.") || type == QuorateProperties.class;
   }
 
+  /** Returns whether the bean holds only values, so that a new object can take its place. */
   private boolean isReplaceable(String name, Class<?> type) {
+    boolean wired =
+        Aware.class.isAssignableFrom(type)
+            || hasMemberWith(
+                type,
+                Autowired.class.getName(),
+                Bean.class.getName(),
+                "jakarta.annotation.Resource",
+                "jakarta.inject.Inject")
+            || (beans.getMergedBeanDefinition(name).getAttribute(BindMethod.class.getName())
+                    != BindMethod.VALUE_OBJECT
+                && beans.getDependenciesForBean(name).length
+                    > (beans.getMergedBeanDefinition(name).getFactoryBeanName() == null ? 0 : 1));
+    return isTestable(name, type) && !wired;
+  }
+
+  private static boolean hasMemberWith(Class<?> type, String... annotations) {
+    return members(type)
+        .anyMatch(
+            member -> Stream.of(annotations).anyMatch(MergedAnnotations.from(member)::isPresent));
+  }
+
+  private static Stream<AccessibleObject> members(Class<?> type) {
+    return Stream.<Class<?>>iterate(
+            type, each -> each != null && each != Object.class, Class::getSuperclass)
+        .flatMap(
+            each ->
+                Stream.concat(
+                    Stream.of(each.getDeclaredFields()), Stream.of(each.getDeclaredMethods())));
+  }
+
+  /** Returns whether a second object does no harm. */
+  private boolean isTestable(String name, Class<?> type) {
     boolean hasFactory = beans.getMergedBeanDefinition(name).getFactoryMethodName() != null;
     return RESOURCES.stream().noneMatch(resource -> resource.isAssignableFrom(type))
+        && !hasMemberWith(type, "jakarta.annotation.PreDestroy")
         && !(hasFactory && isFramework(type));
   }
 
-  /** A proxy has no values in its own fields, so every access must go through an open method. */
+  /** Spring cannot call a private listener or scheduled method on a proxy. */
   private static boolean canHaveProxy(Class<?> type) {
-    int hidden = Modifier.PRIVATE | Modifier.STATIC;
-    for (Class<?> each = type; each != Object.class; each = each.getSuperclass()) {
-      if (Stream.of(each.getDeclaredFields()).anyMatch(it -> (it.getModifiers() & hidden) == 0)
-          || Stream.of(each.getDeclaredMethods())
-              .anyMatch(it -> (it.getModifiers() & (hidden | Modifier.FINAL)) == Modifier.FINAL)) {
-        return false;
-      }
-    }
-    // Code in the same file can read private fields, but we cannot detect that.
-    return !Modifier.isFinal(type.getModifiers()) && !type.isSealed();
+    return !Modifier.isFinal(type.getModifiers())
+        && !type.isSealed()
+        && Stream.of(type.getDeclaredConstructors())
+            .anyMatch(it -> !Modifier.isPrivate(it.getModifiers()))
+        && members(type)
+            .filter(it -> it instanceof Method method && Modifier.isPrivate(method.getModifiers()))
+            .flatMap(it -> Stream.of(it.getAnnotations()))
+            .noneMatch(it -> isFramework(it.annotationType()));
   }
 
   private synchronized void add(String name, Object bean) {
@@ -172,11 +243,14 @@ final class PropertiesBeans implements BeanPostProcessor, Ordered {
         continue;
       }
       Class<?> type = ClassUtils.getUserClass(found);
-      if (isReplaceable(name, type)) {
-        created.put(name, trial.create(name, type));
+      if (isTestable(name, type)) {
+        Object bean = trial.create(name, type);
+        if (isReplaceable(name, type)) {
+          created.put(name, bean);
+        }
       }
       List<String> holders = List.of(beans.getDependentBeans(name));
-      boolean live = proxied.contains(name) || (followed.contains(name) && holders.isEmpty());
+      boolean live = proxies.containsKey(name) || (followed.contains(name) && holders.isEmpty());
       if (beans.containsSingleton(name) && !live) {
         stale.add(
             isFramework(type) || !isReplaceable(name, type)
@@ -192,5 +266,12 @@ final class PropertiesBeans implements BeanPostProcessor, Ordered {
     Map<String, Object> next = new HashMap<>(current);
     next.putAll(created);
     current = next;
+    created.forEach(
+        (name, bean) ->
+            Optional.ofNullable(proxies.get(name)).ifPresent(proxy -> copyFields(bean, proxy)));
+  }
+
+  boolean isCurrent(Object bean) {
+    return current.values().stream().anyMatch(each -> each == bean);
   }
 }

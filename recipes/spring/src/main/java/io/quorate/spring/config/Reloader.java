@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -25,6 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +48,7 @@ import org.springframework.validation.ObjectError;
 final class Reloader implements SmartLifecycle, ProblemSource {
   private static final Logger LOG = LoggerFactory.getLogger(Reloader.class);
 
+  private static final Pattern SECRET = Pattern.compile("(?i)password|secret|key|token|credential");
   private static final Duration RETRY = Duration.ofSeconds(2);
 
   private final ConfigurableEnvironment environment;
@@ -57,6 +58,7 @@ final class Reloader implements SmartLifecycle, ProblemSource {
   private final QuorateProperties properties;
   private final QuorateEvents events;
 
+  private volatile CentralProperties central;
   private final AtomicBoolean due = new AtomicBoolean();
   private final List<Watch> watches = new CopyOnWriteArrayList<>();
   private volatile @Nullable ExecutorService thread;
@@ -67,12 +69,14 @@ final class Reloader implements SmartLifecycle, ProblemSource {
   private volatile @Nullable String copyProblem;
 
   Reloader(
+      CentralProperties central,
       ConfigurableEnvironment environment,
       ConfigurableListableBeanFactory beans,
       PropertiesBeans propertiesBeans,
       QuorateClient client,
       QuorateProperties properties,
       QuorateEvents events) {
+    this.central = central;
     this.environment = environment;
     this.beans = beans;
     this.propertiesBeans = propertiesBeans;
@@ -81,21 +85,17 @@ final class Reloader implements SmartLifecycle, ProblemSource {
     this.events = events;
   }
 
-  private CentralProperties central() {
-    return Objects.requireNonNull(CentralProperties.of(environment));
-  }
-
   @Override
   public void start() {
     LocalFile copy = LocalFile.of(properties);
     // An optional import that has not loaded anything must not leave an empty copy.
-    if (copy != null && !central().texts.isEmpty()) {
-      copy.write(central(), properties);
+    if (copy != null && !central.texts.isEmpty()) {
+      copy.write(central, properties);
     }
     CustomizableThreadFactory threads = new CustomizableThreadFactory("quorate-config-");
     threads.setDaemon(true);
     thread = Executors.newSingleThreadExecutor(threads);
-    for (String level : central().levels.paths()) {
+    for (String level : central.levels.paths()) {
       watches.add(client.forRecipes().watch(level, WatchScope.RECURSIVE, event -> request()));
     }
     request();
@@ -116,8 +116,8 @@ final class Reloader implements SmartLifecycle, ProblemSource {
   private void reload() {
     due.set(false);
     try {
-      Map<String, String> texts = central().levels.read(client, central().texts);
-      apply(new CentralProperties(central().levels, texts));
+      Map<String, String> texts = central.levels.read(client, central.texts);
+      apply(new CentralProperties(central.levels, texts));
       problem = null;
       saveCopy();
     } catch (InterruptedException e) {
@@ -135,21 +135,22 @@ final class Reloader implements SmartLifecycle, ProblemSource {
   }
 
   private void apply(CentralProperties next) {
-    Set<String> keys = Collections.unmodifiableSet(next.difference(central()));
+    Set<String> keys = Collections.unmodifiableSet(next.difference(central));
     if (keys.isEmpty()) {
-      environment.getPropertySources().replace(CentralProperties.NAME, next);
+      central = next;
       if (problem != null) {
         LOG.info("The configuration is valid again.");
       }
       return;
     }
-    Trial trial = new Trial(environment, next, keys, beans);
+    Trial trial = new Trial(environment, next, keys, beans, propertiesBeans::isCurrent);
     List<String> stale = new ArrayList<>();
     Map<String, Object> created = propertiesBeans.createAffected(trial, stale);
     ValueInjections.check(beans, trial, stale);
-    LogLevels logLevels = LogLevels.of(trial.environment(), keys);
+    LogLevels logLevels = LogLevels.of(trial.environment(), trial.keys());
 
     environment.getPropertySources().replace(CentralProperties.NAME, next);
+    central = next;
     propertiesBeans.replace(created);
     problem = null;
     logLevels.apply(beans);
@@ -176,7 +177,7 @@ final class Reloader implements SmartLifecycle, ProblemSource {
     LocalFile copy = LocalFile.of(properties);
     try {
       if (copy != null) {
-        copy.write(central(), properties);
+        copy.write(central, properties);
       }
       copyProblem = null;
     } catch (UncheckedIOException e) {
@@ -220,7 +221,7 @@ final class Reloader implements SmartLifecycle, ProblemSource {
                 field.getObjectName(),
                 field.getField(),
                 field.getDefaultMessage(),
-                field.getRejectedValue())
+                SECRET.matcher(field.getField()).find() ? "******" : field.getRejectedValue())
         : error.getObjectName() + " " + error.getDefaultMessage();
   }
 

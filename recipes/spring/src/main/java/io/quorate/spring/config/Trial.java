@@ -1,10 +1,13 @@
 package io.quorate.spring.config;
 
 import java.util.HashSet;
+import java.util.Locale;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
 import org.springframework.boot.context.properties.ConstructorBound;
@@ -25,25 +28,28 @@ final class Trial {
   private final ConfigurableEnvironment before;
   private final ConfigurableEnvironment after = new AbstractEnvironment() {};
   private final ConfigurableListableBeanFactory beans;
-  private final Set<ConfigurationPropertyName> changed = new HashSet<>();
+  private final Predicate<Object> isLive;
+  private final Set<String> changed = new HashSet<>();
   private final Supplier<GenericApplicationContext> context = SingletonSupplier.of(this::context);
 
   Trial(
       ConfigurableEnvironment before,
       CentralProperties next,
       Set<String> keys,
-      ConfigurableListableBeanFactory beans) {
+      ConfigurableListableBeanFactory beans,
+      Predicate<Object> isLive) {
+    this.isLive = isLive;
     this.before = before;
     this.beans = beans;
     for (PropertySource<?> source : before.getPropertySources()) {
       if (!ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)) {
-        after.getPropertySources().addLast(source instanceof CentralProperties ? next : source);
+        after.getPropertySources().addLast(source.getName().equals(next.getName()) ? next : source);
       }
     }
     ConfigurationPropertySources.attach(after);
     after.setActiveProfiles(before.getActiveProfiles());
     after.setConversionService(before.getConversionService());
-    keys.forEach(key -> changed.add(ConfigurationPropertyName.adapt(key, '.')));
+    changed.addAll(keys);
     after.getPropertySources().forEach(this::addDependentKeys);
   }
 
@@ -54,8 +60,8 @@ final class Trial {
         if (listed.getProperty(key) instanceof CharSequence text && changes(text.toString())) {
           changed.add(
               source instanceof SystemEnvironmentPropertySource
-                  ? ConfigurationPropertyName.adapt(key, '_')
-                  : ConfigurationPropertyName.adapt(key, '.'));
+                  ? key.toLowerCase(Locale.ROOT).replace('_', '.')
+                  : key);
         }
       }
     }
@@ -67,15 +73,33 @@ final class Trial {
 
   /** Returns whether the placeholders in a text get other values. */
   boolean changes(String text) {
-    return text.contains("${")
-        && !text.contains("${random.")
-        && !before.resolvePlaceholders(text).equals(after.resolvePlaceholders(text));
+    if (!text.contains("${")) {
+      return false;
+    }
+    String old = resolve(before, text);
+    // A random value differs each time, which is no change.
+    return !old.equals(resolve(after, text)) && old.equals(resolve(before, text));
+  }
+
+  private static String resolve(ConfigurableEnvironment environment, String text) {
+    try {
+      return environment.resolvePlaceholders(text);
+    } catch (IllegalArgumentException e) {
+      return text; // It is circular, which matters only if a bean uses it.
+    }
+  }
+
+  /** Returns the names of the properties whose values change. */
+  Set<String> keys() {
+    return changed;
   }
 
   /** Returns whether a property at or below this prefix changes. */
   boolean changesBelow(String prefix) {
     ConfigurationPropertyName root = ConfigurationPropertyName.of(prefix);
-    return changed.stream().anyMatch(name -> root.equals(name) || root.isAncestorOf(name));
+    return changed.stream()
+        .map(key -> ConfigurationPropertyName.adapt(key, '.'))
+        .anyMatch(name -> root.equals(name) || root.isAncestorOf(name));
   }
 
   /**
@@ -107,6 +131,20 @@ final class Trial {
     AnnotationConfigUtils.registerAnnotationConfigProcessors(scratch);
     ConfigurationPropertiesBindingPostProcessor.register(scratch);
     scratch.refresh();
+    scratch
+        .getBeanFactory()
+        .addBeanPostProcessor(
+            new InstantiationAwareBeanPostProcessor() {
+              @Override
+              public boolean postProcessAfterInstantiation(Object bean, String name) {
+                if (isLive.test(bean)) {
+                  throw new IllegalStateException(
+                      "The @Bean method %s returns the object that is in use. Let it create a new one."
+                          .formatted(name));
+                }
+                return true;
+              }
+            });
     return scratch;
   }
 }

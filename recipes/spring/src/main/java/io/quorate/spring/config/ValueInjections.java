@@ -1,8 +1,10 @@
 package io.quorate.spring.config;
 
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.TypeMismatchException;
@@ -11,11 +13,20 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.MethodParameter;
+import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.convert.TypeDescriptor;
+import org.springframework.expression.ExpressionException;
+import org.springframework.expression.common.TemplateParserContext;
+import org.springframework.expression.spel.standard.SpelExpressionParser;
+import org.springframework.format.datetime.standard.DurationFormatterUtils;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.support.CronExpression;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Tests a change against the fields and parameters with {@code @Value}. */
+/**
+ * Tests a change against {@code @Value}, and against placeholders in the annotations of methods.
+ */
 final class ValueInjections {
   private final ConfigurableListableBeanFactory beans;
   private final Trial trial;
@@ -62,6 +73,38 @@ final class ValueInjections {
         method -> checkParameters(bean, method),
         method ->
             method.isAnnotationPresent(Value.class) || method.isAnnotationPresent(Autowired.class));
+    ReflectionUtils.doWithMethods(
+        type, method -> checkAnnotations(bean, method), ReflectionUtils.USER_DECLARED_METHODS);
+  }
+
+  /** Covers, for example, {@code @Scheduled(cron = "${job.cron}")}. */
+  private void checkAnnotations(String bean, Method method) {
+    for (Annotation annotation : method.getAnnotations()) {
+      AnnotationUtils.getAnnotationAttributes(annotation)
+          .forEach(
+              (attribute, value) -> {
+                for (Object each : value instanceof String[] all ? all : new Object[] {value}) {
+                  if (each instanceof String text && !(annotation instanceof Value)) {
+                    String name = annotation.annotationType().getSimpleName();
+                    check(
+                        bean,
+                        name,
+                        text,
+                        resolved -> checkSchedule(annotation, attribute, resolved));
+                  }
+                }
+              });
+    }
+  }
+
+  private static void checkSchedule(Annotation annotation, String attribute, String text) {
+    if (annotation instanceof Scheduled && !text.isEmpty()) {
+      if (attribute.equals("cron") && !text.equals(Scheduled.CRON_DISABLED)) {
+        CronExpression.parse(text);
+      } else if (attribute.endsWith("String")) {
+        DurationFormatterUtils.detectAndParse(text);
+      }
+    }
   }
 
   private void checkParameters(String bean, Executable owner) {
@@ -76,16 +119,28 @@ final class ValueInjections {
   }
 
   private void check(String bean, @Nullable Value value, TypeDescriptor type) {
-    if (value == null || !trial.changes(value.value())) {
+    if (value != null) {
+      check(
+          bean,
+          "Value",
+          value.value(),
+          text -> beans.getTypeConverter().convertIfNecessary(text, type.getType(), type));
+    }
+  }
+
+  private void check(String bean, String annotation, String template, Consumer<String> parser) {
+    if (!trial.changes(template)) {
       return;
     }
-    String place = "@Value(\"%s\") in the bean %s".formatted(value.value(), bean);
+    String place = "@%s(\"%s\") in the bean %s".formatted(annotation, template, bean);
     try {
-      String text = trial.environment().resolveRequiredPlaceholders(value.value());
-      if (!text.contains("#{")) {
-        beans.getTypeConverter().convertIfNecessary(text, type.getType(), type);
+      String text = trial.environment().resolveRequiredPlaceholders(template);
+      if (text.contains("#{")) {
+        new SpelExpressionParser().parseExpression(text, new TemplateParserContext());
+      } else {
+        parser.accept(text);
       }
-    } catch (IllegalArgumentException | TypeMismatchException e) {
+    } catch (IllegalArgumentException | TypeMismatchException | ExpressionException e) {
       throw new IllegalArgumentException("%s would fail: %s".formatted(place, e.getMessage()));
     }
     if (beans.containsSingleton(bean)) {

@@ -9,8 +9,11 @@ import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Pick;
 import io.quorate.recipes.discovery.Strategy;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,6 +47,8 @@ final class Balancer implements AutoCloseable {
    * has none within this time after an outage gets its calls at its last known instances.
    */
   private static final Duration RECOVERY = Duration.ofSeconds(10);
+
+  private static final int PROBE_MILLIS = 250;
 
   private final Quorate quorate;
   private final QuorateClient client;
@@ -193,7 +198,20 @@ final class Balancer implements AutoCloseable {
   <T> T call(String service, @Nullable HttpMethod method, Sender<T> sender) throws IOException {
     loaded(service).join();
     Call call = new Call(service, method);
-    Target target = call.first();
+    return call(call, call.first(), sender);
+  }
+
+  /** Makes a blocking call that begins with an instance that was picked earlier. */
+  <T> T call(String service, Instance first, Sender<T> sender) throws IOException {
+    Set<String> others = new HashSet<>(available(service).stream().map(Instance::id).toList());
+    others.remove(first.id());
+    Pick pick = service(service).discovery().pickExcept(others).orElse(null);
+    return call(
+        new Call(service, null), pick == null ? new Target(first, null) : new Target(pick), sender);
+  }
+
+  private static <T> T call(Call call, Target first, Sender<T> sender) throws IOException {
+    Target target = first;
     while (true) {
       try (Target sent = target) {
         try {
@@ -239,18 +257,33 @@ final class Balancer implements AutoCloseable {
                       .map(instance -> new Target(instance, null)));
     }
 
-    /** Notes a failure, and returns the next instance. Returns null if the call must fail. */
+    /**
+     * Notes a failure, and returns the next instance. Returns null if the call must fail. Can
+     * block.
+     */
     @Nullable Target after(Target failed, Throwable failure) {
       Failure kind = Failure.of(failure);
-      if (kind == Failure.OTHER) {
+      boolean safe = method != null && SAFE.contains(method);
+      // The instance may have run the request, and redirected the client to a dead address.
+      if (kind == Failure.OTHER
+          || (kind == Failure.NOT_CONNECTED && !safe && acceptsConnections(failed.instance()))) {
         return null;
       }
       Optional.ofNullable(failed.pick()).ifPresent(Pick::failed);
       tried.add(failed.instance().id());
       LOG.info(
           "The instance {} of {} rests after {}", failed.instance().id(), service, "" + failure);
-      boolean repeatable = kind == Failure.BROKEN && method != null && SAFE.contains(method);
-      return kind == Failure.NOT_CONNECTED || repeatable ? next().orElse(null) : null;
+      boolean repeatable = kind == Failure.NOT_CONNECTED || (kind == Failure.BROKEN && safe);
+      return repeatable ? next().orElse(null) : null;
+    }
+
+    private boolean acceptsConnections(Instance instance) {
+      try (Socket socket = new Socket()) {
+        socket.connect(new InetSocketAddress(instance.host(), instance.port()), PROBE_MILLIS);
+        return true;
+      } catch (IOException e) {
+        return false;
+      }
     }
   }
 

@@ -63,7 +63,27 @@ final class CloudBalancer extends BlockingLoadBalancerClient {
     return balancer.call(
         service,
         method,
-        instance -> execute(service, CloudDiscovery.view(service, instance), request));
+        instance -> super.execute(service, new CloudDiscovery.View(service, instance), request));
+  }
+
+  /** With Spring Retry, Spring Cloud calls {@link #choose} and then this method. */
+  @Override
+  public <T> T execute(String service, ServiceInstance instance, LoadBalancerRequest<T> request)
+      throws IOException {
+    if (instance instanceof Chosen chosen) {
+      return balancer.call(
+          service,
+          chosen.instance(),
+          each -> super.execute(service, new CloudDiscovery.View(service, each), request));
+    }
+    return super.execute(service, instance, request);
+  }
+
+  /** An instance that the caller has not asked for by name, so another one can replace it. */
+  private static final class Chosen extends CloudDiscovery.View {
+    Chosen(String service, Instance instance) {
+      super(service, instance);
+    }
   }
 
   /** Feign calls this, and sends the request itself. */
@@ -74,7 +94,7 @@ final class CloudBalancer extends BlockingLoadBalancerClient {
       return super.choose(service, request);
     }
     try (Balancer.Target target = balancer.new Call(service, null).first()) {
-      return CloudDiscovery.view(service, target.instance());
+      return new Chosen(service, target.instance());
     } catch (NoInstanceException e) {
       return null; // The last instance has just left.
     }
@@ -88,7 +108,7 @@ final class CloudBalancer extends BlockingLoadBalancerClient {
     public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
       String service = Balancer.serviceOf(request.url());
       BiFunction<Instance, URI, URI> address =
-          (instance, url) -> cloud.reconstructURI(CloudDiscovery.view(service, instance), url);
+          (instance, url) -> cloud.reconstructURI(new CloudDiscovery.View(service, instance), url);
       return LoadBalancingFilter.loaded(cloud.balancer, service)
           .flatMap(
               loaded ->

@@ -3,6 +3,7 @@ package io.quorate.spring.discovery;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.discovery.Instance;
+import java.net.URI;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,18 +30,37 @@ final class CloudDiscovery implements DiscoveryClient {
     this.balancer = balancer;
   }
 
-  static ServiceInstance view(String service, Instance instance) {
-    Map<String, String> metadata = new LinkedHashMap<>(instance.attributes());
-    if (!instance.zone().isEmpty()) {
-      metadata.putIfAbsent("zone", instance.zone());
+  /** An instance in the form of Spring Cloud. */
+  static class View extends DefaultServiceInstance {
+    private final Instance instance;
+
+    View(String service, Instance instance) {
+      super(
+          instance.id(),
+          service,
+          instance.host(),
+          instance.port(),
+          instance.scheme().equals("https"),
+          metadata(instance));
+      this.instance = instance;
     }
-    return new DefaultServiceInstance(
-        instance.id(),
-        service,
-        instance.host(),
-        instance.port(),
-        instance.scheme().equals("https"),
-        metadata);
+
+    private static Map<String, String> metadata(Instance instance) {
+      Map<String, String> metadata = new LinkedHashMap<>(instance.attributes());
+      if (!instance.zone().isEmpty()) {
+        metadata.putIfAbsent("zone", instance.zone());
+      }
+      return metadata;
+    }
+
+    Instance instance() {
+      return instance;
+    }
+
+    @Override
+    public URI getUri() {
+      return instance.uri();
+    }
   }
 
   @Override
@@ -51,7 +71,9 @@ final class CloudDiscovery implements DiscoveryClient {
   @Override
   public List<ServiceInstance> getInstances(String service) {
     balancer.loaded(service).join();
-    return balancer.available(service).stream().map(each -> view(service, each)).toList();
+    return balancer.available(service).stream()
+        .<ServiceInstance>map(each -> new View(service, each))
+        .toList();
   }
 
   @Override

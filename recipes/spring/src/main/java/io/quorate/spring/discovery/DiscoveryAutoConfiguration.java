@@ -4,7 +4,9 @@ import io.quorate.Quorate;
 import io.quorate.recipes.discovery.Strategy;
 import io.quorate.spring.QuorateAutoConfiguration;
 import io.quorate.spring.QuorateProperties;
+import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -34,10 +36,21 @@ public class DiscoveryAutoConfiguration {
     return new Balancer(quorate, zone.isEmpty() ? strategy : strategy.preferZone(zone));
   }
 
+  /** An application that injects all interceptors or filters must not get ours. */
+  private static BeanFactoryPostProcessor injectOnlyAs(Class<?> type) {
+    return beans ->
+        beans.registerResolvableDependency(type, (ObjectFactory<?>) () -> beans.getBean(type));
+  }
+
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(ClientHttpRequestInterceptor.class)
   static class Blocking {
     @Bean
+    static BeanFactoryPostProcessor quorateInterceptorInjection() {
+      return injectOnlyAs(LoadBalancingInterceptor.class);
+    }
+
+    @Bean(autowireCandidate = false)
     LoadBalancingInterceptor quorateLoadBalancingInterceptor(Balancer balancer) {
       return new LoadBalancingInterceptor(balancer);
     }
@@ -47,6 +60,11 @@ public class DiscoveryAutoConfiguration {
   @ConditionalOnClass(ExchangeFilterFunction.class)
   static class Reactive {
     @Bean
+    static BeanFactoryPostProcessor quorateFilterInjection() {
+      return injectOnlyAs(LoadBalancingFilter.class);
+    }
+
+    @Bean(autowireCandidate = false)
     LoadBalancingFilter quorateLoadBalancingFilter(Balancer balancer) {
       return new LoadBalancingFilter(balancer);
     }

@@ -67,10 +67,13 @@ public final class LoadBalancingFilter implements ExchangeFilterFunction {
       Balancer.Call call, Balancer.Target target, Function<Instance, Mono<ClientResponse>> sender) {
     return Mono.defer(() -> sender.apply(target.instance()))
         .onErrorResume(
-            failure -> {
-              Balancer.Target other = call.after(target, failure);
-              return other == null ? Mono.error(failure) : attempt(call, other, sender);
-            })
+            failure ->
+                Mono.defer(
+                        () -> {
+                          Balancer.Target other = call.after(target, failure);
+                          return other == null ? Mono.error(failure) : attempt(call, other, sender);
+                        })
+                    .subscribeOn(Schedulers.boundedElastic()))
         .doFinally(signal -> target.close());
   }
 }

@@ -21,7 +21,10 @@ import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
+import org.springframework.context.event.ApplicationContextEvent;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.ContextStartedEvent;
+import org.springframework.context.event.ContextStoppedEvent;
 import org.springframework.context.event.SmartApplicationListener;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
@@ -45,6 +48,7 @@ final class SelfRegistration implements SmartApplicationListener, ProblemSource 
   /** Writers hold the lock of this object. */
   private volatile @Nullable Registration registration;
 
+  private boolean ready;
   private boolean closed;
 
   SelfRegistration(
@@ -56,7 +60,8 @@ final class SelfRegistration implements SmartApplicationListener, ProblemSource 
 
   @Override
   public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
-    return AvailabilityChangeEvent.class.isAssignableFrom(type) || type == ContextClosedEvent.class;
+    return AvailabilityChangeEvent.class.isAssignableFrom(type)
+        || ApplicationContextEvent.class.isAssignableFrom(type);
   }
 
   /** Comes first, because Spring's executors reject tasks after they have heard of the close. */
@@ -75,15 +80,22 @@ final class SelfRegistration implements SmartApplicationListener, ProblemSource 
       if (event instanceof ContextClosedEvent) {
         closed = true;
         leave();
-      } else if (((AvailabilityChangeEvent<?>) event).getState() instanceof ReadinessState state) {
-        setReady(state == ReadinessState.ACCEPTING_TRAFFIC);
+      } else if (event instanceof ContextStoppedEvent && registration != null) {
+        registration.close();
+        registration = null; // The web server can get another port at its next start.
+      } else if (event instanceof ContextStartedEvent) {
+        update();
+      } else if (event instanceof AvailabilityChangeEvent<?> change
+          && change.getState() instanceof ReadinessState state) {
+        ready = state == ReadinessState.ACCEPTING_TRAFFIC;
+        update();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private void setReady(boolean ready) throws InterruptedException {
+  private void update() throws InterruptedException {
     Registration present = registration;
     if (present != null) {
       var unused = ready ? present.resumeAsync() : present.drainAsync();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.SessionLoss;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
@@ -13,6 +14,7 @@ import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
 import io.quorate.spring.Applications;
 import io.quorate.spring.ProblemSource;
+import io.quorate.spring.QuorateClientCustomizer;
 import jakarta.annotation.PostConstruct;
 import jakarta.validation.constraints.Min;
 import java.nio.file.Files;
@@ -41,6 +43,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.Assert;
 import org.springframework.validation.annotation.Validated;
 
@@ -99,6 +102,9 @@ class ConfigImportTest {
 
     @Value("${greeting.count:1}")
     int greetings;
+
+    @Scheduled(cron = "${job.cron:-}")
+    void job() {}
 
     @Bean
     @ConfigurationProperties("retry")
@@ -209,7 +215,36 @@ class ConfigImportTest {
 
     next(ConfigurationChanged.class);
     assertThat(limits()).isEqualTo(new Limits(10, 10, List.of("a"), Map.of()));
-    assertThat(List.of(injected.getSize(), retry.getSize())).containsExactly(3, 7);
+    assertThat(List.of(injected.getSize(), retry.getSize(), injected.size))
+        .containsExactly(3, 7, 3);
+  }
+
+  @Test
+  void layers_mergeLikeLocalFiles() throws Exception {
+    set(
+        "application/a.yml",
+        "{limits: {hosts: [a, b], labels: {404: nf, 500: err}}, my.maxSize: 5}");
+    start(IMPORT, "unused=${unused:circular}");
+
+    set(
+        "shop/a.yml",
+        "limits.hosts: [a]",
+        "shop/limits.labels.404",
+        "own",
+        "shop/my.max-size",
+        "6");
+
+    next(ConfigurationChanged.class);
+    assertThat(limits().hosts()).containsExactly("a");
+    assertThat(limits().labels()).isEqualTo(Map.of("404", "own", "500", "err"));
+    assertThat(shop.getEnvironment().getProperty("my.maxSize")).isNotNull();
+  }
+
+  static class OwnNamespace implements QuorateClientCustomizer {
+    @Override
+    public void customize(QuorateClientBuilder builder) {
+      builder.namespace("/team");
+    }
   }
 
   @Test
@@ -238,6 +273,10 @@ class ConfigImportTest {
           shop/application.yaml   | a: [           | application.yaml is invalid
           shop/application.yaml   | limits.max=5   | application.yaml is invalid
           shop/limits/min         | 1              | Two znodes
+          shop/job.cron           | garbage        | job.cron
+          shop/shop-dev.yaml      | a: b           | all profiles
+          shop/application.json   | {}             | YAML or properties document
+          shop/quorate.namespace  | /other         | Set it locally
           """)
   void invalidChange_changesNothing_untilItIsCorrected(String key, String text, String reason)
       throws Exception {
@@ -385,6 +424,8 @@ class ConfigImportTest {
   @Test
   void importThatCannotWork_failsTheStart() throws Exception {
     assertThat(applications.refusal(ensemble, Shop.class)).contains("would never change");
+    assertThat(applications.refusal(ensemble, OwnNamespace.class, IMPORT, NAME))
+        .contains("uses /team");
     assertThat(applications.refusal(ensemble, IMPORT)).contains("spring.application.name");
     assertThat(applications.refusal(ensemble, "spring.config.import=quorate:host:2181"))
         .contains("quorate.connect");

@@ -20,8 +20,10 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.http.HttpClient;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -32,8 +34,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.HttpMethod;
+import org.springframework.http.client.ClientHttpRequestInterceptor;
+import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
+import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
 import org.springframework.web.reactive.function.client.WebClient;
 
 /** Each HTTP client of Spring against instances that answer, refuse connections, or break them. */
@@ -102,7 +107,10 @@ class LoadBalancingTest {
         "/",
         exchange -> {
           requests.add(id + " " + exchange.getRequestURI());
-          if (!id.equals("breaks")) {
+          if (exchange.getRequestURI().getPath().equals("/redirect")) {
+            exchange.getResponseHeaders().add("Location", "http://127.0.0.1:1/");
+            exchange.sendResponseHeaders(303, -1);
+          } else if (!id.equals("breaks")) {
             exchange.sendResponseHeaders(200, id.length());
             exchange.getResponseBody().write(id.getBytes(UTF_8));
           }
@@ -165,6 +173,36 @@ class LoadBalancingTest {
     assertThatThrownBy(() -> call(client, HttpMethod.GET, "http://no_body/"))
         .isInstanceOf(NoInstanceException.class)
         .hasMessageContaining("no_body");
+  }
+
+  @Test
+  void postThatIsRedirectedToADeadAddress_isNotRepeated() throws Exception {
+    answering("a", "");
+    answering("b", "");
+    HttpClient following =
+        HttpClient.newBuilder().followRedirects(HttpClient.Redirect.NORMAL).build();
+    RestClient client =
+        RestClient.builder()
+            .requestFactory(new JdkClientHttpRequestFactory(following))
+            .requestInterceptor(shop.getBean(LoadBalancingInterceptor.class))
+            .build();
+
+    assertThatThrownBy(() -> client.post().uri("http://pay/redirect").retrieve().toBodilessEntity())
+        .hasCauseInstanceOf(ConnectException.class);
+    assertThat(requests).containsExactly("a /redirect");
+  }
+
+  record Injected(
+      LoadBalancingInterceptor ours,
+      List<ClientHttpRequestInterceptor> interceptors,
+      Optional<ExchangeFilterFunction> filter) {}
+
+  @Test
+  void balancers_areInjectedOnlyByTheirOwnTypes() {
+    Injected injected = applications.start(ensemble, Injected.class).getBean(Injected.class);
+
+    assertThat(injected.interceptors()).isEmpty();
+    assertThat(injected.filter()).isEmpty();
   }
 
   @Test

@@ -10,7 +10,9 @@ import io.quorate.recipes.discovery.Registration;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
 import java.net.ConnectException;
+import java.net.Socket;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
@@ -25,6 +27,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
+import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.cloud.client.loadbalancer.reactive.ReactiveLoadBalancer;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.cloud.context.refresh.ContextRefresher;
@@ -136,6 +139,33 @@ class OwnClientTest {
   void serviceOfAnotherRegistry_isLeftToSpringCloud(boolean reactive) {
     assertThatThrownBy(() -> post(reactive, "http://elsewhere/hello"))
         .hasCauseInstanceOf(ConnectException.class);
+  }
+
+  /** Spring Cloud takes this route if Spring Retry is on the class path. */
+  @Test
+  void chosenInstanceThatIsDead_isReplaced(EmbeddedEnsemble ensemble, QuorateClient other)
+      throws Exception {
+    LoadBalancerClient balancer = pay.getBean(LoadBalancerClient.class);
+    Quorate quorate = Quorate.on(other);
+    int port = pay.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
+    try (Registration dead = quorate.register("tax", Instance.at("127.0.0.1", 1)).start();
+        Registration live = quorate.register("tax", Instance.at("127.0.0.1", port)).start()) {
+      ensemble.await(
+          "both instances",
+          () -> pay.getBean(DiscoveryClient.class).getInstances("tax").size() == 2);
+
+      for (int i = 0; i < 2; i++) {
+        balancer.execute(
+            "tax",
+            balancer.choose("tax"),
+            instance -> {
+              new Socket(instance.getHost(), instance.getPort()).close();
+              return true;
+            });
+      }
+      assertThat(List.of(balancer.choose("tax"), balancer.choose("tax")))
+          .allMatch(it -> it.getPort() == port);
+    }
   }
 
   @Test
