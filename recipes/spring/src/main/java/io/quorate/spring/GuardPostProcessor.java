@@ -145,7 +145,7 @@ final class GuardPostProcessor
 
   /** Lets a bean finish its calls at shutdown before their grants end. */
   private void closeClientAfter(String name) {
-    for (Class<?> type : List.of(QuorateClient.class, Quorate.class, Leadership.class)) {
+    for (Class<?> type : List.of(QuorateClient.class, Quorate.class)) {
       for (String needed : beans.getBeanNamesForType(type, false, false)) {
         beans.registerDependentBean(needed, name);
       }

@@ -1,6 +1,7 @@
 package io.quorate.spring;
 
 import io.quorate.Quorate;
+import io.quorate.client.ClientScheduler;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.data.Zxid;
@@ -171,22 +172,26 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
   private synchronized void ended(Hold hold) {
     holds.remove(hold);
     notifyAll();
-    if (stopped && holds.isEmpty() && latch != null) {
-      var unused = latch.closeAsync();
-      latch = null;
-    }
   }
 
-  /** Admits no more calls, and leaves the election when the running ones have ended. */
+  /** Admits no more calls, gives the running ones the hand-over time, and leaves the election. */
   @Override
   public void stop() {
-    synchronized (this) {
-      stopped = true;
-      if (!holds.isEmpty()) {
-        return;
-      }
+    try {
+      awaitLastCalls();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
     close();
+  }
+
+  private synchronized void awaitLastCalls() throws InterruptedException {
+    stopped = true;
+    ClientScheduler clock = quorate.client().scheduler();
+    long endNanos = clock.nanoTime() + handOver.toNanos();
+    while (!holds.isEmpty() && endNanos - clock.nanoTime() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, endNanos - clock.nanoTime());
+    }
   }
 
   /** Leaves the election. Running methods are interrupted first. Never throws. */
@@ -205,7 +210,7 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
 
   @Override
   public synchronized boolean isRunning() {
-    return latch != null && !stopped;
+    return latch != null;
   }
 
   /** Returns a phase before that of Spring's schedulers, so the term outlasts their tasks. */

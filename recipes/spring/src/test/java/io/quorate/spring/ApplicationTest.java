@@ -60,6 +60,7 @@ class ApplicationTest {
                 "quorate.session-timeout=30s",
                 // Else it waits half a minute for a task to end before it interrupts it.
                 "spring.lifecycle.timeout-per-shutdown-phase=10ms",
+                "quorate.leader.hand-over=1s",
                 "spring.main.banner-mode=off",
                 "logging.level.root=WARN")
             .properties(properties);

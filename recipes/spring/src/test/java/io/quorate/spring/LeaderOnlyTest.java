@@ -33,6 +33,7 @@ import reactor.core.publisher.Mono;
 class LeaderOnlyTest {
   private static final String PATH = "/leaders/shop";
   private static final String ELECTION = "quorate.leader.path=" + PATH;
+  private static final String IMPATIENT = "quorate.leader.hand-over=1s";
 
   @RegisterExtension final Applications applications = new Applications();
 
@@ -56,9 +57,11 @@ class LeaderOnlyTest {
   @Test
   void scheduledMono_followsTheLeadership(EmbeddedEnsemble ensemble, QuorateClient other)
       throws InterruptedException {
-    ConfigurableApplicationContext first = applications.start(ensemble, Ticker.class, ELECTION);
+    ConfigurableApplicationContext first =
+        applications.start(ensemble, Ticker.class, ELECTION, IMPATIENT);
     assertThat(first.getBean(Ticker.class).next()).isEqualTo("begun");
-    ConfigurableApplicationContext second = applications.start(ensemble, Ticker.class, ELECTION);
+    ConfigurableApplicationContext second =
+        applications.start(ensemble, Ticker.class, ELECTION, IMPATIENT);
     LeaderLatch onlooker = Quorate.on(other).leader(PATH, "onlooker");
     ensemble.await("two participants", () -> onlooker.participantsAsync().join().size() == 2);
 
@@ -108,6 +111,19 @@ class LeaderOnlyTest {
     shop.getBean(Tasks.class).atStart();
 
     assertThat(shop.getBean(Tasks.class).starts()).isEqualTo(2);
+  }
+
+  @Test
+  void stop_cancelsAnEndlessCall_andLeavesTheElection(EmbeddedEnsemble ensemble)
+      throws InterruptedException {
+    ConfigurableApplicationContext shop =
+        applications.start(ensemble, Ticker.class, ELECTION, IMPATIENT);
+    assertThat(shop.getBean(Ticker.class).next()).isEqualTo("begun");
+
+    shop.getBean(Leadership.class).stop();
+
+    assertThat(shop.getBean(Ticker.class).next()).isEqualTo("cancelled");
+    shop.getBean(Applications.Events.class).next(LeaderDeposed.class);
   }
 
   @Test

@@ -308,7 +308,6 @@ class LockedTest {
     }
 
     @Async
-    @LeaderOnly
     @Locked("/locks/background")
     public CompletableFuture<Boolean> run(CountDownLatch begun, Runnable work) {
       begun.countDown();
@@ -319,9 +318,8 @@ class LockedTest {
   }
 
   @Test
-  void shutdown_keepsTheGrants_whileAnExecutorWaitsForItsTasks() throws Exception {
-    ConfigurableApplicationContext shop =
-        applications.start(ensemble, Background.class, "quorate.leader.path=/leaders/background");
+  void shutdown_keepsTheLock_whileAnExecutorWaitsForItsTasks() throws Exception {
+    ConfigurableApplicationContext shop = applications.start(ensemble, Background.class);
     ThreadPoolExecutor pool = shop.getBean(ThreadPoolTaskExecutor.class).getThreadPoolExecutor();
     CountDownLatch begun = new CountDownLatch(1);
     CompletableFuture<Boolean> held =

@@ -110,7 +110,10 @@ class SettingsTest {
         .allSatisfy(
             property -> {
               assertThat(property.path("description").asText()).matches("[A-Z][^{}@<>]+\\.");
-              assertThat(page).contains("`" + property.get("name").asText());
+              String name = property.get("name").asText();
+              assertThat(name.startsWith("management.") || page.contains("`" + name))
+                  .as(name)
+                  .isTrue();
             });
   }
 

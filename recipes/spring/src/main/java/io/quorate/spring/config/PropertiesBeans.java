@@ -5,6 +5,7 @@ import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -19,6 +20,7 @@ import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.Aware;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
@@ -108,11 +110,8 @@ final class PropertiesBeans implements BeanPostProcessor, Ordered {
   private static void copyFields(Object bean, Object proxy) {
     ReflectionUtils.doWithFields(
         ClassUtils.getUserClass(bean),
-        field -> {
-          ReflectionUtils.makeAccessible(field);
-          field.set(proxy, field.get(bean));
-        },
-        field -> !Modifier.isStatic(field.getModifiers()));
+        field -> field.set(proxy, field.get(bean)),
+        field -> !Modifier.isStatic(field.getModifiers()) && field.trySetAccessible());
   }
 
   /** Spring Cloud's refresh would detach our proxy from the proxy that validates method calls. */
@@ -154,6 +153,11 @@ final class PropertiesBeans implements BeanPostProcessor, Ordered {
 
   /** Returns whether the bean holds only values, so that a new object can take its place. */
   private boolean isReplaceable(String name, Class<?> type) {
+    BeanDefinition definition = beans.getMergedBeanDefinition(name);
+    Set<String> used = new HashSet<>(List.of(beans.getDependenciesForBean(name)));
+    used.remove(definition.getFactoryBeanName());
+    used.removeAll(List.of(Objects.requireNonNullElse(definition.getDependsOn(), new String[0])));
+    boolean bound = definition.getAttribute(BindMethod.class.getName()) == BindMethod.VALUE_OBJECT;
     boolean wired =
         Aware.class.isAssignableFrom(type)
             || hasMemberWith(
@@ -162,10 +166,7 @@ final class PropertiesBeans implements BeanPostProcessor, Ordered {
                 Bean.class.getName(),
                 "jakarta.annotation.Resource",
                 "jakarta.inject.Inject")
-            || (beans.getMergedBeanDefinition(name).getAttribute(BindMethod.class.getName())
-                    != BindMethod.VALUE_OBJECT
-                && beans.getDependenciesForBean(name).length
-                    > (beans.getMergedBeanDefinition(name).getFactoryBeanName() == null ? 0 : 1));
+            || !(bound || used.isEmpty());
     return isTestable(name, type) && !wired;
   }
 
@@ -217,14 +218,20 @@ final class PropertiesBeans implements BeanPostProcessor, Ordered {
   /** Returns a view of the one bean of this type. */
   <T> Live<T> live(Class<T> type) {
     String[] names = beans.getBeanNamesForType(type);
-    if (names.length != 1 || prefix(names[0]) == null || !isReplaceable(names[0], type)) {
+    if (names.length != 1 || prefix(names[0]) == null) {
       throw new IllegalStateException(
-          ("Live<%s> needs one @ConfigurationProperties bean of this type that holds only values,"
-                  + " found %s. Add @ConfigurationPropertiesScan to the application.")
+          "Live<%s> needs one @ConfigurationProperties bean of this type, found %s. Add @ConfigurationPropertiesScan to the application."
               .formatted(type.getSimpleName(), List.of(names)));
     }
     String name = names[0];
-    add(name, beans.getBean(name));
+    // Spring knows the dependencies of a bean only after it has created it.
+    Object bean = beans.getBean(name);
+    if (!isReplaceable(name, type)) {
+      throw new IllegalStateException(
+          "Live<%s> would never change, because this bean has resources or uses other beans. Move its values to a record."
+              .formatted(type.getSimpleName()));
+    }
+    add(name, bean);
     followed.add(name);
     return () -> type.cast(current(name));
   }

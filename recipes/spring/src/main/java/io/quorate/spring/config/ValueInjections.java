@@ -101,8 +101,9 @@ final class ValueInjections {
     if (annotation instanceof Scheduled && !text.isEmpty()) {
       if (attribute.equals("cron") && !text.equals(Scheduled.CRON_DISABLED)) {
         CronExpression.parse(text);
-      } else if (attribute.endsWith("String")) {
-        DurationFormatterUtils.detectAndParse(text);
+      } else if (attribute.endsWith("String")
+          && DurationFormatterUtils.detectAndParse(text).isNegative()) {
+        throw new IllegalArgumentException("expected a positive duration, found " + text);
       }
     }
   }

@@ -27,7 +27,6 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.http.HttpMethod;
 
 /**
  * Picks the instances for calls to services, from a copy in memory. Thread-safe.
@@ -39,8 +38,7 @@ final class Balancer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Balancer.class);
 
   /** The safe methods of RFC 9110, section 9.2.1. */
-  private static final Set<HttpMethod> SAFE =
-      Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS, HttpMethod.TRACE);
+  private static final Set<String> SAFE = Set.of("GET", "HEAD", "OPTIONS", "TRACE");
 
   /**
    * After a long outage, the instances have lost their sessions and register again. A service that
@@ -195,7 +193,7 @@ final class Balancer implements AutoCloseable {
    *
    * @throws io.quorate.recipes.discovery.NoInstanceException if no instance takes calls
    */
-  <T> T call(String service, @Nullable HttpMethod method, Sender<T> sender) throws IOException {
+  <T> T call(String service, @Nullable String method, Sender<T> sender) throws IOException {
     loaded(service).join();
     Call call = new Call(service, method);
     return call(call, call.first(), sender);
@@ -229,13 +227,13 @@ final class Balancer implements AutoCloseable {
   /** The attempts of one call. */
   final class Call {
     private final String service;
-    private final @Nullable HttpMethod method;
+    private final @Nullable String method;
     private final Set<String> tried = ConcurrentHashMap.newKeySet();
 
     /**
      * @param method null if it is unknown
      */
-    Call(String service, @Nullable HttpMethod method) {
+    Call(String service, @Nullable String method) {
       this.service = service;
       this.method = method;
     }

@@ -16,7 +16,6 @@ import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancedExchan
 import org.springframework.cloud.loadbalancer.blocking.client.BlockingLoadBalancerClient;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.core.env.Environment;
-import org.springframework.http.HttpMethod;
 import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.ClientResponse;
 import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
@@ -56,9 +55,9 @@ final class CloudBalancer extends BlockingLoadBalancerClient {
     if (!isOurs(service)) {
       return super.execute(service, request);
     }
-    HttpMethod method =
+    String method =
         request instanceof HttpRequestLoadBalancerRequest<?> http
-            ? http.getHttpRequest().getMethod()
+            ? http.getHttpRequest().getMethod().name()
             : null;
     return balancer.call(
         service,

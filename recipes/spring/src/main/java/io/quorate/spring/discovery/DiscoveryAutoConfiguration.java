@@ -50,7 +50,7 @@ public class DiscoveryAutoConfiguration {
       return injectOnlyAs(LoadBalancingInterceptor.class);
     }
 
-    @Bean(autowireCandidate = false)
+    @Bean(defaultCandidate = false)
     LoadBalancingInterceptor quorateLoadBalancingInterceptor(Balancer balancer) {
       return new LoadBalancingInterceptor(balancer);
     }
@@ -64,7 +64,7 @@ public class DiscoveryAutoConfiguration {
       return injectOnlyAs(LoadBalancingFilter.class);
     }
 
-    @Bean(autowireCandidate = false)
+    @Bean(defaultCandidate = false)
     LoadBalancingFilter quorateLoadBalancingFilter(Balancer balancer) {
       return new LoadBalancingFilter(balancer);
     }

@@ -47,7 +47,7 @@ public final class LoadBalancingFilter implements ExchangeFilterFunction {
     return loaded(balancer, service)
         .flatMap(
             loaded -> {
-              Balancer.Call call = balancer.new Call(service, request.method());
+              Balancer.Call call = balancer.new Call(service, request.method().name());
               return attempt(call, call.first(), sender);
             });
   }

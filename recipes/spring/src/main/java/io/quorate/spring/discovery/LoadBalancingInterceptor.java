@@ -33,7 +33,7 @@ public final class LoadBalancingInterceptor implements ClientHttpRequestIntercep
       HttpRequest request, byte[] body, ClientHttpRequestExecution execution) throws IOException {
     return balancer.call(
         Balancer.serviceOf(request.getURI()),
-        request.getMethod(),
+        request.getMethod().name(),
         instance -> {
           URI url = Balancer.at(instance, request.getURI());
           ClientHttpResponse response =

@@ -240,6 +240,20 @@ class ConfigImportTest {
     assertThat(shop.getEnvironment().getProperty("my.maxSize")).isNotNull();
   }
 
+  /** Inherits fields that we may not read. */
+  @ConfigurationProperties("routes")
+  public static class Routes extends HashMap<String, String> {}
+
+  @Test
+  void mapAsABean_changes() throws Exception {
+    start(IMPORT, Routes.class);
+
+    set("shop/routes.a", "b");
+
+    next(ConfigurationChanged.class);
+    assertThat(shop.getBean(Routes.class).get("a")).isEqualTo("b");
+  }
+
   static class OwnNamespace implements QuorateClientCustomizer {
     @Override
     public void customize(QuorateClientBuilder builder) {

@@ -62,6 +62,7 @@ class RegistrationTest {
             "spring.application.name=pay",
             "server.port=0",
             "management.server.port=0",
+            "quorate.registration.drain-time=4s",
             "quorate.registration.zone=a",
             "quorate.registration.attributes.version=2");
     Discovery callers = Quorate.on(other).discover("pay").start();
