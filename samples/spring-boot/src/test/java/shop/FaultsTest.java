@@ -29,6 +29,7 @@ import org.springframework.web.client.RestClient;
  *
  * <p>Method: the test holds a lock in the database that an instance needs in the middle of its
  * transaction. So it hits the instance after it has read the rows and before it has written them.
+ * With {@link NoRollback}, the instance then commits although it knows of the loss.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class FaultsTest {
@@ -58,7 +59,7 @@ class FaultsTest {
   @BeforeEach
   void start() throws IOException {
     ports.addAll(LocalShop.freePorts());
-    shop = new LocalShop(ports);
+    shop = new LocalShop(ports, "--" + NoRollback.PROPERTY + "=true");
     db = JdbcClient.create(shop.database);
   }
 

@@ -33,6 +33,7 @@ final class LocalShop implements AutoCloseable {
   final HikariDataSource database = new HikariDataSource();
   private final EmbeddedPostgres postgres;
   private final List<Integer> ports;
+  private final List<String> arguments;
   private final Path token;
   private final Path authority;
   private final Map<Integer, Process> instances = new ConcurrentHashMap<>();
@@ -59,8 +60,9 @@ final class LocalShop implements AutoCloseable {
   }
 
   /** Starts everything, and does not wait for the instances. */
-  LocalShop(List<Integer> ports) throws IOException {
+  LocalShop(List<Integer> ports, String... arguments) throws IOException {
     this.ports = ports;
+    this.arguments = List.of(arguments);
     Path secrets = Files.createTempDirectory(Path.of("target"), "secrets").toAbsolutePath();
     String secret = UUID.randomUUID().toString();
     token = Files.writeString(secrets.resolve("token"), secret);
@@ -122,6 +124,7 @@ final class LocalShop implements AutoCloseable {
             "--quorate.session-timeout=3s",
             "--logging.level.root=INFO");
     java.command().addAll(connection());
+    java.command().addAll(arguments);
     java.redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(LOGS.resolve(port + ".log").toFile()));
     try {

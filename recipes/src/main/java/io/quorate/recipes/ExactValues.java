@@ -25,7 +25,6 @@ import java.lang.invoke.MethodType;
 import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -120,7 +119,7 @@ final class ExactValues extends BeanDeserializerModifier {
     String what = "a text for " + type.getSimpleName();
     if (!annotated) {
       // Jackson reads a text of digits as a point in time, and guesses the unit.
-      boolean isPoint = type == Instant.class || type.getSimpleName().endsWith("DateTime");
+      boolean isPoint = type.getSimpleName().matches("Instant|.*DateTime");
       if (!in.hasToken(JsonToken.VALUE_STRING) || (isPoint && !in.getText().contains(":"))) {
         throw expected(what, in);
       }

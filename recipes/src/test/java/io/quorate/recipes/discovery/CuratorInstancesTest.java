@@ -66,7 +66,8 @@ class CuratorInstancesTest extends EnsembleFixture {
             Instance ours = read(theirs);
 
             assertThat(ours.uriText()).isEqualTo(theirs.buildUriSpec());
-            URI expected = uriOrNull(theirs.buildUriSpec());
+            // Only an IPv6 host differs, because it needs brackets.
+            URI expected = uriOrNull(theirs.buildUriSpec().replace("://fd00::7", "://[fd00::7]"));
             if (expected != null) {
               assertThat(ours.uri()).hasToString(expected.toString());
             }
