@@ -83,7 +83,7 @@
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
-    <!-- Only for those who use @EmbeddedQuorate. -->
+    <!-- Only @EmbeddedQuorate needs these. -->
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-test</artifactId>

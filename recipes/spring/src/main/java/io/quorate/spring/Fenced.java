@@ -16,8 +16,8 @@ import java.lang.annotation.Target;
  * public void charge(String invoice) { ... }
  * }</pre>
  *
- * <p>A call of a paused process either commits before the next holder's transaction begins, or
- * throws {@code GrantLostException} and is rolled back.
+ * <p>A call of a paused process may still commit, but only before the next holder's method runs.
+ * Otherwise it throws an exception and is rolled back.
  *
  * <p>If the method also has {@code @Transactional}, its transaction manager, isolation level,
  * timeout and rollback rules apply. Otherwise every exception rolls the transaction back. If the

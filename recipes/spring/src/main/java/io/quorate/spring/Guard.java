@@ -1,6 +1,7 @@
 package io.quorate.spring;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.aopalliance.intercept.MethodInvocation;
@@ -24,6 +25,13 @@ interface Guard {
      * @return a future of null if the call must be skipped
      */
     CompletableFuture<@Nullable Hold> acquire(List<Hold> enclosing);
+  }
+
+  /** Withdraws a request, or leaves its hold if it has one. */
+  static void withdraw(CompletableFuture<@Nullable Hold> request) {
+    if (!request.cancel(false) && !request.isCompletedExceptionally()) {
+      Optional.ofNullable(request.join()).ifPresent(Hold::leave);
+    }
   }
 
   /**

@@ -240,7 +240,7 @@ final class GuardPostProcessor
     }
     requireProxies(beans);
     advisors.prepare();
-    if (!scanned.isEmpty()) {
+    if (methods.values().stream().anyMatch(guarded -> !guarded.isEmpty())) {
       // An executor can wait for its tasks while Spring destroys it.
       Stream.of(beans.getBeanNamesForType(Executor.class, false, false))
           .forEach(this::closeClientAfter);

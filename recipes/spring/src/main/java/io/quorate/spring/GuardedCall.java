@@ -100,9 +100,7 @@ final class GuardedCall implements MethodInterceptor {
           ? request.join()
           : quorate.get().client().join(request);
     } catch (InterruptedException | RuntimeException e) {
-      if (!request.cancel(false) && !request.isCompletedExceptionally()) {
-        Optional.ofNullable(request.join()).ifPresent(Hold::leave);
-      }
+      Guard.withdraw(request);
       if (e instanceof InterruptedException) {
         throwUndeclared(e);
       }
@@ -131,13 +129,16 @@ final class GuardedCall implements MethodInterceptor {
       }
       return result;
     } catch (Throwable e) { // thread top: the application's method
-      if (hold.grant().isHeld() || e instanceof GrantLostException || e instanceof Error) {
+      if (fenced
+          || hold.grant().isHeld()
+          || e instanceof GrantLostException
+          || e instanceof Error) {
         throw e;
       }
       // The exception is probably the result of our interrupt.
       GrantLostException lost = hold.lost();
       lost.addSuppressed(e);
-      throw fenced ? e : lost;
+      throw lost;
     }
   }
 

@@ -3,7 +3,6 @@ package io.quorate.spring;
 import io.quorate.client.Subscription;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -61,11 +60,7 @@ final class GuardedSubscription implements MethodInterceptor {
                 // The future completes on a callback thread, which must not run the method.
                 .publishOn(Schedulers.boundedElastic())
                 .flatMapMany(hold -> run(call, hold, hold.inside(enclosing))),
-        acquired -> {
-          if (!acquired.cancel(false) && !acquired.isCompletedExceptionally()) {
-            Optional.ofNullable(acquired.join()).ifPresent(Hold::leave);
-          }
-        });
+        Guard::withdraw);
   }
 
   private Flux<Object> run(ProxyMethodInvocation call, Hold hold, List<Hold> holds) {

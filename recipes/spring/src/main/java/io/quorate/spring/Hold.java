@@ -32,7 +32,7 @@ final class Hold {
     this.end = end;
   }
 
-  /** Joins the hold of an enclosing call with this path. Returns null if there is none. */
+  /** Joins the hold of an enclosing call with this path. Returns null if no call has it. */
   static @Nullable Hold share(List<Hold> enclosing, String path) {
     for (Hold hold : enclosing) {
       if (hold.grant.path().equals(path) && hold.join()) {

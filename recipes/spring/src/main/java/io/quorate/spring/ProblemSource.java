@@ -6,7 +6,7 @@ import java.util.Optional;
 /** A bean whose problem appears in the health details and at {@code /actuator/quorate}. */
 @FunctionalInterface
 public interface ProblemSource {
-  /** Returns a description of the present problem, or empty if there is none. Never waits. */
+  /** Returns a description of the present problem, or empty if all is well. Never waits. */
   Optional<String> problem();
 
   /** Returns the present problems of all sources. */

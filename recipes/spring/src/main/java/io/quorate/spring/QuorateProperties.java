@@ -119,6 +119,14 @@ public record QuorateProperties(
     } else if (StringUtils.hasText(application)) {
       builder.clientName(application + " on " + QuorateClientBuilder.defaultClientName());
     }
+    boolean hasSecret =
+        StringUtils.hasLength(tokenFile) || StringUtils.hasLength(credentials.get("password"));
+    if (hasSecret && "".equals(tls)) {
+      // An environment variable that is empty by mistake must not turn the encryption off.
+      throw new IllegalArgumentException(
+          "The property quorate.tls is empty, so the login would travel in plain text. Set it to"
+              + " the certificates, or remove it.");
+    }
     if (tls != null && !tls.isEmpty()) {
       builder.tls(Path.of(tls));
     }

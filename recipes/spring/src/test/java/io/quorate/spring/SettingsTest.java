@@ -118,6 +118,13 @@ class SettingsTest {
   }
 
   @Test
+  void emptyTlsSetting_doesNotSendALoginInPlainText() {
+    assertThatThrownBy(
+            () -> start(Object::new, "quorate.tls=", "quorate.credentials.password=a:b").close())
+        .hasStackTraceContaining("quorate.tls is empty");
+  }
+
+  @Test
   void unknownProperty_failsTheStart() {
     assertThatThrownBy(() -> start(Object::new, "quorate.conect=127.0.0.1:1"))
         .hasStackTraceContaining("quorate.conect");

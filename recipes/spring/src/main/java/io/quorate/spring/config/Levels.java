@@ -7,6 +7,7 @@ import io.quorate.client.NoNodeException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.data.ZnodePath;
+import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.config.ConfigTree;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -51,13 +52,20 @@ record Levels(List<String> paths, List<String> profiles) {
    *
    * @param known an earlier result, which can save a round
    * @throws UnavailableException if no server answers within the request timeout
+   * @throws WaitTimeoutException if the levels keep changing for that long
    */
   Map<String, String> read(QuorateClient client, Map<String, String> known)
       throws InterruptedException {
     client.sync();
+    long endNanos = client.scheduler().nanoTime() + client.requestTimeout().toNanos();
     Map<String, String> before = known;
     Map<String, String> now = readOnce(client);
-    while (!now.equals(before)) {
+    for (int round = 1; !now.equals(before); round++) {
+      if (round > 1 && client.scheduler().nanoTime() - endNanos > 0) {
+        throw new WaitTimeoutException(
+            "The levels %s have changed during each of %d reads. Stop the client that keeps writing them."
+                .formatted(paths, round));
+      }
       before = now;
       now = readOnce(client);
     }

@@ -270,7 +270,10 @@ final class Balancer implements AutoCloseable {
       Optional.ofNullable(failed.pick()).ifPresent(Pick::failed);
       tried.add(failed.instance().id());
       LOG.info(
-          "The instance {} of {} rests after {}", failed.instance().id(), service, "" + failure);
+          "Calls avoid the instance {} of {} for a while, after {}",
+          failed.instance().id(),
+          service,
+          "" + failure);
       boolean repeatable = kind == Failure.NOT_CONNECTED || (kind == Failure.BROKEN && safe);
       return repeatable ? next().orElse(null) : null;
     }
