@@ -20,19 +20,19 @@
   </licenses>
 
   <modules>
-    <module>core-client</module>
-    <module>core-server</module>
+    <module>core-client/client</module>
+    <module>core-server/server</module>
     <module>core-server/zookeeper</module>
-    <module>core-server/test-kit</module>
-    <module>recipes</module>
+    <module>core-server/embedded</module>
+    <module>recipes/recipes</module>
     <module>core-server/console</module>
     <module>core-server/cli</module>
     <!-- What users take: the above, with Netty and protobuf inside, where they meet no others. -->
     <module>recipes/all</module>
-    <module>core-server/test-kit/all</module>
-    <module>recipes/spring</module>
-    <module>recipes/spring/starter</module>
-    <module>recipes/spring/cloud</module>
+    <module>core-server/test-kit</module>
+    <module>recipes/spring-boot-autoconfigure</module>
+    <module>recipes/spring-boot-starter</module>
+    <module>recipes/spring-cloud-tests</module>
     <module>samples</module>
   </modules>
 

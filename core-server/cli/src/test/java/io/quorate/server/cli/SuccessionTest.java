@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class SuccessionTest {
   /** {@code /a} with "kept", and {@code /e}, which is ephemeral; written by ZooKeeper 3.9.4. */
-  private static final Path WRITTEN = Path.of("../test-kit/src/test/resources/zookeeper");
+  private static final Path WRITTEN = Path.of("../embedded/src/test/resources/zookeeper");
 
   @TempDir private Path directory;
 

@@ -1,0 +1,98 @@
+package io.quorate.server.zookeeper;
+
+import io.quorate.server.QuorateServer;
+import io.quorate.server.embedded.EmbeddedEnsemble;
+import io.quorate.server.mutant.Mutant;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+
+/**
+ * Deliberate mistakes: two checks of an operation in the wrong order. As in ADR 0010, a mistake is
+ * an edit of one source file, which alone is compiled; here its classes and all others of the
+ * server are loaded once more, beside the right ones, so that a server with the mistake runs in the
+ * same JVM.
+ */
+enum SwappedChecks {
+  VERSION_AFTER_CHILDREN(
+      """
+          requireVersion(op.expectedVersion(), found.stat().version());
+      """,
+      """
+          unless(found.childCount() == 0, ErrorCode.NOT_EMPTY);
+      """),
+  LIST_AFTER_PARENT(
+      """
+          List<Acl> own = op.inheritsAcl() ? null : aclToStore(context, op.acl());
+      """,
+      """
+          String parent = slash == 0 ? ZnodePath.ROOT : given.substring(0, slash);
+          unless(!isCallersAlready(context, op), ErrorCode.NODE_EXISTS);
+          FoundZnode parentFound = context.require(parent, op);
+      """);
+
+  private static final String PACKAGE = "io.quorate.server.";
+  private static final String OPERATIONS =
+      "core-server/server/src/main/java/io/quorate/server/statemachine/Operations.java";
+
+  private final String first;
+  private final String second;
+
+  SwappedChecks(String first, String second) {
+    this.first = first;
+    this.second = second;
+  }
+
+  /** All classes of the server, those with the mistake before the right ones. */
+  private static final class ServerLoader extends URLClassLoader {
+    ServerLoader(URL... classes) {
+      super(classes, SwappedChecks.class.getClassLoader());
+    }
+
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+      synchronized (getClassLoadingLock(name)) {
+        Class<?> loaded = findLoadedClass(name);
+        if (loaded == null && name.startsWith(PACKAGE)) {
+          loaded = findClass(name);
+        }
+        return loaded == null ? super.loadClass(name, resolve) : loaded;
+      }
+    }
+  }
+
+  /** What is done with a server that makes the mistake. */
+  interface Use {
+    void of(String connectString);
+  }
+
+  /**
+   * Starts a server that makes the mistake, and ends it.
+   *
+   * @param work an empty directory
+   */
+  void run(Path work, Use use) throws Exception {
+    try (ServerLoader loader =
+        new ServerLoader(
+            compile(work).toUri().toURL(),
+            classes(QuorateServer.class),
+            classes(ZooKeeperProtocol.class),
+            classes(EmbeddedEnsemble.class))) {
+      Class<?> type = loader.loadClass(EmbeddedEnsemble.class.getName());
+      try (AutoCloseable ensemble =
+          (AutoCloseable) type.getMethod("start", int.class).invoke(null, 1)) {
+        use.of((String) type.getMethod("connectString").invoke(ensemble));
+      }
+    }
+  }
+
+  /** Where the classes of that module are. */
+  private static URL classes(Class<?> one) {
+    return one.getProtectionDomain().getCodeSource().getLocation();
+  }
+
+  private Path compile(Path work) throws IOException {
+    return new Mutant(name(), OPERATIONS, first + second, second + first).compile(work);
+  }
+}

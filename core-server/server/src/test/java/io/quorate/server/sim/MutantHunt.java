@@ -1,0 +1,506 @@
+package io.quorate.server.sim;
+
+import io.quorate.server.mutant.Mutant;
+import java.util.List;
+
+/**
+ * A deliberate mistake in the server, which the simulator must find.
+ *
+ * @param preset faults that find it within the fewest seeds
+ */
+record MutantHunt(Mutant mutant, Preset preset) {
+  private static final String SERVER = "core-server/server/src/main/java/io/quorate/server/";
+  private static final String REPLICATION = SERVER + "replication/";
+  private static final String STATE = SERVER + "statemachine/";
+  private static final String STORAGE = SERVER + "storage/file/";
+
+  /** The first twelve are mistakes that have lost data in other systems. */
+  static final List<MutantHunt> ALL =
+      List.of(
+          hunt(
+              "ack-before-fsync",
+              REPLICATION + "Follower.java",
+              "stream ? node.log.durableZxid() : Zxid.NONE",
+              "stream ? node.log.lastZxid() : Zxid.NONE",
+              Preset.CRASH),
+          hunt(
+              "epoch-before-history",
+              REPLICATION + "Follower.java",
+              "stream ? node.log.durableZxid() : Zxid.NONE",
+              "stream ? Math.max(node.log.durableZxid(), epochZxid()) : Zxid.NONE",
+              Preset.SYNC_STORM),
+          hunt(
+              "diff-by-range",
+              REPLICATION + "SyncPlan.java",
+              "if (leader.contains(position.lastZxid(), position.lastHash())) {",
+              """
+              if (position.lastZxid() >= leader.baseZxid()
+                  && position.lastZxid() <= leader.lastZxid()) {
+              """,
+              Preset.CRASH),
+          hunt(
+              "position-from-memory",
+              REPLICATION + "NodeState.java",
+              "return storage.logWrites() == 0;",
+              "return true;",
+              Preset.SLOW_DISK),
+          hunt(
+              "snapshot-labelled-late",
+              SERVER + "node/SnapshotCoordinator.java",
+              "port.write(agreed.view(), agreed.meta());",
+              """
+              port.write(
+                  agreed.view(),
+                  replica.snapshotMetaAt(
+                      state.appliedZxid(),
+                      state.logTimeMillis(),
+                      agreed.view().version(),
+                      agreed.view().digest()));
+              """,
+              Preset.CRASH),
+          hunt(
+              "stale-completion",
+              REPLICATION + "Replica.java",
+              "markDurable(appended.lastZxid())",
+              "markDurable(node.log.lastZxid())",
+              Preset.SLOW_DISK),
+          hunt(
+              "hole-in-cache",
+              REPLICATION + "LogView.java",
+              "      cache.add(entry);\n",
+              """
+              if (Zxid.epoch(entry.zxid()) == Zxid.epoch(committedZxid)) {
+                cache.add(entry);
+              }
+              """,
+              Preset.CRASH),
+          hunt(
+              "damage-skipped-on-load",
+              STORAGE + "Verdict.java",
+              "return entry != Content.INTACT ? HOLE :",
+              "return entry != Content.INTACT ? END :",
+              Preset.ROT),
+          hunt(
+              "directory-unsynced",
+              STORAGE + "FileStorage.java",
+              "    this.disk = disk;\n",
+              """
+              this.disk =
+                  new ForwardingDisk(disk) {
+                    @Override
+                    public void syncDirectory(String name) {}
+                  };
+              """,
+              Preset.CRASH),
+          hunt(
+              "sync-retried",
+              STORAGE + "LogSegment.java",
+              "    file.sync();\n    Identifier.write(",
+              """
+              try {
+                file.sync();
+              } catch (IOException e) {
+                file.sync();
+              }
+              Identifier.write(\
+              """,
+              Preset.DISK),
+          hunt(
+              "wiped-node-votes",
+              REPLICATION + "Membership.java",
+              "    return false;\n  }\n\n  public int voterCount() {",
+              "    return isVoter(id);\n  }\n\n  public int voterCount() {",
+              Preset.DISK),
+          new MutantHunt(
+              new Mutant(
+                      "proposes-after-ack",
+                      REPLICATION + "Followers.java",
+                      "follower.sentHash, commit, batch));",
+                      """
+                      follower.sentHash, commit,
+                          batch.stream()
+                              .filter(
+                                  entry ->
+                                      entry.zxid() <= Zxid.of(epoch, 0)
+                                          || !unacknowledged.contains(follower.peer))
+                              .toList()));
+                      """)
+                  .and(
+                      "  void heard(Progress follower) {\n",
+                      """
+                      private final java.util.Set<Integer> unacknowledged = new java.util.HashSet<>();
+
+                      void heard(Progress follower) {
+                        if (follower.matchedZxid >= Zxid.of(epoch, 0)) {
+                          unacknowledged.remove(follower.peer);
+                        }
+                      """)
+                  .and(
+                      "    node.emit(new Effect.Synced(",
+                      "    unacknowledged.add(follower.peer);\n    node.emit(new Effect.Synced("),
+              Preset.CRASH),
+          hunt(
+              "cut-too-deep",
+              REPLICATION + "SyncPlan.java",
+              "return cutTo(leader, ours);",
+              "return cutTo(leader, leader.floor(Math.max(leader.baseZxid(),"
+                  + " position.floorZxid())));",
+              Preset.CRASH),
+          hunt(
+              "ephemeral-index-not-rebuilt",
+              STATE + "StateBuilder.java",
+              "      state.sessions.ephemerals().add(owner, path);\n",
+              "",
+              Preset.CRASH),
+          hunt(
+              "ended-sessions-go-on",
+              STATE + "StateMachine.java",
+              "ApplyResult write(long zxid, long timeMillis, Command.Write write) {\n",
+              """
+              ApplyResult write(long zxid, long timeMillis, Command.Write write) {
+                if (session(write.sessionId()) == null) {
+                  Operations.apply(context(zxid, timeMillis, Caller.ENSEMBLE), write.op());
+                }
+              """,
+              Preset.SESSION),
+          new MutantHunt(
+              new Mutant(
+                      "read-index-reused",
+                      REPLICATION + "Leader.java",
+                      "new Message.ConfirmReply(epoch, confirmed.token(), confirmed.zxid())",
+                      """
+                      new Message.ConfirmReply(
+                          epoch,
+                          confirmed.token(),
+                          java.util.Objects.requireNonNullElse(
+                              lastIndex.put(confirmed.peer(), confirmed.zxid()), confirmed.zxid()))
+                      """)
+                  .and(
+                      "  private long nextHeartbeatNanos;\n",
+                      """
+                      private long nextHeartbeatNanos;
+                      private final java.util.Map<Integer, Long> lastIndex =
+                          new java.util.TreeMap<>();
+                      """),
+              Preset.DISK),
+          hunt(
+              "watch-from-servers-zxid",
+              SERVER + "request/Resumptions.java",
+              "sinceZxid = request.sinceZxid();",
+              "sinceZxid = server.appliedZxid();",
+              Preset.SESSION),
+          hunt(
+              "no-check-quorum",
+              REPLICATION + "Leader.java",
+              "if (!quorum.heard()) {",
+              "if (false) {",
+              Preset.NET),
+          hunt(
+              "multi-in-parts",
+              STATE + "Operations.java",
+              "failure) {\n        context.takeBack();",
+              "failure) {\n        context.keep();",
+              Preset.CALM),
+          hunt(
+              "purge-by-name",
+              STORAGE + "SnapshotStore.java",
+              "intact < kept && snapshot.getValue().verified() != null;",
+              "intact < kept;",
+              Preset.ROT),
+          hunt(
+              "sequence-from-child-count",
+              STATE + "Operations.java",
+              "sequence(parentFound.creations())",
+              "sequence(parentFound.childCount())",
+              Preset.CALM),
+          hunt(
+              "counter-overflows",
+              REPLICATION + "Leader.java",
+              "if (hasRoom()) {\n"
+                  + "      append(EntryKind.COMMANDS, node.log.lastZxid() + count, commands);",
+              "if (epoch > 0) {\n"
+                  + "      append(EntryKind.COMMANDS, hasRoom() ? node.log.lastZxid() + count :"
+                  + " Zxid.of(epoch + 1, count - 1), commands);",
+              Preset.LIMITS),
+          hunt(
+              "time-by-wall-clock",
+              SERVER + "node/ReplicaDriver.java",
+              "long nowNanos = ports.clock().monotonicNanos();",
+              "long nowNanos = ports.clock().wallMillis() * 1_000_000;",
+              Preset.CLOCK),
+          hunt(
+              "truncate-failure-ignored",
+              STORAGE + "FileStorage.java",
+              "          history().log().truncateAfter(afterZxid);\n",
+              """
+              if (afterZxid % 2 == 0) {
+                history().log().truncateAfter(afterZxid);
+              }
+              """,
+              Preset.SYNC_STORM),
+          hunt(
+              "older-snapshot-installed",
+              REPLICATION + "SyncPlan.java",
+              "return plan == null || pastRepair ?",
+              "return plan == null || (plan.kind() == Kind.DIFF && snapshotZxid != Zxid.NONE) ?",
+              Preset.CRASH),
+          hunt(
+              "damaged-server-leads",
+              REPLICATION + "LogView.java",
+              "return holes.isEmpty();",
+              "return true;",
+              Preset.ROT),
+          hunt(
+              "vote-forgotten",
+              STORAGE + "FileStorage.java",
+              "          file.save(file.current().with(hardState));\n",
+              """
+              HardState before = file.current().hardState();
+              if (before == null
+                  || before.incarnation() != hardState.incarnation()
+                  || !java.util.Objects.equals(before.membership(), hardState.membership())) {
+                file.save(file.current().with(hardState));
+              }
+              """,
+              Preset.CRASH),
+          hunt(
+              "superblock-unsynced",
+              STORAGE + "SuperblockFile.java",
+              "      file.sync();\n      staleSlot =",
+              "      staleSlot =",
+              Preset.CRASH),
+          new MutantHunt(
+              new Mutant(
+                      "observer-counts",
+                      REPLICATION + "LeaderQuorum.java",
+                      "return Majority.reachedByMajority(Arrays.copyOf(reached, voters));",
+                      """
+                      Arrays.sort(reached);
+                      return reached[reached.length - node.membership().majority()];
+                      """)
+                  .and("if (member.voter()) {", "if (member.id() > 0) {")
+                  .and(
+                      "return !followers.hasLostData(member.id())",
+                      "return !member.voter() || !followers.hasLostData(member.id())"),
+              Preset.NET),
+          hunt(
+              "read-without-round",
+              REPLICATION + "Leader.java",
+              "rounds.confirm(quorum.round(rounds))",
+              "rounds.confirm(rounds.begun())",
+              Preset.NET),
+          hunt(
+              "answer-before-events",
+              SERVER + "request/RequestRouter.java",
+              "return fanOut.isOpen() || server.isApplying();",
+              "return server.isApplying();",
+              Preset.NET),
+          hunt(
+              "compare-skipped",
+              REPLICATION + "StateDigest.java",
+              "return digest == other.digest && version == other.version;",
+              "return true;",
+              Preset.DIVERGENCE),
+          new MutantHunt(
+              new Mutant(
+                      "rebuild-from-newest",
+                      SERVER + "divergence/DigestExchange.java",
+                      "    return agreedZxid;\n",
+                      "    return Long.MAX_VALUE;\n")
+                  .and("Math.max(agreedZxid, loadedZxid)", "Long.MAX_VALUE"),
+              Preset.DIVERGENCE),
+          hunt(
+              "minority-goes-on",
+              SERVER + "divergence/DigestExchange.java",
+              "if (own.isSameState(expected)) {",
+              "if (true) {",
+              Preset.DIVERGENCE),
+          hunt(
+              "version-not-raised",
+              SERVER + "node/ApplyLoop.java",
+              "entry.timeMillis(), command);",
+              """
+              entry.timeMillis(),
+                  command instanceof Command.RaiseVersion ? new Command.RaiseVersion(0) : command);
+              """,
+              Preset.DIVERGENCE),
+          hunt(
+              "due-by-own-clock",
+              SERVER + "node/ApplyLoop.java",
+              "live.apply(zxid, timeMillis,",
+              """
+              live.apply(zxid,
+                  command instanceof Command.Sweep ? ports.clock().wallMillis() : timeMillis,
+              """,
+              Preset.SESSION),
+          hunt(
+              "names-forgotten",
+              STATE + "StateMachine.java",
+              "new Caller(write.sessionId(), identities)",
+              "new Caller(write.sessionId(), List.of())",
+              Preset.CALM),
+          hunt(
+              "sweep-without-second-look",
+              STATE + "Operations.java",
+              """
+              if (stat.czxid() == target.czxid()
+                        && stat.mzxid() == target.mzxid()
+                        && stat.cversion() == target.cversion()
+                        && (found
+              """
+                  .strip(),
+              "if ((found",
+              Preset.NET),
+          hunt(
+              "container-without-second-look",
+              STATE + "Operations.java",
+              "if (stat.czxid() == target.czxid()",
+              "if (found.isContainer() || stat.czxid() == target.czxid()",
+              Preset.CALM),
+          new MutantHunt(
+              new Mutant(
+                      "sweeps-early",
+                      STATE + "StateMachine.java",
+                      "lifetimes.dueAt(timeMillis, max)",
+                      "lifetimes.dueAt(timeMillis + 100, max)")
+                  .and(
+                      "context(zxid, timeMillis, Caller.ENSEMBLE);\n        Operations.sweep",
+                      "context(zxid, timeMillis + 100, Caller.ENSEMBLE);\n"
+                          + "        Operations.sweep"),
+              Preset.CALM),
+          hunt(
+              "quota-not-enforced",
+              STATE + "QuotaIndex.java",
+              "          refuse(moreZnodes, znodes, found.countHard());\n",
+              "",
+              Preset.CALM),
+          hunt(
+              "history-floor-ignored",
+              SERVER + "watch/ChangeHistory.java",
+              "return floor <= zxid;",
+              "return true;",
+              Preset.SESSION),
+          hunt(
+              "events-unfiltered",
+              SERVER + "request/RequestRouter.java",
+              "connection != null && Access.allows(acl, Acl.READ, connection.identities())",
+              "connection != null",
+              Preset.CALM),
+          hunt(
+              "next-entry-too-soon",
+              SERVER + "request/RequestRouter.java",
+              "    return fanOut.isOpen() || !resumptions.isEmpty();\n",
+              "    return false;\n",
+              Preset.CALM),
+          hunt(
+              "own-clients-unheard",
+              SERVER + "node/Node.java",
+              "duties.touched(proposals.takeHeardSessions());",
+              "proposals.takeHeardSessions();",
+              Preset.SESSION),
+          hunt(
+              "old-copy-counts",
+              REPLICATION + "Membership.java",
+              "    return false;\n  }\n\n  public int voterCount() {",
+              "    return lives.size() > 1 && isVoter(id);\n  }\n\n  public int voterCount() {",
+              Preset.DAMAGE),
+          hunt(
+              "restart-counts-as-wipe",
+              REPLICATION + "Membership.java",
+              "for (long life : lives) {",
+              "for (long life : lives.subList(lives.size() - 1, lives.size())) {",
+              Preset.CRASH),
+          hunt(
+              "two-voters-in-one-step",
+              REPLICATION + "Reconfiguration.java",
+              "(member.voter() ? members : removed).add(member);",
+              "removed.add(member.demoted());",
+              Preset.CALM),
+          hunt(
+              "step-before-commit",
+              REPLICATION + "Leader.java",
+              "Math.max(epochZxid(), node.membership().zxid());",
+              "epochZxid();",
+              Preset.SLOW_DISK),
+          hunt(
+              "majority-of-configured-members",
+              REPLICATION + "Looking.java",
+              "new VoteTally(asked.voterCount());",
+              "new VoteTally(node.config.configured().voterCount());",
+              Preset.NET),
+          new MutantHunt(
+              new Mutant(
+                      "learner-promoted-at-once",
+                      REPLICATION + "Reconfiguration.java",
+                      "        .filter(this::hasWorkingMajority)\n",
+                      "")
+                  .and(
+                      "wanted.isVoter(member.id()) && hasCaughtUp(member)",
+                      "wanted.isVoter(member.id())"),
+              Preset.CALM),
+          hunt(
+              "demoted-leader-leads-on",
+              REPLICATION + "Leader.java",
+              "if (!node.isVoter() && ",
+              "if (false && ",
+              Preset.CALM),
+          hunt(
+              "removed-server-goes-on",
+              REPLICATION + "Replica.java",
+              "if (stopsAsRemoved()) {",
+              "if (false) {",
+              Preset.CALM),
+          hunt(
+              "newcomer-trusts-old-members",
+              REPLICATION + "Unfounded.java",
+              "if (member.membership().reconfigured() || unlisted) {",
+              "if (unlisted) {",
+              Preset.CALM),
+          hunt(
+              "stale-list-founds-at-once",
+              REPLICATION + "Unfounded.java",
+              "node.now() >= node.config.foundingDelayNanos() && ",
+              "",
+              Preset.CALM),
+          hunt(
+              "second-ensemble-goes-on",
+              REPLICATION + "Rivals.java",
+              "node.hardState.learn(node.committed().dissolved());",
+              "",
+              Preset.CALM),
+          hunt(
+              "first-ensemble-stays-below",
+              REPLICATION + "Rivals.java",
+              "continueAbove(rival.epoch(), peer);",
+              "",
+              Preset.CALM),
+          hunt(
+              "epoch-chosen-by-restore",
+              REPLICATION + "Unfounded.java",
+              "Math.max(epoch + 1, byClock)",
+              "node.log.isEmpty() ? Math.max(epoch + 1, byClock) : epoch + 1",
+              Preset.CALM),
+          hunt(
+              "change-overwrites-change",
+              SERVER + "request/ConfigZnode.java",
+              "znode().stat().version());",
+              "WriteOp.ANY_VERSION);",
+              Preset.SLOW_DISK));
+
+  private static MutantHunt hunt(
+      String name, String file, String right, String wrong, Preset preset) {
+    return new MutantHunt(new Mutant(name, file, right, wrong), preset);
+  }
+
+  static MutantHunt of(String name) {
+    return ALL.stream()
+        .filter(hunt -> hunt.mutant().name().equals(name))
+        .findFirst()
+        .orElseThrow(() -> new IllegalArgumentException("no such mistake: " + name));
+  }
+
+  @Override
+  public String toString() {
+    return mutant.name();
+  }
+}

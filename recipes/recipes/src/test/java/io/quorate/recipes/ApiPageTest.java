@@ -1,0 +1,152 @@
+package io.quorate.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.docs.JavaBlock;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The examples of {@code docs/api.md} and of the tutorials compile: each Java block as the body of
+ * a method, with the imports that the last block of the API page shows, and with the code that the
+ * reader would have.
+ */
+class ApiPageTest {
+  private static final Path PAGE = Path.of("..", "..", "docs", "api.md");
+  private static final Path TUTORIALS = Path.of("..", "..", "docs", "tutorials");
+  private static final Path TEST_KIT = Path.of("..", "..", "docs", "test-kit.md");
+
+  /** What every program has beside the imports that the page tells. */
+  private static final String OTHER_IMPORTS =
+      """
+      import io.micrometer.core.instrument.MeterRegistry;
+      import java.io.IOException;
+      import java.time.Duration;
+      import java.util.*;
+      import java.util.concurrent.*;
+      """;
+
+  /** What the blocks leave out, one line each: the reader's own code. */
+  private static final String HELPERS =
+      """
+      // ---- client
+      static MeterRegistry registry;
+      static QuorateClient client;
+      static Quorate quorate;
+      static void show(Object... anything) {}
+      // ---- locks
+      static Object invoice;
+      static Grant grant;
+      static void charge(Object invoice) {}
+      static javax.sql.DataSource dataSource;
+      static void update(java.sql.Connection connection, Object invoice) {}
+      interface Work { void cancel(); }
+      interface Db { int update(String sql, Object... arguments); }
+      static Work work;
+      static Db db;
+      static byte[] v;
+      static void work(Grant grant) {}
+      static void readCatalog() {}
+      static void writeCatalog() {}
+      static void train() {}
+      static void transfer() {}
+      static Object job;
+      static void print(Object job) {}
+      record ByPriority(int priority) implements LockPolicy {
+        public Decision decide(Contender own, List<Contender> all) { return Decision.grant(); }
+      }
+      static int compute() { return 1; }
+      static CompletableFuture<Integer> computeAsync() { return null; }
+      // ---- leader
+      interface Exporter { void start(); void stop(); }
+      static Exporter exporter;
+      interface ShardWorkers { void start(String shard); void stop(String shard); }
+      static ShardWorkers shardWorkers;
+      interface Jobs { void start(long token); void stop(); }
+      static Jobs jobs;
+      static Executor executor;
+      static void report(io.quorate.recipes.leader.Term term) {}
+      // ---- config
+      record Limits(int max) {
+        static final Limits DEFAULT = new Limits(10);
+        void check() {}
+        Limits withMax(int changed) { return new Limits(changed); }
+      }
+      static void resize(int max) {}
+      static void check(boolean condition) {}
+      static org.slf4j.Logger log;
+      record DbSettings(String url, String user) {}
+      record Customer(String name) {}
+      // ---- queue
+      record Mail(String to) {}
+      static Mail mail;
+      static Mail a;
+      static Mail b;
+      static void send(Mail value) {}
+      // ---- discovery
+      static void http(java.net.URI uri) throws IOException {}
+      """;
+
+  @TempDir private Path classes;
+
+  @Test
+  void everyBlock_compiles() throws IOException {
+    List<JavaBlock> blocks = JavaBlock.of(Files.readString(PAGE));
+
+    assertThat(blocks).hasSizeGreaterThan(5);
+    assertThat(problems(blocks.subList(0, blocks.size() - 1))).isEmpty();
+  }
+
+  @Test
+  void tutorials_compile() throws IOException {
+    try (Stream<Path> pages = Files.list(TUTORIALS)) {
+      for (Path page : pages.toList()) {
+        List<JavaBlock> blocks = JavaBlock.of(Files.readString(page));
+        assertThat(blocks).as("%s", page).isNotEmpty();
+        String all = blocks.stream().map(JavaBlock::code).collect(Collectors.joining());
+        assertThat(problems(List.of(new JavaBlock("", all)))).as("%s", page).isEmpty();
+      }
+    }
+  }
+
+  @Test
+  void testThatIsShown_isTheOneThatRuns() throws IOException {
+    String test =
+        Files.readString(Path.of("src/test/java/io/quorate/recipes/docs/BillingTest.java"));
+    String withoutPackage = test.substring(test.indexOf("import "));
+
+    assertThat(JavaBlock.of(Files.readString(TEST_KIT)))
+        .singleElement()
+        .extracting(JavaBlock::code)
+        .isEqualTo(withoutPackage);
+  }
+
+  @Test
+  void recipeThatIsShown_isTheOneThatIsTested() throws IOException {
+    List<JavaBlock> blocks =
+        JavaBlock.of(Files.readString(Path.of("..", "..", "docs", "write-a-recipe.md")));
+    String recipe =
+        Files.readString(Path.of("src/test/java/io/quorate/recipes/lock/ByPriority.java"));
+
+    assertThat(problems(blocks.subList(0, 1))).isEmpty();
+    assertThat(blocks.get(1).code()).isEqualTo(recipe.substring(recipe.indexOf("import ")));
+  }
+
+  @Test
+  void blockThatDoesNotCompile_isFound() throws IOException {
+    assertThat(problems(List.of(new JavaBlock("", "quorate.lock(\"/a\").acquire(5);")))).hasSize(1);
+    assertThat(problems(List.of(new JavaBlock("", "quorate.noSuchRecipe();")))).hasSize(1);
+  }
+
+  private List<String> problems(List<JavaBlock> blocks) throws IOException {
+    List<JavaBlock> page = JavaBlock.of(Files.readString(PAGE));
+    String imports = page.get(page.size() - 1).code() + OTHER_IMPORTS;
+    return JavaBlock.problems(blocks, imports, HELPERS, classes);
+  }
+}

@@ -1,0 +1,839 @@
+package io.quorate.recipes.jdbc;
+
+import static java.sql.Connection.TRANSACTION_READ_COMMITTED;
+import static java.sql.Connection.TRANSACTION_READ_UNCOMMITTED;
+import static java.sql.Connection.TRANSACTION_REPEATABLE_READ;
+import static java.sql.Connection.TRANSACTION_SERIALIZABLE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariDataSource;
+import io.quorate.client.GrantLostException;
+import io.quorate.recipes.Grant;
+import io.quorate.recipes.PausedCalls;
+import jakarta.persistence.Entity;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.Id;
+import jakarta.persistence.Table;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+import javax.sql.DataSource;
+import org.hibernate.Session;
+import org.hibernate.cfg.AvailableSettings;
+import org.hibernate.cfg.Configuration;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * The promises of {@link FencedTransactions}, for each database. "ShedLock 145" refers to
+ * https://github.com/lukas-krecan/ShedLock/issues/145.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class FencingContract {
+  static final String LOCK = "/locks/invoice-7";
+  static final Grant OLD = new TestGrant(LOCK, 100);
+  static final Grant NEW = new TestGrant(LOCK, 200);
+  static final Grant OTHER = new TestGrant("/locks/other", 1);
+
+  final ExecutorService threads = Executors.newCachedThreadPool();
+
+  /** Opens a new connection for each call. */
+  final DataSource source = source(this::connect);
+
+  private final TestDatabase kind;
+  TestDatabase.Running database;
+
+  /** Prepares and inspects the data, in auto-commit mode. */
+  private Connection admin;
+
+  FencingContract(TestDatabase kind) {
+    this.kind = kind;
+  }
+
+  /** Returns the number of transactions that wait for a database lock. */
+  abstract int waiters() throws SQLException;
+
+  /** Makes the connection give up soon when it waits for a database lock. */
+  abstract String shortLockTimeout();
+
+  /** Returns the statements for unsafe tables that only this database has. */
+  abstract List<String> ownUnsafeTables();
+
+  Connection connect() throws SQLException {
+    return database.connect();
+  }
+
+  @BeforeAll
+  void startDatabase() throws Exception {
+    database = kind.start();
+    admin = connect();
+    execute("CREATE TABLE invoice (id INT PRIMARY KEY, state VARCHAR(20))");
+    execute("INSERT INTO invoice VALUES (7, 'open')");
+  }
+
+  @BeforeEach
+  void reset() throws SQLException {
+    execute("DROP TABLE IF EXISTS quorate_fence");
+    write(admin, "open");
+  }
+
+  @AfterAll
+  void stopDatabase() throws SQLException {
+    threads.shutdownNow();
+    try (TestDatabase.Running running = database) {
+      admin.close();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void holderPausedBeforeAnyCall_writesBeforeTheNextHolderReadsOrNotAtAll(boolean rowExists)
+      throws Exception {
+    int refused = 0;
+    int committed = 0;
+    try (Connection first = connect();
+        Connection second = connect()) {
+      FencedTransactions unpaused = prepared(only(second));
+      for (int call = 0; ; call++) {
+        execute("DELETE FROM quorate_fence");
+        write(admin, "open");
+        if (rowExists) {
+          unpaused.run(OLD, connection -> {});
+        }
+        PausedCalls paused = new PausedCalls(call);
+        AtomicBoolean armed = new AtomicBoolean();
+        DataSource plain = only(first);
+        DataSource pausing = paused.of(DataSource.class, plain);
+        FencedTransactions transactions =
+            prepared(source(() -> (armed.get() ? pausing : plain).getConnection()));
+        armed.set(true);
+        Future<String> old = threads.submit(() -> bill(transactions, OLD, "old"));
+        if (!paused.awaitPause(old)) {
+          break;
+        }
+        Future<String> next = threads.submit(() -> bill(unpaused, NEW, "new"));
+        awaitWaiters(1, next);
+        paused.resume();
+
+        boolean oldCommitted = succeeds(old);
+        assertThat(get(next))
+            .as("what the next holder read when the old one was paused before call %d", call)
+            .isEqualTo(oldCommitted ? "old" : "open");
+        assertThat(state()).isEqualTo("new");
+        refused += oldCommitted ? 0 : 1;
+        committed += oldCommitted ? 1 : 0;
+      }
+    }
+    assertThat(refused).isGreaterThan(2);
+    assertThat(committed).isGreaterThan(2);
+  }
+
+  /** ShedLock 364. The old holder repeats its token, so its check changes no value. */
+  @ParameterizedTest
+  @MethodSource("isolationLevels")
+  void holderPausedAfterItsCheck_commits_andTheNextHolderSeesIt(int isolation) throws Exception {
+    commitWhileTheNextHolderWaits(with(isolation));
+  }
+
+  final void commitWhileTheNextHolderWaits(DataSource strict) throws Exception {
+    FencedTransactions transactions = prepared(strict);
+    transactions.run(OLD, connection -> {});
+    try (Connection old = begin(strict)) {
+      transactions.check(old, OLD);
+      Future<String> next = threads.submit(() -> bill(transactions, NEW, "new"));
+      awaitWaiters(1, next);
+      write(old, "old");
+      old.commit();
+
+      assertThat(get(next)).isEqualTo("old");
+    }
+    assertThatThrownBy(() -> bill(transactions, OLD, "late"))
+        .isInstanceOf(GrantLostException.class);
+  }
+
+  /** The first check also verifies the table. That must not leave it with an old snapshot. */
+  @ParameterizedTest
+  @MethodSource("isolationLevels")
+  void checkWithoutPrepare_seesThePreviousCommit_orAsksForARetry(int isolation) throws Exception {
+    FencedTransactions transactions = prepared(source);
+    transactions.run(OLD, connection -> {});
+    try (Connection old = begin(source);
+        Connection connection = begin(with(isolation))) {
+      transactions.check(old, OLD);
+      FencedTransactions fresh = FencedTransactions.on(source);
+      Future<String> next =
+          threads.submit(
+              () -> {
+                try {
+                  fresh.check(connection, NEW);
+                } catch (SQLTransactionRollbackException e) {
+                  connection.rollback();
+                  fresh.check(connection, NEW);
+                }
+                return read(connection);
+              });
+      awaitWaiters(1, next);
+      write(old, "old");
+      old.commit();
+
+      assertThat(get(next)).isEqualTo("old");
+      connection.commit();
+    }
+    assertThat(column("SELECT path FROM quorate_fence")).containsExactly(LOCK);
+  }
+
+  List<Integer> isolationLevels() {
+    return List.of(
+        TRANSACTION_READ_UNCOMMITTED,
+        TRANSACTION_READ_COMMITTED,
+        TRANSACTION_REPEATABLE_READ,
+        TRANSACTION_SERIALIZABLE);
+  }
+
+  @Test
+  void holderThatLostTheLock_learnsBothTokens_andWritesNothing() throws SQLException {
+    bill(source, NEW, "new");
+
+    assertThatThrownBy(() -> bill(source, OLD, "old"))
+        .isInstanceOf(GrantLostException.class)
+        .hasMessageContainingAll(LOCK, "0x64", "0xc8");
+    assertThat(state()).isEqualTo("new");
+  }
+
+  @Test
+  void oneHolder_writesRepeatedly_andEachLockHasAReadableRow() throws SQLException {
+    bill(source, OLD, "first");
+    bill(source, OLD, "second");
+    bill(source, OTHER, "third");
+    bill(source, OLD, "fourth");
+
+    assertThat(state()).isEqualTo("fourth");
+    assertThat(column("SELECT token FROM quorate_fence WHERE path = '" + LOCK + "'"))
+        .containsExactly("100");
+  }
+
+  /** ShedLock 145 and 3067: a name that was too long for its column. */
+  @Test
+  void similarAndLongPaths_haveTheirOwnRows() throws SQLException {
+    StringBuilder incompressible = new StringBuilder("/locks/");
+    new Random(7).ints(6000, 'a', 'z').forEach(incompressible::appendCodePoint);
+    List<String> paths = new ArrayList<>();
+    for (String name :
+        List.of(
+            "aB",
+            "Ab",
+            "ab",
+            "ab ",
+            "ab  ",
+            "ab_",
+            "ab?",
+            "äb",
+            "a\u0308b",
+            "ss",
+            "ß",
+            "😀",
+            "😁",
+            "a\\b",
+            "a'b")) {
+      paths.add("/locks/" + name);
+    }
+    for (int length : new int[] {254, 255, 256, 6000}) {
+      paths.add(incompressible.substring(0, length - 1) + "1");
+      paths.add(incompressible.substring(0, length - 1) + "2");
+    }
+    try (Connection connection = connect()) {
+      FencedTransactions transactions = FencedTransactions.on(only(connection));
+      // The tokens fall, so a path that shares a row with an earlier path is refused.
+      long token = Long.MAX_VALUE;
+      for (String path : paths) {
+        transactions.run(new TestGrant(path, token--), c -> {});
+      }
+      for (String path : paths) {
+        assertThatThrownBy(() -> transactions.run(new TestGrant(path, 1), c -> {}))
+            .isInstanceOf(GrantLostException.class);
+      }
+    }
+    assertThat(column("SELECT path FROM quorate_fence"))
+        .hasSameSizeAs(paths)
+        .contains("/locks/aB", "/locks/Ab")
+        .allMatch(key -> key.startsWith("/locks/"));
+  }
+
+  @Test
+  void workThatFails_isRolledBack_andItsExceptionArrives() throws SQLException {
+    assertThatThrownBy(() -> FencedTransactions.on(source).run(OLD, FencingContract::failHalfway))
+        .isInstanceOf(SQLException.class)
+        .hasMessage("no");
+    assertThat(state()).isEqualTo("open");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"rollback", "setAutoCommit", "close"})
+  void failingCleanup_hidesNoException_andCommitsNothing(String method) throws SQLException {
+    AtomicBoolean broken = new AtomicBoolean();
+    FencedTransactions transactions = FencedTransactions.on(failing(method, broken));
+
+    assertThatThrownBy(
+            () ->
+                transactions.run(
+                    OLD,
+                    connection -> {
+                      broken.set(true);
+                      failHalfway(connection);
+                    }))
+        .hasMessage("no")
+        .hasSuppressedException(new SQLException(method));
+    assertThat(state()).isEqualTo("open");
+  }
+
+  /** A caller that got an exception would repeat work that is already committed. */
+  @ParameterizedTest
+  @ValueSource(strings = {"setAutoCommit", "close"})
+  void failingCleanupAfterTheCommit_isNoFailure(String method) throws SQLException {
+    AtomicBoolean broken = new AtomicBoolean();
+
+    FencedTransactions.on(failing(method, broken))
+        .run(
+            OLD,
+            connection -> {
+              broken.set(true);
+              write(connection, "paid");
+            });
+
+    assertThat(state()).isEqualTo("paid");
+  }
+
+  @Test
+  void endlessConflicts_endAfterABoundedNumberOfAttempts() throws SQLException {
+    AtomicBoolean broken = new AtomicBoolean();
+    AtomicInteger attempts = new AtomicInteger();
+    Interceptor conflict =
+        (real, method, arguments) -> {
+          if (broken.get()
+              && method.equals("prepareStatement")
+              && arguments[0].toString().contains("quorate_fence")) {
+            assertThat(attempts.incrementAndGet()).isLessThanOrEqualTo(100);
+            throw new SQLException("conflict", "40001");
+          }
+          return true;
+        };
+    FencedTransactions transactions = prepared(source(() -> intercept(connect(), conflict)));
+    broken.set(true);
+
+    assertThatThrownBy(() -> bill(transactions, OLD, "x"))
+        .isInstanceOf(SQLTransactionRollbackException.class)
+        .hasMessageContaining(LOCK);
+    assertThat(attempts).hasValue(100);
+  }
+
+  @Test
+  void conflictOfTheWork_isNotRetried() {
+    AtomicInteger runs = new AtomicInteger();
+    SQLException conflict = new SQLTransactionRollbackException("conflict", "40001");
+
+    assertThatThrownBy(
+            () ->
+                FencedTransactions.on(source)
+                    .run(
+                        OLD,
+                        connection -> {
+                          runs.incrementAndGet();
+                          throw conflict;
+                        }))
+        .isSameAs(conflict);
+    assertThat(runs).hasValue(1);
+  }
+
+  @Test
+  void lockTimeout_endsTheWait_withAnExceptionThatAllowsARetry() throws SQLException {
+    try (Connection old = begin(source);
+        Connection impatient = connect()) {
+      execute(impatient, shortLockTimeout());
+      FencedTransactions transactions = prepared(only(impatient));
+      transactions.run(OLD, connection -> {});
+      transactions.check(old, OLD);
+
+      assertThatThrownBy(() -> bill(transactions, NEW, "new"))
+          .isInstanceOf(SQLTransactionRollbackException.class)
+          .hasMessageContainingAll(LOCK, "timed out");
+      old.rollback();
+      assertThat(bill(transactions, NEW, "new")).isEqualTo("open");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void poolOfOneConnection_isEnoughForTheFirstCall(boolean autoCommit) throws SQLException {
+    try (HikariDataSource pool = pool(1, autoCommit)) {
+      bill(pool, NEW, "new");
+      assertThatThrownBy(() -> bill(pool, OLD, "old")).isInstanceOf(GrantLostException.class);
+    }
+    assertThat(state()).isEqualTo("new");
+  }
+
+  /** ShedLock 867. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void connection_keepsItsAutoCommitMode(boolean autoCommit) throws SQLException {
+    try (Connection connection = connect()) {
+      connection.setAutoCommit(autoCommit);
+      FencedTransactions transactions = prepared(only(connection));
+      assertThat(connection.getAutoCommit()).isEqualTo(autoCommit);
+      assertThat(column("SELECT path FROM quorate_fence")).isEmpty();
+      bill(transactions, NEW, "new");
+      assertThat(connection.getAutoCommit()).isEqualTo(autoCommit);
+      assertThatThrownBy(() -> bill(transactions, OLD, "")).isInstanceOf(GrantLostException.class);
+      assertThat(connection.getAutoCommit()).isEqualTo(autoCommit);
+    }
+  }
+
+  /** Each call has its own object, like separate processes. ShedLock 147 and 1094. */
+  @ParameterizedTest
+  @MethodSource("isolationLevels")
+  void tenFirstCalls_succeedOnAPoolOfTen(int isolation) throws Exception {
+    CyclicBarrier poolIsEmpty = new CyclicBarrier(10);
+    try (HikariDataSource pool = pool(10, true)) {
+      DataSource together =
+          source(
+              () -> {
+                Connection connection = pool.getConnection();
+                connection.setTransactionIsolation(isolation);
+                poolIsEmpty.await(20, TimeUnit.SECONDS);
+                return connection;
+              });
+      concurrently(
+          10,
+          i ->
+              () -> FencedTransactions.on(together).call(new TestGrant("/l/" + i % 5, 7), c -> ""));
+    }
+    assertThat(column("SELECT path FROM quorate_fence")).hasSize(5);
+  }
+
+  /** InnoDB finds a deadlock between the two waiters, because both hold a lock on the gap. */
+  @Test
+  void firstInsertThatIsRolledBack_letsBothWaitersThrough() throws Exception {
+    FencedTransactions transactions = prepared(source);
+    try (Connection first = begin(source)) {
+      transactions.check(first, OLD);
+      Future<String> one = threads.submit(() -> bill(transactions, NEW, "new"));
+      Future<String> two = threads.submit(() -> bill(transactions, NEW, "new"));
+      awaitWaiters(2, one);
+      first.rollback();
+
+      assertThat(List.of(get(one), get(two))).containsExactlyInAnyOrder("open", "new");
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("isolationLevels")
+  void concurrentTransactionsOfOneGrant_loseNoUpdate(int isolation) throws Exception {
+    FencedTransactions transactions = FencedTransactions.on(with(isolation));
+    write(admin, "");
+
+    concurrently(
+        10,
+        i ->
+            () -> {
+              transactions.run(OLD, connection -> write(connection, read(connection) + "x"));
+              return "";
+            });
+
+    assertThat(state()).hasSize(10);
+  }
+
+  @Test
+  void prepare_takesOneConnection_andOnlyOnce() throws SQLException {
+    AtomicInteger taken = new AtomicInteger();
+    FencedTransactions transactions =
+        FencedTransactions.on(
+            source(
+                () -> {
+                  taken.incrementAndGet();
+                  return connect();
+                }));
+
+    transactions.prepare();
+    transactions.prepare();
+    try (Connection connection = begin(source)) {
+      transactions.check(connection, OLD);
+      connection.rollback();
+    }
+
+    assertThat(taken).hasValue(1);
+    assertThat(column("SELECT path FROM quorate_fence")).isEmpty();
+  }
+
+  /** ShedLock 3683: the library committed the open transaction of its caller. */
+  @Test
+  void check_neverCommitsTheTransactionOfTheCaller() throws SQLException {
+    FencedTransactions transactions = FencedTransactions.on(source);
+    try (Connection connection = connect()) {
+      assertThatThrownBy(() -> transactions.check(connection, OLD))
+          .isInstanceOf(IllegalStateException.class)
+          .hasMessageContaining("auto-commit");
+      connection.setAutoCommit(false);
+      write(connection, "mine");
+      assertThatThrownBy(() -> transactions.check(connection, OLD))
+          .hasMessageContainingAll("prepare()", "CREATE TABLE");
+      connection.rollback();
+
+      prepared(source);
+      write(connection, "mine");
+      transactions.check(connection, OLD);
+      assertThat(read(connection)).isEqualTo("mine");
+      connection.rollback();
+    }
+    assertThat(state()).isEqualTo("open");
+  }
+
+  /** ShedLock 27: the library remembered a row that an operator had deleted. */
+  @Test
+  void deletedRow_isInsertedAgain() throws SQLException {
+    FencedTransactions transactions = FencedTransactions.on(source);
+    bill(transactions, NEW, "first");
+    execute("DELETE FROM quorate_fence");
+
+    bill(transactions, NEW, "second");
+
+    assertThat(column("SELECT token FROM quorate_fence")).containsExactly("200");
+  }
+
+  List<String> unsafeTables() {
+    List<String> tables = new ArrayList<>(ownUnsafeTables());
+    tables.add("(%s NOT NULL, token BIGINT)".formatted(safePath()));
+    tables.add("(%s, token BIGINT, PRIMARY KEY (path, token))".formatted(safePath()));
+    tables.add("(%s PRIMARY KEY, token DOUBLE PRECISION)".formatted(safePath()));
+    tables.add("(name VARCHAR(255) PRIMARY KEY, token BIGINT)");
+    return tables;
+  }
+
+  /** Returns the start of a safe table definition, up to the type of the column path. */
+  String safePath() {
+    return "path VARCHAR(255)";
+  }
+
+  @ParameterizedTest
+  @MethodSource("unsafeTables")
+  void unsafeTable_isRefused(String definition) throws SQLException {
+    execute("CREATE TABLE quorate_fence " + definition);
+    FencedTransactions transactions = FencedTransactions.on(source);
+
+    assertThatThrownBy(() -> bill(transactions, OLD, "old")).hasMessageContaining("CREATE TABLE");
+    assertThatThrownBy(transactions::prepare).hasMessageContaining("CREATE TABLE");
+    try (Connection connection = begin(source)) {
+      assertThatThrownBy(() -> transactions.check(connection, OLD))
+          .isInstanceOf(SQLException.class)
+          .isNotInstanceOf(SQLTransactionRollbackException.class)
+          .hasMessageContaining("CREATE TABLE");
+      connection.rollback();
+    }
+    assertThat(state()).isEqualTo("open");
+    assertThat(column("SELECT token FROM quorate_fence")).isEmpty();
+  }
+
+  /** Creates a user who may not create tables, and returns its connections. */
+  DataSource clerk() throws SQLException {
+    execute("CREATE USER clerk PASSWORD 'secret'");
+    return source(() -> DriverManager.getConnection(database.url(), "clerk", "secret"));
+  }
+
+  void admitClerk() throws SQLException {
+    execute("GRANT SELECT, INSERT, UPDATE ON quorate_fence TO clerk");
+  }
+
+  @Test
+  void userWhoMayNotCreateTables_getsTheStatementOfTheDocumentation() throws Exception {
+    FencedTransactions transactions = FencedTransactions.on(clerk());
+    List<String> statement = new ArrayList<>();
+
+    assertThatThrownBy(transactions::prepare)
+        .isInstanceOf(SQLException.class)
+        .hasMessageContaining("CREATE TABLE")
+        .satisfies(e -> statement.add(e.getMessage().replaceFirst("(?s).*(?=CREATE TABLE)", "")));
+
+    String page = Files.readString(Path.of("..", "..", "docs", "recipes", "fencing.md"));
+    assertThat(page).containsIgnoringWhitespaces(statement.get(0));
+    execute(statement.get(0));
+    admitClerk();
+    transactions.run(OLD, connection -> {});
+  }
+
+  /** The JPA entity for the table of these tests. */
+  @Entity
+  @Table(name = "invoice")
+  static class Invoice {
+    @Id int id;
+    String state;
+  }
+
+  @Test
+  void jpaTransaction_isFenced_onAPoolOfOneConnection() throws SQLException {
+    try (HikariDataSource pool = pool(1, true)) {
+      Configuration configuration = new Configuration().addAnnotatedClass(Invoice.class);
+      configuration.getProperties().put(AvailableSettings.JAKARTA_NON_JTA_DATASOURCE, pool);
+      FencedTransactions transactions = prepared(pool);
+      try (EntityManagerFactory factory = configuration.buildSessionFactory()) {
+        billWithJpa(factory, transactions, OLD, "old");
+        billWithJpa(factory, transactions, NEW, "new");
+        assertThatThrownBy(() -> billWithJpa(factory, transactions, OLD, "late"))
+            .isInstanceOf(GrantLostException.class);
+      }
+    }
+    assertThat(state()).isEqualTo("new");
+  }
+
+  private static void billWithJpa(
+      EntityManagerFactory factory, FencedTransactions transactions, Grant grant, String state) {
+    try (EntityManager entities = factory.createEntityManager()) {
+      entities.getTransaction().begin();
+      try {
+        entities.unwrap(Session.class).doWork(connection -> transactions.check(connection, grant));
+        entities.find(Invoice.class, 7).state = state;
+        entities.getTransaction().commit();
+      } catch (RuntimeException e) {
+        entities.getTransaction().rollback();
+        throw e;
+      }
+    }
+  }
+
+  /** For servers with an idle limit. {@code showLimit} reads the setting of the session. */
+  final void idleLimitEndsAPausedTransaction(String showLimit) throws Exception {
+    try (Connection connection = connect()) {
+      FencedTransactions transactions = prepared(only(connection));
+      List<String> before = column(connection, showLimit);
+      bill(transactions, OLD, "open");
+      assertThatThrownBy(() -> transactions.run(OLD, FencingContract::failHalfway))
+          .hasMessage("no");
+      transactions.idleTimeout(Duration.ofDays(1000)).run(OLD, c -> {});
+      assertThat(column(connection, showLimit)).isEqualTo(before);
+    }
+    CompletableFuture<String> readByNext = new CompletableFuture<>();
+    FencedTransactions.Task pause =
+        connection -> {
+          write(connection, "old");
+          try {
+            readByNext.complete(get(threads.submit(() -> bill(source, NEW, "new"))));
+          } catch (Exception e) {
+            throw new AssertionError(e);
+          }
+        };
+
+    assertThatThrownBy(
+            () -> FencedTransactions.on(source).idleTimeout(Duration.ofMillis(900)).run(OLD, pause))
+        .isInstanceOf(SQLException.class);
+
+    assertThat(readByNext).isCompletedWithValue("open");
+    assertThat(state()).isEqualTo("new");
+  }
+
+  private static boolean succeeds(Future<String> old) throws Exception {
+    try {
+      get(old);
+      return true;
+    } catch (ExecutionException e) {
+      assertThat(e.getCause()).isInstanceOf(GrantLostException.class);
+      return false;
+    }
+  }
+
+  /** Returns when that many transactions wait, or when the task has ended. */
+  final void awaitWaiters(int count, Future<?> task) throws Exception {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+    do {
+      try {
+        task.get(2, TimeUnit.MILLISECONDS);
+        return;
+      } catch (TimeoutException e) {
+        assertThat(deadline - System.nanoTime()).as("time left to find a waiter").isPositive();
+      }
+    } while (waiters() < count);
+  }
+
+  private void concurrently(int count, IntFunction<Callable<String>> tasks) throws Exception {
+    List<Callable<String>> all = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      all.add(tasks.apply(i));
+    }
+    for (Future<String> each : threads.invokeAll(all, 60, TimeUnit.SECONDS)) {
+      get(each);
+    }
+  }
+
+  static <T> T get(Future<T> future) throws Exception {
+    return future.get(20, TimeUnit.SECONDS);
+  }
+
+  private HikariDataSource pool(int size, boolean autoCommit) {
+    HikariConfig config = new HikariConfig();
+    config.setJdbcUrl(database.url());
+    config.setUsername(database.user());
+    config.setPassword(database.password());
+    config.setMaximumPoolSize(size);
+    config.setAutoCommit(autoCommit);
+    config.setConnectionTimeout(10_000);
+    return new HikariDataSource(config);
+  }
+
+  final DataSource with(int isolation) {
+    return source(
+        () -> {
+          Connection connection = connect();
+          connection.setTransactionIsolation(isolation);
+          return connection;
+        });
+  }
+
+  /** Returns connections on which one method fails as soon as {@code broken} is set. */
+  private DataSource failing(String failing, AtomicBoolean broken) {
+    Interceptor failure =
+        (real, method, arguments) -> {
+          if (broken.get() && method.equals(failing)) {
+            if (method.equals("close")) {
+              real.close();
+            }
+            throw new SQLException(method);
+          }
+          return true;
+        };
+    return source(() -> intercept(connect(), failure));
+  }
+
+  /** Returns a pool that always hands out this connection and resets nothing. */
+  static DataSource only(Connection connection) {
+    return source(
+        () -> intercept(connection, (real, method, arguments) -> !method.equals("close")));
+  }
+
+  static DataSource source(Callable<Connection> connections) {
+    return (DataSource)
+        Proxy.newProxyInstance(
+            DataSource.class.getClassLoader(),
+            new Class<?>[] {DataSource.class},
+            (proxy, method, arguments) -> connections.call());
+  }
+
+  /** Runs before each call of a connection. */
+  interface Interceptor {
+    boolean proceed(Connection real, String method, Object[] arguments) throws SQLException;
+  }
+
+  private static Connection intercept(Connection real, Interceptor interceptor) {
+    return (Connection)
+        Proxy.newProxyInstance(
+            Connection.class.getClassLoader(),
+            new Class<?>[] {Connection.class},
+            (proxy, method, arguments) -> {
+              try {
+                return interceptor.proceed(real, method.getName(), arguments)
+                    ? method.invoke(real, arguments)
+                    : null;
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            });
+  }
+
+  static Connection begin(DataSource source) throws SQLException {
+    Connection connection = source.getConnection();
+    connection.setAutoCommit(false);
+    return connection;
+  }
+
+  static FencedTransactions prepared(DataSource source) throws SQLException {
+    FencedTransactions transactions = FencedTransactions.on(source);
+    transactions.prepare();
+    return transactions;
+  }
+
+  /** Changes the invoice, and returns its previous state. */
+  static String bill(DataSource source, Grant grant, String state) throws SQLException {
+    return bill(FencedTransactions.on(source), grant, state);
+  }
+
+  static String bill(FencedTransactions transactions, Grant grant, String state)
+      throws SQLException {
+    return transactions.call(
+        grant,
+        connection -> {
+          String before = read(connection);
+          write(connection, state);
+          return before;
+        });
+  }
+
+  private static void failHalfway(Connection connection) throws SQLException {
+    write(connection, "half");
+    throw new SQLException("no");
+  }
+
+  final String state() throws SQLException {
+    return read(admin);
+  }
+
+  static String read(Connection connection) throws SQLException {
+    return column(connection, "SELECT state FROM invoice").get(0);
+  }
+
+  private static void write(Connection connection, String state) throws SQLException {
+    execute(connection, "UPDATE invoice SET state = '" + state + "'");
+  }
+
+  final List<String> column(String query) throws SQLException {
+    return column(admin, query);
+  }
+
+  /** Returns the last column of each row. */
+  static List<String> column(Connection connection, String query) throws SQLException {
+    List<String> values = new ArrayList<>();
+    try (Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery(query)) {
+      while (rows.next()) {
+        values.add(rows.getString(rows.getMetaData().getColumnCount()));
+      }
+    }
+    return values;
+  }
+
+  final void execute(String sql) throws SQLException {
+    execute(admin, sql);
+  }
+
+  static void execute(Connection connection, String sql) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(sql);
+    }
+  }
+}

@@ -1,0 +1,85 @@
+package io.quorate.recipes.sim;
+
+import io.quorate.recipes.traps.RecipeMutant;
+import io.quorate.server.mutant.Mutant;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A deliberate mistake in one source file of the client or the recipes, and a run that must find
+ * it.
+ *
+ * @param job option of {@link RecipeSimMain}; null for the usual ones
+ * @param preset under which it is looked for
+ * @param seed the first one to try
+ */
+record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
+  private static final String RECIPES = "recipes/recipes/src/main/java/io/quorate/recipes/";
+
+  static final List<SimMutant> ALL =
+      List.of(
+          new SimMutant(
+              new Mutant(
+                  "tenth-not-kept-back",
+                  "core-client/client/src/main/java/io/quorate/client/session/SafeDeadline.java",
+                  "    return timeoutNanos - timeoutNanos / 10;\n",
+                  "    return timeoutNanos;\n"),
+              null,
+              "clock",
+              4),
+          new SimMutant(
+              new Mutant(
+                  "granted-without-a-look",
+                  RECIPES + "internal/QueuePolicy.java",
+                  "return before == null ? ",
+                  "return before == null || queue.atCreation() ? "),
+              null,
+              "calm",
+              0),
+          new SimMutant(
+              new Mutant(
+                  "acknowledged-without-the-claim",
+                  RECIPES + "queue/Item.java",
+                  "    ops.add(guard());\n    ops.add(Op.delete(path()));\n",
+                  ""),
+              null,
+              "calm",
+              0),
+          new SimMutant(
+              new Mutant(
+                  "place-of-one-who-gave-up",
+                  RECIPES + "internal/Acquisition.java",
+                  "    if (over) {\n      remove(znode, List.of());\n      return;\n",
+                  "    if (over) {\n      return;\n"),
+              null,
+              "calm",
+              1),
+          new SimMutant(
+              new Mutant(
+                  "item-without-a-common-name",
+                  RECIPES + "group/SetPartitioner.java",
+                  "ZnodePath.child(path(), ITEM + name)",
+                  "ZnodePath.child(path(), ITEM + name + '-' + id)"),
+              Company.PARTITION,
+              "calm",
+              0),
+          new SimMutant(
+              new Mutant(
+                  "rest-of-the-division-forgotten",
+                  RECIPES + "group/Division.java",
+                  "(place < items.size() % members.size() ? 1 : 0)",
+                  "0"),
+              Company.PARTITION,
+              "calm",
+              0));
+
+  /** Those here, and those of the traps, which no run has to find. */
+  static Mutant ofName(String name) {
+    return Stream.concat(
+            ALL.stream().map(SimMutant::edit), RecipeMutant.ALL.stream().map(RecipeMutant::mutant))
+        .filter(mutant -> mutant.name().equals(name))
+        .findFirst()
+        .orElseThrow(() -> new IllegalArgumentException("unknown mutant " + name));
+  }
+}

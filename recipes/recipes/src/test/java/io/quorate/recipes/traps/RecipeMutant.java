@@ -1,0 +1,173 @@
+package io.quorate.recipes.traps;
+
+import io.quorate.server.mutant.Mutant;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A mistake that others made in recipes, and the test that must turn red with it.
+ *
+ * @param test a method below {@code io.quorate}, or a trap of a contract
+ */
+public record RecipeMutant(Mutant mutant, String test) {
+  /** For one test, with the start of its servers. */
+  private static final int SECONDS_MAX = 120;
+
+  private static final String RECIPES = "recipes/recipes/src/main/java/io/quorate/recipes/";
+  private static final String DISPATCH = "core-client/client/src/main/java/io/quorate/client/dispatch/";
+
+  public static final List<RecipeMutant> ALL =
+      List.of(
+          mutant(
+              "adopt-a-dying-sessions-znode",
+              RECIPES + "group/PersistentNode.java",
+              "            replace(found.stat().czxid());\n",
+              "            onStored(found.stat(), now().data());\n",
+              "recipes.discovery.DiscoveryTrapsTest#d3_ownZnodeOfAnotherSession_isReplacedInOneStep_andOutlivesThatSession"),
+          mutant(
+              "release-by-path",
+              RECIPES + "internal/Removal.java",
+              "    ops.add(Op.checkCzxid(znode.path(), znode.czxid()));\n",
+              "    ops.add(Op.check(znode.path(), -1));\n",
+              "recipes.lock.LockTrapsTest#releaseOfAPlaceWhoseNameWasGivenAnew_takesNothingFromItsNewOwner"),
+          mutant(
+              "lost-by-wall-clock",
+              RECIPES + "internal/ZnodeGrant.java",
+              "    Deadline session = client.safeUntil();\n",
+              """
+                  Deadline session =
+                      Deadline.after(
+                          client.safeUntil().remaining(),
+                          () -> System.currentTimeMillis() * 1_000_000);
+              """,
+              "recipes.traps.WallClockTest#nobodyReadsIt"),
+          mutant(
+              "order-by-name",
+              RECIPES + "internal/QueueView.java",
+              "contenders.sort(Comparator.comparingInt(each -> each.number() - origin));",
+              "contenders.sort(Comparator.comparing(Contender::name));",
+              "recipes.internal.QueueViewTest#c22_numbersThatWrapped_comeAfterThoseBeforeTheWrap"),
+          mutant(
+              "ack-without-token",
+              RECIPES + "queue/Item.java",
+              "    ops.add(guard());\n    ops.add(Op.delete(path()));\n",
+              "    ops.add(Op.delete(path()));\n",
+              "recipes.queue.WorkQueueTest#q2_lateAckWithAnOldToken_isRefused"),
+          mutant(
+              "update-by-delete-and-create",
+              RECIPES + "group/PersistentNode.java",
+              "List.of(Op.checkCzxid(path, czxid), Op.set(path, data, version)),",
+              "List.of(Op.delete(path), Op.create(path, data, CreateMode.EPHEMERAL)),",
+              "recipes.discovery.DiscoveryTrapsTest#d7_updatedThenSessionLost_theNewestPayloadIsRegistered"),
+          mutant(
+              "wake-everybody",
+              RECIPES + "internal/QueuePolicy.java",
+              "Decision.waitFor(before);",
+              "new Decision.Wait(\"\");",
+              "recipes.traps.LockContractTest#C17"),
+          mutant(
+              "drop-an-unreadable-item",
+              RECIPES + "queue/Dispatcher.java",
+              "dead -> List.of(core.toDead(dead)),",
+              "dead -> List.of(),",
+              "recipes.queue.WorkQueueTest#q3_unreadablePayload_isDeadWithItsBytes_andCanBeRequeued"),
+          mutant(
+              "callback-on-the-io-thread",
+              DISPATCH + "CallbackDispatcher.java",
+              "    Runner start;\n    long now = clock.getAsLong();\n",
+              """
+                  if (executor != null) {
+                    action.run();
+                    return;
+                  }
+                  Runner start;
+                  long now = clock.getAsLong();
+              """,
+              "client.dispatch.CallbackDispatcherTest#givenExecutor_getsOneTaskForManyCallbacks"),
+          mutant(
+              "watch-only-the-predecessor",
+              RECIPES + "internal/OwnZnode.java",
+              "    if (closed) {\n",
+              "    if (!closed) {\n",
+              "recipes.traps.LockContractTest#C13"),
+          mutant(
+              "lead-on-after-lost",
+              RECIPES + "internal/Tenure.java",
+              "    grant.onLost(loss -> lane.execute(this::end));\n",
+              "",
+              "recipes.traps.LeaderContractTest#C6"),
+          mutant(
+              "count-a-permit-twice",
+              RECIPES + "lock/PermitQueue.java",
+              "mapToLong(each -> permitsOf(",
+              "mapToLong(each -> 2L * permitsOf(",
+              "recipes.lock.DistributedSemaphoreTest#permits_areGrantedUpToTheLimit"));
+
+  private static RecipeMutant mutant(
+      String name, String file, String right, String wrong, String test) {
+    return new RecipeMutant(new Mutant(name, file, right, wrong), test);
+  }
+
+  /**
+   * How it went.
+   *
+   * @param found whether the test ran, failed, and came to an end
+   * @param text for people
+   */
+  record Outcome(boolean found, String text) {}
+
+  /**
+   * Runs the test in a JVM with the mistake, and once more without it.
+   *
+   * @param work an empty directory
+   */
+  Outcome run(Path work) throws IOException, InterruptedException {
+    return run(mutant.java(mutant.compile(work), arguments()), work);
+  }
+
+  Outcome runWithout(Path work) throws IOException, InterruptedException {
+    return run(Mutant.javaWithout(arguments()), work);
+  }
+
+  private Outcome run(ProcessBuilder command, Path work) throws IOException, InterruptedException {
+    Path log = work.resolve("log");
+    long begin = System.nanoTime();
+    Process process = command.redirectOutput(log.toFile()).start();
+    try {
+      boolean ended = process.waitFor(SECONDS_MAX, TimeUnit.SECONDS);
+      long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begin);
+      String said =
+          Files.readString(log)
+              .lines()
+              .filter(line -> line.startsWith(OneTest.SAYS))
+              .findFirst()
+              .orElse("no result within " + SECONDS_MAX + " s");
+      boolean found = ended && process.exitValue() == OneTest.FAILED;
+      return new Outcome(found, "%s in %d s, %s".formatted(mutant, seconds, said));
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
+  private List<String> arguments() {
+    List<String> arguments = new ArrayList<>();
+    String[] parts = test.split("#");
+    String method = parts[1];
+    if (method.startsWith("C")) {
+      arguments.add("-D" + RecipeContract.ONLY + "=" + method);
+      method = "stands(" + CommonTrap.class.getName() + ")";
+    }
+    arguments.add(OneTest.class.getName());
+    arguments.add("io.quorate." + parts[0] + "#" + method);
+    return arguments;
+  }
+
+  @Override
+  public String toString() {
+    return mutant.name();
+  }
+}
