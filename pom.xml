@@ -27,13 +27,18 @@
     <module>recipes/recipes</module>
     <module>core-server/console</module>
     <module>core-server/cli</module>
-    <!-- What users take: the above, with Netty and protobuf inside, where they meet no others. -->
+    <module>core-server/distribution</module>
+    <module>core-server/simulator</module>
+    <module>core-server/system-tests</module>
     <module>recipes/all</module>
     <module>core-server/test-kit</module>
     <module>recipes/spring-boot-autoconfigure</module>
     <module>recipes/spring-boot-starter</module>
     <module>recipes/spring-cloud-tests</module>
-    <module>samples</module>
+    <module>samples/jobs</module>
+    <module>samples/tour</module>
+    <module>samples/benchmark</module>
+    <module>samples/doc-tests</module>
   </modules>
 
   <properties>
@@ -53,16 +58,13 @@
     <logback.version>1.5.18</logback.version>
     <nimbus-jose-jwt.version>10.11.1</nimbus-jose-jwt.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <kerby.version>2.1.2</kerby.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.6.0</jline.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <h2.version>2.3.232</h2.version>
     <postgresql.version>42.7.13</postgresql.version>
     <jackson.version>2.21.8</jackson.version>
-    <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jmh.version>1.37</jmh.version>
-    <!-- The oldest that we support; samples/spring-boot runs with newer ones, too. -->
+    <!-- The oldest that we support; samples/shop runs with newer ones, too. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <!-- Of its release train 2025.0, which belongs to this version of Spring Boot. -->
     <spring-cloud.version>4.3.0</spring-cloud.version>
@@ -80,34 +82,19 @@
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.4.2</archunit.version>
     <zookeeper.version>3.9.4</zookeeper.version>
-    <selenium.version>4.53.0</selenium.version>
-    <axe.version>4.11.1</axe.version>
     <curator.version>5.9.0</curator.version>
-    <!-- Only their interfaces, for the pages that say how to replace them. -->
-    <redisson.version>4.8.0</redisson.version>
-    <hazelcast.version>5.7.0</hazelcast.version>
-    <jetcd.version>0.8.7</jetcd.version>
-    <grpc.version>1.82.0</grpc.version>
-    <reactor.version>3.8.5</reactor.version>
-    <kotlinx-coroutines.version>1.11.0</kotlinx-coroutines.version>
-    <jedis.version>8.0.2</jedis.version>
-    <awssdk.version>2.59.7</awssdk.version>
-    <kafka.version>3.9.1</kafka.version>
     <!-- The versions that Spring Boot 3.5.16 manages. -->
     <mariadb.version>3.5.8</mariadb.version>
     <mysql.version>9.7.0</mysql.version>
     <sqlite-jdbc.version>3.49.1.0</sqlite-jdbc.version>
-    <hikaricp.version>6.3.3</hikaricp.version>
     <hibernate.version>6.6.53.Final</hibernate.version>
 
     <!-- Tools. Newer formatters than 1.28.0 and newer Error Prones than 2.42.0 do not run on JDK 17. -->
     <google-java-format.version>1.28.0</google-java-format.version>
 
-    <quorate.target>target</quorate.target>
-
     <!-- Surefire -->
     <quorate.tags />
-    <quorate.excludedTags>long | programs</quorate.excludedTags>
+    <quorate.excludedTags>long | programs | (slow &amp; !smoke)</quorate.excludedTags>
     <quorate.long>false</quorate.long>
     <!-- Looks at one buffer of 128; paranoid, which looks at all, costs time in every test with sockets. -->
     <quorate.test.leakDetection>advanced</quorate.test.leakDetection>
@@ -177,6 +164,27 @@
       <dependency>
         <groupId>io.quorate</groupId>
         <artifactId>quorate-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-cli</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-simulator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-system-tests</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-tour</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -281,16 +289,6 @@
         <version>${sqlite-jdbc.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.zaxxer</groupId>
-        <artifactId>HikariCP</artifactId>
-        <version>${hikaricp.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.hibernate.orm</groupId>
-        <artifactId>hibernate-core</artifactId>
-        <version>${hibernate.version}</version>
-      </dependency>
-      <dependency>
         <groupId>org.hibernate.orm</groupId>
         <artifactId>hibernate-community-dialects</artifactId>
         <version>${hibernate.version}</version>
@@ -304,11 +302,6 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcpkix-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.kerby</groupId>
-        <artifactId>kerb-simplekdc</artifactId>
-        <version>${kerby.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
@@ -329,21 +322,6 @@
         <groupId>io.github.java-diff-utils</groupId>
         <artifactId>java-diff-utils</artifactId>
         <version>${java-diff-utils.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.hdrhistogram</groupId>
-        <artifactId>HdrHistogram</artifactId>
-        <version>${hdrhistogram.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${jmh.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-generator-annprocess</artifactId>
-        <version>${jmh.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>
@@ -389,16 +367,6 @@
       <dependency>
         <groupId>org.springframework.cloud</groupId>
         <artifactId>spring-cloud-loadbalancer</artifactId>
-        <version>${spring-cloud.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.springframework.cloud</groupId>
-        <artifactId>spring-cloud-starter-zookeeper-config</artifactId>
-        <version>${spring-cloud.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.springframework.cloud</groupId>
-        <artifactId>spring-cloud-starter-zookeeper-discovery</artifactId>
         <version>${spring-cloud.version}</version>
       </dependency>
       <dependency>
@@ -477,108 +445,7 @@
         <artifactId>curator-x-discovery</artifactId>
         <version>${curator.version}</version>
       </dependency>
-      <dependency>
-        <groupId>org.apache.curator</groupId>
-        <artifactId>curator-x-async</artifactId>
-        <version>${curator.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.curator</groupId>
-        <artifactId>curator-test</artifactId>
-        <version>${curator.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.redisson</groupId>
-        <artifactId>redisson</artifactId>
-        <version>${redisson.version}</version>
-        <exclusions>
-          <exclusion>
-            <groupId>*</groupId>
-            <artifactId>*</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>com.hazelcast</groupId>
-        <artifactId>hazelcast</artifactId>
-        <version>${hazelcast.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.etcd</groupId>
-        <artifactId>jetcd-core</artifactId>
-        <version>${jetcd.version}</version>
-        <exclusions>
-          <exclusion>
-            <groupId>*</groupId>
-            <artifactId>*</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>io.grpc</groupId>
-        <artifactId>grpc-stub</artifactId>
-        <version>${grpc.version}</version>
-        <exclusions>
-          <exclusion>
-            <groupId>*</groupId>
-            <artifactId>*</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>io.projectreactor</groupId>
-        <artifactId>reactor-core</artifactId>
-        <version>${reactor.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.jetbrains.kotlinx</groupId>
-        <artifactId>kotlinx-coroutines-core-jvm</artifactId>
-        <version>${kotlinx-coroutines.version}</version>
-        <exclusions>
-          <exclusion>
-            <groupId>org.jetbrains</groupId>
-            <artifactId>annotations</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <!-- The stores whose fencing the documentation shows. Never outside test scope. -->
-      <dependency>
-        <groupId>redis.clients</groupId>
-        <artifactId>jedis</artifactId>
-        <version>${jedis.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>software.amazon.awssdk</groupId>
-        <artifactId>s3</artifactId>
-        <version>${awssdk.version}</version>
-        <exclusions>
-          <!-- The JDK's own HTTP client is enough for tests. -->
-          <exclusion>
-            <groupId>software.amazon.awssdk</groupId>
-            <artifactId>netty-nio-client</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>software.amazon.awssdk</groupId>
-            <artifactId>apache5-client</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>software.amazon.awssdk</groupId>
-        <artifactId>url-connection-client</artifactId>
-        <version>${awssdk.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.kafka</groupId>
-        <artifactId>kafka-clients</artifactId>
-        <version>${kafka.version}</version>
-      </dependency>
       <!-- These three are in the distribution of ZooKeeper, and not among its dependencies. -->
-      <dependency>
-        <groupId>commons-cli</groupId>
-        <artifactId>commons-cli</artifactId>
-        <version>1.5.0</version>
-      </dependency>
       <dependency>
         <groupId>io.dropwizard.metrics</groupId>
         <artifactId>metrics-core</artifactId>
@@ -617,7 +484,6 @@
   </dependencies>
 
   <build>
-    <directory>${project.basedir}/${quorate.target}</directory>
     <pluginManagement>
       <plugins>
         <plugin>
@@ -631,6 +497,10 @@
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.1</version>
+          <configuration>
+            <!-- With -Dmaven.test.skip, Maven still resolves the test jars. They are then empty. -->
+            <skip>false</skip>
+          </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
@@ -760,8 +630,6 @@
               -->
               <arg>-Xlint:all,-processing,-serial,-try,-classfile</arg>
               <arg>-Werror</arg>
-              <!-- Otherwise the JVM generates code for each + of strings, which slows the start of a tool. -->
-              <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -771,7 +639,7 @@
           <version>3.5.4</version>
           <configuration>
             <enableAssertions>true</enableAssertions>
-            <forkCount>1</forkCount>
+            <forkCount>2</forkCount>
             <reuseForks>true</reuseForks>
             <trimStackTrace>false</trimStackTrace>
             <groups>${quorate.tags}</groups>
@@ -803,7 +671,6 @@
               <includes>
                 <include>src/main/java/**/*.java</include>
                 <include>src/test/java/**/*.java</include>
-                <include>src/test/*/*.java</include>
               </includes>
               <googleJavaFormat>
                 <version>${google-java-format.version}</version>
@@ -857,14 +724,9 @@
   </build>
 
   <profiles>
-    <!-- On unless -Dquick is given: formatting, Error Prone and NullAway. -->
+    <!-- Formatting, Error Prone and NullAway. They triple the time to compile; `.ci/run` uses them. -->
     <profile>
-      <id>hygiene</id>
-      <activation>
-        <property>
-          <name>!quick</name>
-        </property>
-      </activation>
+      <id>checks</id>
       <build>
         <pluginManagement>
           <plugins>
@@ -923,6 +785,32 @@
             </plugin>
           </plugins>
         </pluginManagement>
+        <plugins>
+          <plugin>
+            <!-- Classes from a build without the checks would count as up to date. -->
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>compile-again</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.outputDirectory}</directory>
+                    </fileset>
+                    <fileset>
+                      <directory>${project.build.testOutputDirectory}</directory>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
       </build>
       <properties>
         <!--
@@ -1008,22 +896,6 @@
       </properties>
     </profile>
 
-    <!--
-      Without those checks, and into a directory of its own: classes that were compiled unchecked
-      would otherwise count as up to date in the next checked build.
-    -->
-    <profile>
-      <id>quick</id>
-      <activation>
-        <property>
-          <name>quick</name>
-        </property>
-      </activation>
-      <properties>
-        <quorate.target>target/quick</quorate.target>
-      </properties>
-    </profile>
-
     <!-- The long runs: full sizes, and the tests tagged "long". -->
     <profile>
       <id>long</id>
@@ -1038,12 +910,12 @@
       </properties>
     </profile>
 
-    <!-- Only the tests that need programs beside Java. `.ci/run` installs these programs. -->
+    <!-- The tests that `verify` leaves out: slow ones, and those that need the programs in `.ci/run`. -->
     <profile>
-      <id>programs</id>
+      <id>tier2</id>
       <properties>
-        <quorate.tags>programs</quorate.tags>
-        <quorate.excludedTags />
+        <quorate.tags>programs | (slow &amp; !smoke)</quorate.tags>
+        <quorate.excludedTags>long</quorate.excludedTags>
       </properties>
     </profile>
   </profiles>

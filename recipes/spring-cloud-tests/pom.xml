@@ -59,11 +59,13 @@
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-starter-zookeeper-config</artifactId>
+      <version>${spring-cloud.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-starter-zookeeper-discovery</artifactId>
+      <version>${spring-cloud.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

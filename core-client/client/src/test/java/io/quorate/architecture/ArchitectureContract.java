@@ -17,9 +17,7 @@ import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaModifier;
-import com.tngtech.archunit.core.domain.properties.HasAnnotations;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import java.io.IOException;
@@ -33,21 +31,16 @@ import java.util.Timer;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 
 /**
- * The architecture rules A1 to A12, A14 and A15, and the arrows of {@code docs/arrows.txt}, for the
- * main classes of the module whose test extends this class.
+ * The architecture rules A1 to A12, and the arrows of {@code docs/arrows.txt}, for the main classes
+ * of the module whose test extends this class.
  *
  * <p>A rule that finds nothing to look at passes: most packages come later than their rule.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-public abstract class ArchitectureContract {
+public abstract class ArchitectureContract extends TestCodeContract {
   /** Same inputs, same outputs: they know no clock, thread, file, socket, logger or metric. */
   private static final String[] PURE = {
     "io.quorate.data",
@@ -111,13 +104,13 @@ public abstract class ArchitectureContract {
           "io.quorate.spring.config",
           "io.quorate.samples..");
 
-  private static final Pattern BROAD_CATCH =
-      Pattern.compile("catch\\s*\\([^)]*\\b(Exception|Throwable|Error)\\s+\\w+\\)[^\\n]*");
-  private static final Pattern ISSUE = Pattern.compile("#\\d+");
-
-  private final Module module = Module.of(getClass());
   private final DescribedPredicate<JavaClass> handwritten = module.handwritten();
-  private final JavaClasses main = module.mainClasses();
+  private final JavaClasses main = module.classes(List.of("classes"));
+
+  @Override
+  protected List<String> testCode() {
+    return List.of("test-classes");
+  }
 
   // --- arrows ----------------------------------------------------------------------------------
 
@@ -469,8 +462,10 @@ public abstract class ArchitectureContract {
                                 "io.quorate.data",
                                 "io.quorate.recipes..",
                                 "io.quorate.samples..",
+                                "io.quorate.server.cli.launcher",
+                                "io.quorate.server.config",
                                 "io.quorate.server.embedded"))))
-            .as("A10: samples use what a user may use"));
+            .as("A10: samples use what a user may use, and the launcher with its addresses"));
   }
 
   // --- habits ------------------------------------------------------------------------------------
@@ -545,93 +540,6 @@ public abstract class ArchitectureContract {
                 pure.endsWith("..")
                     ? (name + ".").startsWith(pure.substring(0, pure.length() - 1))
                     : name.equals(pure));
-  }
-
-  @Test
-  public void a12BroadCatchesAreMarkedAsTheTopOfAThread() throws IOException {
-    List<String> found = new ArrayList<>();
-    for (Path file : module.mainSources(".java")) {
-      Matcher matcher = BROAD_CATCH.matcher(Files.readString(file));
-      while (matcher.find()) {
-        if (!matcher.group().contains("// thread top")) {
-          found.add(module.directory().relativize(file) + ": " + matcher.group().strip());
-        }
-      }
-    }
-    assertThat(found)
-        .as(
-            "A12: catch of Exception, Throwable or Error; where it is the top of a thread or of a"
-                + " callback from outside, say so on the line: { // thread top: why")
-        .isEmpty();
-  }
-
-  @Test
-  public void a14TestsWaitForEventsAndStayOn() {
-    JavaClasses tests = module.testClasses();
-    noClasses()
-        .should()
-        .accessTargetWhere(
-            describe(
-                "sleeps",
-                (JavaAccess<?> access) ->
-                    access.getName().equals("sleep")
-                        && Set.of("java.lang.Thread", "java.util.concurrent.TimeUnit")
-                            .contains(access.getTargetOwner().getName())))
-        .as("A14: tests wait for what they wait for; they do not sleep")
-        .allowEmptyShould(true)
-        .check(tests);
-    List<String> off = new ArrayList<>();
-    for (JavaClass type : tests) {
-      if (isOffWithoutIssue(type)) {
-        off.add(type.getName());
-      }
-      type.getMethods().stream()
-          .filter(ArchitectureContract::isOffWithoutIssue)
-          .map(JavaMethod::getFullName)
-          .forEach(off::add);
-    }
-    assertThat(off).as("A14: @Disabled names an issue, as in @Disabled(\"#12: why\")").isEmpty();
-  }
-
-  @Test
-  public void a15TestsDrawFromFixedSeeds() {
-    noClasses()
-        .should()
-        .accessTargetWhere(
-            describe(
-                "draws from a seed that differs in each run",
-                (JavaAccess<?> access) ->
-                    access.getTarget() instanceof AccessTarget.CodeUnitAccessTarget method
-                        && isUnseeded(method)))
-        .as(
-            "A15: tests take a seed from @SeededTest or have a constant one, so that the same"
-                + " commit gives the same result")
-        .allowEmptyShould(true)
-        .check(module.testClasses());
-  }
-
-  private static boolean isUnseeded(AccessTarget.CodeUnitAccessTarget method) {
-    int parameters = method.getRawParameterTypes().size();
-    return switch (method.getOwner().getName() + "." + method.getName()) {
-      case "java.util.Random.<init>", "java.util.SplittableRandom.<init>" -> parameters == 0;
-      case "java.util.Collections.shuffle" -> parameters == 1;
-      case "java.lang.Math.random",
-          "java.lang.StrictMath.random",
-          "java.security.SecureRandom.<init>",
-          "java.util.UUID.randomUUID",
-          "java.util.concurrent.ThreadLocalRandom.current",
-          "java.util.random.RandomGenerator.getDefault",
-          "java.util.random.RandomGenerator.of" ->
-          true;
-      default -> false;
-    };
-  }
-
-  private static boolean isOffWithoutIssue(HasAnnotations<?> element) {
-    return element
-        .tryGetAnnotationOfType(Disabled.class)
-        .filter(disabled -> !ISSUE.matcher(disabled.value()).find())
-        .isPresent();
   }
 
   private void check(ArchRule rule) {

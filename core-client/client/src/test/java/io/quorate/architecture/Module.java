@@ -40,17 +40,10 @@ record Module(Path directory, Path output) {
     }
   }
 
-  JavaClasses mainClasses() {
-    return classes("classes");
-  }
-
-  JavaClasses testClasses() {
-    return classes("test-classes");
-  }
-
-  private JavaClasses classes(String name) {
-    Path path = output.resolve(name);
-    return new ClassFileImporter().importPaths(Files.isDirectory(path) ? List.of(path) : List.of());
+  /** Imports the classes in these folders of the build's output. */
+  JavaClasses classes(List<String> folders) {
+    return new ClassFileImporter()
+        .importPaths(folders.stream().map(output::resolve).filter(Files::isDirectory).toList());
   }
 
   Path mainSources() {

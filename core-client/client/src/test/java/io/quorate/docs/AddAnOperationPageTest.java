@@ -23,7 +23,8 @@ class AddAnOperationPageTest {
   @Test
   void steps_areTheFilesThatMentionTheExample() throws IOException {
     List<Path> mentions = new ArrayList<>();
-    for (String module : List.of("core-client/client", "core-server/server", "core-server/zookeeper")) {
+    for (String module :
+        List.of("core-client/client", "core-server/server", "core-server/zookeeper")) {
       mentions.addAll(mentions(Path.of("..", "..", module, "src", "main")));
     }
 

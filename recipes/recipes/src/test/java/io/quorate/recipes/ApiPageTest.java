@@ -1,4 +1,5 @@
 package io.quorate.recipes;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * a method, with the imports that the last block of the API page shows, and with the code that the
  * reader would have.
  */
+@Tag("slow")
 class ApiPageTest {
   private static final Path PAGE = Path.of("..", "..", "docs", "api.md");
   private static final Path TUTORIALS = Path.of("..", "..", "docs", "tutorials");

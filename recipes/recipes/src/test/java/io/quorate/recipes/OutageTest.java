@@ -1,4 +1,5 @@
 package io.quorate.recipes;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -24,6 +25,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 /** What the recipes do while no server can be reached. */
+@Tag("slow")
 final class OutageTest {
   private static final Duration SOON = Duration.ofMillis(50);
   private static final Duration PATIENCE = Duration.ofSeconds(50);

@@ -1,4 +1,5 @@
 package io.quorate.spring;
+import org.junit.jupiter.api.Tag;
 
 import static io.quorate.spring.Applications.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -68,6 +69,7 @@ import reactor.core.publisher.Mono;
  * called once with the grant, and once while another client has it.
  */
 @QuorateEnsemble(servers = 1)
+@Tag("slow")
 public class MatrixTest {
   private static final String IMPORTS =
       """

@@ -1,5 +1,6 @@
 package io.quorate.server.cli;
 
+import io.quorate.server.cli.launcher.ServerProcess;
 import io.quorate.server.config.ConfigParser;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.PeerAddress;
@@ -20,7 +21,6 @@ import java.util.Set;
  * first written, because the data of the servers contains their ports.
  */
 final class EnsembleLayout {
-  static final String CONFIG_FILE = "quorate.conf";
 
   private static final String LOOPBACK = "127.0.0.1";
 
@@ -38,7 +38,7 @@ final class EnsembleLayout {
     for (int id = 1; id <= voters + observers; id++) {
       directories.add(root.resolve("server-" + id));
     }
-    Path first = directories.get(0).resolve(CONFIG_FILE);
+    Path first = directories.get(0).resolve(ServerProcess.CONFIG_FILE);
     if (Files.exists(first)) {
       List<PeerAddress> servers = ConfigParser.read(first).ensemble().servers();
       int observing = (int) servers.stream().filter(PeerAddress::observer).count();
@@ -66,47 +66,13 @@ final class EnsembleLayout {
       adminPorts.add(address(port + ADMIN_PORT_OFFSET, taken, err).port());
     }
     for (int id = 1; id <= directories.size(); id++) {
-      write(directories.get(id - 1), id, servers, clientAddresses, adminPorts.get(id - 1));
+      ServerProcess.configure(
+          directories.get(id - 1),
+          id,
+          servers,
+          clientAddresses,
+          "admin.port = " + adminPorts.get(id - 1));
     }
-  }
-
-  /** Writes the configuration of one server to its directory. */
-  static void write(
-      Path directory,
-      int id,
-      List<PeerAddress> servers,
-      List<PeerAddress> clientAddresses,
-      int adminPort)
-      throws IOException {
-    Files.createDirectories(directory);
-    Files.writeString(
-        directory.resolve(CONFIG_FILE),
-        """
-        # Written by quorate ensemble. Every server has the same list of servers.
-        server.id = %d
-        data.dir = data
-        client.port = %d
-        peer.port = %d
-        admin.port = %d
-        ensemble.servers = %s
-        zookeeper.client.addresses = %s
-        """
-            .formatted(
-                id,
-                portOf(id, clientAddresses),
-                portOf(id, servers),
-                adminPort,
-                PeerAddress.print(servers),
-                PeerAddress.print(clientAddresses)));
-  }
-
-  private static int portOf(int id, List<PeerAddress> servers) {
-    return servers.stream()
-        .filter(server -> server.id() == id)
-        .findFirst()
-        .orElseThrow()
-        .address()
-        .port();
   }
 
   /** Returns the wanted port or the next free one, and reports a busy port. */

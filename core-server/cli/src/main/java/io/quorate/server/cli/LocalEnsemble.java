@@ -2,7 +2,9 @@ package io.quorate.server.cli;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.ServerStatus;
+import io.quorate.server.cli.launcher.ServerProcess;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,8 +22,8 @@ final class LocalEnsemble implements AutoCloseable {
   private static final Duration READY_PATIENCE = Duration.ofSeconds(30);
 
   private final CliContext context;
-  private final List<ChildServer> all = new ArrayList<>();
-  private final List<ChildServer> up = new ArrayList<>();
+  private final List<ServerProcess> all = new ArrayList<>();
+  private final List<ServerProcess> up = new ArrayList<>();
 
   LocalEnsemble(CliContext context) {
     this.context = context;
@@ -30,8 +32,9 @@ final class LocalEnsemble implements AutoCloseable {
   /** Starts a server in each directory, and prints a line about it. */
   void start(List<Path> directories) throws IOException {
     context.stop().arm();
+    List<String> jvmOptions = ManagementFactory.getRuntimeMXBean().getInputArguments();
     for (Path directory : directories) {
-      ChildServer child = ChildServer.start(directory, ChildServer.serverLauncher());
+      ServerProcess child = ServerProcess.start(directory, ServerProcess.program(jvmOptions));
       all.add(child);
       up.add(child);
       context.out().println(child.describe());
@@ -39,7 +42,7 @@ final class LocalEnsemble implements AutoCloseable {
   }
 
   String connectString() {
-    return String.join(",", all.stream().map(ChildServer::clientAddress).toList());
+    return String.join(",", all.stream().map(ServerProcess::clientAddress).toList());
   }
 
   /** Returns the address of the first server's console. */
@@ -76,8 +79,8 @@ final class LocalEnsemble implements AutoCloseable {
     if (context.stop().await(POLL)) {
       return false;
     }
-    for (ChildServer child : List.copyOf(up)) {
-      if (!child.isAlive()) {
+    for (ServerProcess child : List.copyOf(up)) {
+      if (!child.process().isAlive()) {
         child.explainEnd(context.err());
         up.remove(child);
       }
@@ -91,7 +94,7 @@ final class LocalEnsemble implements AutoCloseable {
   /** Returns whether all servers serve clients and one of them leads. */
   private boolean serves() throws InterruptedException {
     List<CompletableFuture<ServerStatus>> asked = new ArrayList<>();
-    for (ChildServer child : up) {
+    for (ServerProcess child : up) {
       asked.add(QuorateClient.statusAsync(child.clientAddress(), STATUS_TIMEOUT));
     }
     boolean leader = false;
@@ -112,8 +115,8 @@ final class LocalEnsemble implements AutoCloseable {
   @Override
   public void close() throws InterruptedException {
     long end = System.nanoTime() + CLOSE_MAX.toNanos();
-    all.forEach(ChildServer::askToEnd);
-    for (ChildServer child : all) {
+    all.forEach(ServerProcess::askToEnd);
+    for (ServerProcess child : all) {
       child.awaitEnd(Duration.ofNanos(end - System.nanoTime()));
     }
   }

@@ -64,8 +64,8 @@ import picocli.CommandLine;
  * console view and four-letter word on the data of the application billing. A new one fails this
  * test until it has a row. Needs bash and OpenSSL.
  */
-@Tag("programs")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class AccessMatrixTest {
   /** Appears in billing's data and in the names of its znodes, but in no request of the others. */
   private static final String SECRET = "s3cr3t";

@@ -1,4 +1,5 @@
 package io.quorate.server.cli;
+import org.junit.jupiter.api.Tag;
 
 import static io.quorate.server.cli.ExitCodes.FAILED;
 import static io.quorate.server.cli.ExitCodes.OK;
@@ -27,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** The commands {@code backup}, {@code restore} and {@code diff}, with real servers. */
+@Tag("slow")
 class BackupTest extends BackupFixture {
   @Test
   void restoreAfterTotalLoss_hasTheSameDigestAndHigherZxids() throws Exception {
@@ -158,6 +160,7 @@ class BackupTest extends BackupFixture {
             line -> assertThat(line).contains("x509:CN=ops", "127.0.0.1", "\"ok\""));
   }
 
+  @Tag("smoke")
   @Test
   void backup_hasAllAcknowledgedWritesAndNoStateThatDiffers() throws Exception {
     startEnsemble("old", 3);

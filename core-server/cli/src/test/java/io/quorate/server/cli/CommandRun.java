@@ -2,6 +2,7 @@ package io.quorate.server.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.server.cli.launcher.ServerProcess;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -10,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A command run in this JVM, with what it said. */
-final class CommandRun {
+public final class CommandRun {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
   private final StopSignal stop = new StopSignal();
@@ -22,7 +23,7 @@ final class CommandRun {
   }
 
   /** Runs it to its end. */
-  static CommandRun of(String connect, String... args) {
+  public static CommandRun of(String connect, String... args) {
     return withInput("", connect, args);
   }
 
@@ -46,11 +47,10 @@ final class CommandRun {
 
   /** Prepares it as a process of its own. */
   static ProcessBuilder process(String... args) {
-    List<String> command = new ArrayList<>();
-    command.add(ProcessHandle.current().info().command().orElse("java"));
-    command.addAll(List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp"));
-    command.add(System.getProperty("java.class.path"));
-    command.add(QuorateMain.class.getName());
+    List<String> command =
+        new ArrayList<>(
+            ServerProcess.program(
+                List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")));
     command.addAll(List.of(args));
     return new ProcessBuilder(command);
   }
@@ -80,7 +80,7 @@ final class CommandRun {
     return this;
   }
 
-  int exitCode() {
+  public int exitCode() {
     return exitCode;
   }
 
@@ -92,7 +92,7 @@ final class CommandRun {
     return out.toByteArray();
   }
 
-  String err() {
+  public String err() {
     return err.toString(UTF_8);
   }
 }

@@ -1,4 +1,5 @@
 package io.quorate.server.cli;
+import org.junit.jupiter.api.Tag;
 
 import static io.quorate.server.cli.ExitCodes.FAILED;
 import static io.quorate.server.cli.ExitCodes.OK;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Damages each file of a data directory, a backup and an archive in each way. Either nothing is
  * lost, or the command fails.
  */
+@Tag("slow")
 class DamagedFilesTest extends BackupFixture {
   private NodeStatus end;
 

@@ -1,4 +1,5 @@
 package io.quorate.server.cli;
+import org.junit.jupiter.api.Tag;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A subtree survives the trip through text, and bad input changes nothing. */
 @QuorateEnsemble(servers = 1)
+@Tag("slow")
 class ExportImportTest {
   private static final String ANN = "digest:ann:secret";
 
@@ -47,6 +49,7 @@ class ExportImportTest {
     return CommandRun.withInput(text, connect, line);
   }
 
+  @Tag("smoke")
   @Test
   void export_showsDataListsAndKinds_andImportsToTheSameText() throws InterruptedException {
     client.create("/a", null);

@@ -1,4 +1,5 @@
 package io.quorate.server.cli;
+import org.junit.jupiter.api.Tag;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,8 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
  * distribution runs a real JVM; a shell writes the arguments byte by byte.
  */
 @QuorateEnsemble(servers = 1)
+@Tag("slow")
 class LocaleTest {
-  private static final Path SCRIPT = Path.of("src/main/dist/bin/quorate");
+  private static final Path SCRIPT = Path.of("../distribution/src/main/bin/quorate");
   private static final String UMLAUT = "$(printf '\\303\\274')";
 
   private final EmbeddedEnsemble ensemble;

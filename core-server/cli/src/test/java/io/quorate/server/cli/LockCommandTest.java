@@ -1,4 +1,5 @@
 package io.quorate.server.cli;
+import org.junit.jupiter.api.Tag;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.TestInstance;
  * against a real ensemble; the test plays the recipes' part with znodes of their names.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class LockCommandTest {
   private EmbeddedEnsemble ensemble;
   private QuorateClient client;
@@ -92,6 +94,7 @@ class LockCommandTest {
     return command;
   }
 
+  @Tag("smoke")
   @Test
   void command_getsItsTokenAndGivesItsExitCode() throws IOException, InterruptedException {
     Process process =

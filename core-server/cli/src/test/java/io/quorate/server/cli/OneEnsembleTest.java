@@ -1,4 +1,5 @@
 package io.quorate.server.cli;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * token without an error. Method: servers in this JVM with real sockets and files, the commands,
  * and a wall clock that the test sets.
  */
+@Tag("slow")
 class OneEnsembleTest {
   private static final int MACHINES = 5;
   private static final String STOPPED = "has stopped for good";

@@ -1,4 +1,5 @@
 package io.quorate.server.cli;
+import org.junit.jupiter.api.Tag;
 
 import static io.quorate.server.cli.ExitCodes.FAILED;
 import static io.quorate.server.cli.ExitCodes.OK;
@@ -29,6 +30,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The log archive and {@code restore --at}, with real servers. */
+@Tag("slow")
 class PointInTimeTest extends BackupFixture {
   private CommandRun dryRun(int exitCode, String... options) {
     Stream<String> command =
@@ -51,6 +53,7 @@ class PointInTimeTest extends BackupFixture {
                 .contains(end));
   }
 
+  @Tag("smoke")
   @Test
   void at_returnsTheStateOfEachMoment() throws Exception {
     settings = settings.with("snapshot.every.commands", "100");

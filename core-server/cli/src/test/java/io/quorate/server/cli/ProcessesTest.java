@@ -1,4 +1,5 @@
 package io.quorate.server.cli;
+import org.junit.jupiter.api.Tag;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Goal: real processes keep what they acknowledged over SIGKILL, and none is left behind. Method:
  * {@code quorate ensemble} and {@code quorate server} as a user runs them, from the class path.
  */
+@Tag("slow")
 class ProcessesTest {
   private static final Pattern CHILD =
       Pattern.compile("server (\\d+): clients (\\S+), peers \\S+, admin \\S+, pid (\\d+), .*");
@@ -131,6 +133,7 @@ class ProcessesTest {
     assertThat(again.exitValue()).isEqualTo(TerminatingFaultHandler.EXIT_CODE);
   }
 
+  @Tag("smoke")
   @Test
   void serverAskedToEnd_closesInOrder_andNamesABusyPort() throws IOException, InterruptedException {
     int peerPort = FreePorts.find(1).get(0);

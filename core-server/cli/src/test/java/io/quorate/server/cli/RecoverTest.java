@@ -1,4 +1,5 @@
 package io.quorate.server.cli;
+import org.junit.jupiter.api.Tag;
 
 import static io.quorate.server.cli.ExitCodes.FAILED;
 import static io.quorate.server.cli.ExitCodes.OK;
@@ -23,6 +24,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** The command {@code recover}, with real servers. */
+@Tag("slow")
 class RecoverTest extends BackupFixture {
   @Test
   void recover_warnsFirstAndThenFoundsAnEnsembleThatIgnoresSurvivors() throws Exception {

@@ -1,4 +1,5 @@
 package io.quorate.server.cli;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * finds the expressions in the sources, repeats pieces of each one to make long texts, and counts
  * how often the matcher reads a character.
  */
+@Tag("slow")
 class RegularExpressionsTest {
   private static final List<String> MODULES = List.of("core-client", "core-server", "recipes");
   private static final int REPEATS = 300;

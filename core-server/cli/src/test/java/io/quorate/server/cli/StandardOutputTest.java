@@ -1,4 +1,5 @@
 package io.quorate.server.cli;
+import org.junit.jupiter.api.Tag;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * a pipe that the test closes.
  */
 @QuorateEnsemble(servers = 1)
+@Tag("slow")
 class StandardOutputTest {
   /** More than a pipe holds, so that the command still writes when the test closes the pipe. */
   private static final int LARGE = 500_000;

@@ -1,4 +1,5 @@
 package io.quorate.server.cli;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A host name that stands for several servers, in a JVM that looks up names in a file. */
+@Tag("slow")
 class StatusOfANameTest {
 
   @Test

@@ -1,4 +1,5 @@
 package io.quorate.server.cli;
+import org.junit.jupiter.api.Tag;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Method: as a user has them, with what a real one left in {@code dataDir}, and its own client. All
  * servers are on one machine and say nothing of the admin port, which only one of them can have.
  */
+@Tag("slow")
 class SuccessionTest {
   /** {@code /a} with "kept", and {@code /e}, which is ephemeral; written by ZooKeeper 3.9.4. */
   private static final Path WRITTEN = Path.of("../embedded/src/test/resources/zookeeper");

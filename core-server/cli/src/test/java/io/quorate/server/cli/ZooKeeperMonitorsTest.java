@@ -1,4 +1,5 @@
 package io.quorate.server.cli;
+import org.junit.jupiter.api.Tag;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Probes, operators and dashboards for ZooKeeper, with servers that start from a zoo.cfg. */
+@Tag("slow")
 class ZooKeeperMonitorsTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final List<Integer> PORTS = FreePorts.find(12);

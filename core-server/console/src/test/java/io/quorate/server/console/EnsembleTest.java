@@ -1,4 +1,5 @@
 package io.quorate.server.console;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,7 +21,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Goal: the console of one server shows the health and the sessions of all servers. */
+@Tag("slow")
 class EnsembleTest extends ConsoleFixture {
+  @Tag("smoke")
   @Test
   void overview_namesTheServerThatIsGone() {
     start(3);

@@ -1,4 +1,5 @@
 package io.quorate.server.console;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -25,6 +26,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Test;
 
 /** Goal: whatever clients store, the answers of the console stay small and reveal no secret. */
+@Tag("slow")
 class HostileDataTest extends ConsoleFixture {
   private static final int ANSWER_CHARS_MAX = 4 << 20;
 

@@ -1,4 +1,5 @@
 package io.quorate.server.embedded;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Goal: time that a test lets pass does to everybody what real time would have done. */
 @QuorateEnsemble(servers = 3)
+@Tag("slow")
 class AdvanceTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

@@ -1,4 +1,5 @@
 package io.quorate.server.embedded;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>Method: three servers whose disks say how much can be written.
  */
+@Tag("slow")
 class DiskReserveTest extends ServerFixture {
   /** Below the reserve of 512 MiB, above a quarter of it. */
   private static final long LOW = 200L << 20;

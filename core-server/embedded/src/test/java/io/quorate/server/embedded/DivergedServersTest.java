@@ -1,4 +1,5 @@
 package io.quorate.server.embedded;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>Method: whole servers; one of them applies one creation with other data than it was asked to.
  */
+@Tag("slow")
 class DivergedServersTest extends ServerFixture {
   private static final int BEFORE = 300;
   private static final int AFTER = 300;
@@ -104,6 +106,7 @@ class DivergedServersTest extends ServerFixture {
     }
   }
 
+  @Tag("smoke")
   @Test
   void followerThatDiverges_isFoundRebuiltAndRejoins() throws InterruptedException {
     start(0);

@@ -1,4 +1,5 @@
 package io.quorate.server.embedded;
+import org.junit.jupiter.api.Tag;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -42,6 +43,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Passwords, tokens, roles and limits of native clients. */
+@Tag("slow")
 class LoginTest extends SecurityFixture {
   private static final String ISSUER = "https://kubernetes.default.svc";
 
@@ -57,6 +59,7 @@ class LoginTest extends SecurityFixture {
     return ensemble.client(builder).whoAmI().stream().map(Identity::toString).toList();
   }
 
+  @Tag("smoke")
   @Test
   void password_givesAnIdentity_andTheFileIsReadAgain() throws Exception {
     start(1, "auth.users.file", users("# people", password("ann", "a:b c")));

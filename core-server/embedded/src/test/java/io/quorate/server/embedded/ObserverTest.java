@@ -1,4 +1,5 @@
 package io.quorate.server.embedded;
+import org.junit.jupiter.api.Tag;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>Method: whole servers, three that vote and one that does not.
  */
+@Tag("slow")
 class ObserverTest extends ServerFixture {
   private static final int OBSERVER = VOTERS + 1;
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(20);
@@ -32,6 +34,7 @@ class ObserverTest extends ServerFixture {
     return text.getBytes(UTF_8);
   }
 
+  @Tag("smoke")
   @Test
   void clientOfAnObserver_writesReadsWatchesAndReadsLinearizably() throws InterruptedException {
     start(1);

@@ -1,4 +1,5 @@
 package io.quorate.server.embedded;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>Method: whole servers; a client of another server writes without a pause. ElectionBoundTest
  * asserts in simulated time how long this can take.
  */
+@Tag("slow")
 class OneWayCutTest extends ServerFixture {
   private static final Duration BOUND = ELECTION_TIMEOUT.multipliedBy(3);
 

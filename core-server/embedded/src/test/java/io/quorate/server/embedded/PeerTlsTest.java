@@ -1,4 +1,5 @@
 package io.quorate.server.embedded;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Mutual TLS between the servers, and the steps of {@code docs/operations/tls.md}. */
+@Tag("slow")
 class PeerTlsTest extends SecurityFixture {
   private static final String SECRET = "known to the servers only";
 
@@ -65,6 +67,7 @@ class PeerTlsTest extends SecurityFixture {
     assertStaysOut(id, "the certificate CN=intruder comes from the authority CN=Other CA");
   }
 
+  @Tag("smoke")
   @ParameterizedTest
   @CsvSource({
     "3, 'requires TLS, but server 3 sends plain text'",

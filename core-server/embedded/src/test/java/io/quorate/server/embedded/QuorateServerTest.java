@@ -1,4 +1,5 @@
 package io.quorate.server.embedded;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
  * Goal: a server that ends or cannot start says why, and leaves nothing open. Method: plain sockets
  * show what clients are told.
  */
+@Tag("slow")
 class QuorateServerTest extends ServerFixture {
   private final RecordedFaults warnings = new RecordedFaults();
 

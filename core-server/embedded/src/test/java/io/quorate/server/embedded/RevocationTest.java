@@ -50,6 +50,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * An identity ends with its proof, also on open connections. {@code SaslTest} and {@code
  * PeerTlsTest} cover SASL and the peer port.
  */
+@Tag("slow")
 class RevocationTest extends SecurityFixture {
   /** The library throws an unchecked exception for it. */
   private static final String KEY_THAT_BREAKS_THE_PARSER =
@@ -311,7 +312,6 @@ class RevocationTest extends SecurityFixture {
     assertRevokesAndRaisesAnAlarm(Edit.DAMAGED);
   }
 
-  @Tag("programs")
   @ParameterizedTest
   @EnumSource(names = {"DELETED", "UNREADABLE"})
   void missingFile_revokesEverything_andRaisesAnAlarm(Edit edit) throws Exception {
@@ -347,7 +347,6 @@ class RevocationTest extends SecurityFixture {
     }
   }
 
-  @Tag("programs")
   @Test
   void backup_endsWithItsToken() throws Exception {
     startServer();

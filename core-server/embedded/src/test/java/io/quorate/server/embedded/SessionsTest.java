@@ -1,4 +1,5 @@
 package io.quorate.server.embedded;
+import org.junit.jupiter.api.Tag;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * it is told; another watches from outside, on the same clock.
  */
 @QuorateEnsemble(servers = 3)
+@Tag("slow")
 class SessionsTest {
   /** Passes only by {@link EmbeddedEnsemble#advance}: a test takes less. */
   private static final Duration LONG = Duration.ofSeconds(8);
@@ -179,6 +181,7 @@ class SessionsTest {
 
   // --- moving ------------------------------------------------------------------------------------
 
+  @Tag("smoke")
   @Test
   void sessionThatLosesItsServer_movesAndItsWritesHappenOnce() throws InterruptedException {
     QuorateClient holder = holder(ensemble.connectString());

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * and the default settings. Method: real sockets. The server counts the large answers that it sends
  * while a read of the bystander waits.
  */
-@Tag("programs")
+@Tag("slow")
 class SlowReadersTest {
   private static final int READERS = Boolean.getBoolean("quorate.long") ? 600 : 20;
   private static final int READS_EACH = 50;

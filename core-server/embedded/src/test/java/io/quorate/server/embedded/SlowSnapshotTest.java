@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * Goal: a snapshot on a disk that hangs keeps no old state alive, and is repeated later. Method:
  * the disk of server 1 blocks the snapshot thread while a client rewrites all znodes.
  */
-@Tag("programs")
+@Tag("slow")
 class SlowSnapshotTest extends ServerFixture {
   private static final int ZNODES = 20;
   private static final byte[] DATA = new byte[500_000];

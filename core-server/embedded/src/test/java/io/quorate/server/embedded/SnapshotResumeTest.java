@@ -1,4 +1,5 @@
 package io.quorate.server.embedded;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * <p>Method: whole servers; the receiver's disk stops in the middle of the file, then its links are
  * cut; every piece that the leader sends is counted.
  */
+@Tag("slow")
 class SnapshotResumeTest extends ServerFixture {
   private static final int ZNODES = 120;
   private static final int ZNODE_BYTES = 100_000;

@@ -1,4 +1,5 @@
 package io.quorate.server.embedded;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -40,6 +41,7 @@ import org.slf4j.LoggerFactory;
  * <p>Method: three servers, one is stopped, its files are changed, it is started again. Whether it
  * has a vote is shown by stopping another one: then a leader needs it.
  */
+@Tag("slow")
 class StorageFaultsTest extends ServerFixture {
   private static final int WRITES = 30;
 
@@ -240,6 +242,7 @@ class StorageFaultsTest extends ServerFixture {
         .isEqualTo(Arrays.copyOf(bytes, entriesEnd(bytes)));
   }
 
+  @Tag("smoke")
   @Test
   void tornTail_isCutAndTheServerStarts() throws IOException, InterruptedException {
     int victim = killedFollower();
@@ -405,6 +408,7 @@ class StorageFaultsTest extends ServerFixture {
     assertWholeAgain(victim);
   }
 
+  @Tag("smoke")
   @Test
   void fullDisksOfAllServers_letReadsGoOn_andWritesOnceThereIsRoom() throws InterruptedException {
     QuorateClient client = client();

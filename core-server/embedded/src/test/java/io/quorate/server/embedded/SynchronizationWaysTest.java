@@ -1,4 +1,5 @@
 package io.quorate.server.embedded;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * <p>Method: whole servers; the leader tells which way it chose; states are compared by digest at
  * an equal zxid.
  */
+@Tag("slow")
 class SynchronizationWaysTest extends ServerFixture {
   private static final int THOUSANDS = 4_000;
   private static final int DATA_BYTES = 100;

@@ -1,4 +1,5 @@
 package io.quorate.server.embedded;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each mistake with TLS has a helpful message, and a bystander keeps working. */
+@Tag("slow")
 class TlsTest extends SecurityFixture {
   private static final Instant YESTERDAY = Instant.now().minus(Duration.ofDays(1));
 
@@ -56,6 +58,7 @@ class TlsTest extends SecurityFixture {
     }
   }
 
+  @Tag("smoke")
   @Test
   void oneSetting_encryptsTheEmbeddedEnsemble() throws InterruptedException {
     ensemble = EmbeddedEnsemble.builder().tls(true).start();

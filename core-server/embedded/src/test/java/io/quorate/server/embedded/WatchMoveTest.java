@@ -1,4 +1,5 @@
 package io.quorate.server.embedded;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
  * <p>Method: whole servers; the one that holds the watches is killed under writes, or is cut off
  * from the others while they are written to, so that every change is missed for certain.
  */
+@Tag("slow")
 class WatchMoveTest extends ServerFixture {
   private static final int CHANGES = 200;
 
@@ -118,6 +120,7 @@ class WatchMoveTest extends ServerFixture {
     assertThat(untouched.get(0).zxid()).isEqualTo(touched);
   }
 
+  @Tag("smoke")
   @Test
   void serverOfTheWatchesKilled_everyChangeIsHeardOnce() throws InterruptedException {
     start(0);

@@ -1,4 +1,5 @@
 package io.quorate.server.zookeeper;
+import org.junit.jupiter.api.Tag;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -45,6 +46,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * What random requests don't reach: the beginning and the end of a connection, and what is no
  * request. Each test runs against ZooKeeper, too: what it says is so there.
  */
+@Tag("slow")
 class ConversationTest {
   private static final int TIMEOUT_MILLIS = 10_000;
 

@@ -1,4 +1,5 @@
 package io.quorate.server.zookeeper;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * <p>Method: the same requests to both at once; every answer, stat and event is compared. First
  * {@link EveryAnswer}, then random sequences of two sessions; and {@link OddFrames}.
  */
+@Tag("slow")
 class DifferentialTest {
   private static final int SEQUENCES = Integer.getInteger("quorate.sequences", 30);
   private static final int FIRST = Integer.getInteger("quorate.seed", 0);
@@ -105,6 +107,7 @@ class DifferentialTest {
     }
   }
 
+  @Tag("smoke")
   @Test
   void oddFrames_areAnsweredAsByZooKeeper() {
     List<String> differences = new ArrayList<>();

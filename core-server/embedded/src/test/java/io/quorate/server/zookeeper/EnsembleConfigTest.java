@@ -1,4 +1,5 @@
 package io.quorate.server.zookeeper;
+import org.junit.jupiter.api.Tag;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Goal: clients learn where the servers are, and what can't be done is refused as by ZooKeeper.
  * Method: ZooKeeper's own reader of the text, Curator, and frames that a real server answers, too.
  */
+@Tag("slow")
 class EnsembleConfigTest {
   private static final int TIMEOUT_MILLIS = 10_000;
 

@@ -1,4 +1,5 @@
 package io.quorate.server.zookeeper;
+import org.junit.jupiter.api.Tag;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Goal: people and monitors find the texts that they know. Method: the leader of a real ZooKeeper
  * and ours have one client each that does the same; their answers are compared without the figures.
  */
+@Tag("slow")
 class FourLetterWordsTest {
   private static final Pattern NUMBER = Pattern.compile("0x[0-9a-f]+|-?[0-9]+(\\.[0-9]+)?");
   private static final Pattern VERSION = Pattern.compile("3\\.9\\.4-\\S+, built on .*");
@@ -154,6 +156,7 @@ class FourLetterWordsTest {
         .hasSizeGreaterThan(3);
   }
 
+  @Tag("smoke")
   @Test
   void stat_isSrvrWithTheClients() {
     // Without repetitions: ZooKeeper lists the connection that asks, too.

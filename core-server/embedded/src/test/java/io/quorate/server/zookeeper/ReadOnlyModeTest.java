@@ -1,4 +1,5 @@
 package io.quorate.server.zookeeper;
+import org.junit.jupiter.api.Tag;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * Goal: without a quorum, who asks for it reads on, nobody writes, and all is as before once there
  * is a quorum again. Method: one of two servers is cut off, and an unmodified client stays with it.
  */
+@Tag("slow")
 class ReadOnlyModeTest {
   /** Longer than all of it takes: the others would end the session. */
   private static final int TIMEOUT_MILLIS = 30_000;

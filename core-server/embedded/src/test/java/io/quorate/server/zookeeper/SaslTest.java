@@ -1,4 +1,5 @@
 package io.quorate.server.zookeeper;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The answers to SASL requests on the wire. */
+@Tag("slow")
 class SaslTest {
   private static final ZooKeeperRequest EXISTS =
       new ZooKeeperRequest.Read(OpCode.EXISTS, "/", false);
@@ -97,6 +99,7 @@ class SaslTest {
     }
   }
 
+  @Tag("smoke")
   @ParameterizedTest
   @CsvSource({"off, off, -115", "on, off, -124", "on, on, -124", "off, on, 0"})
   void wrongPassword_isAnsweredAsZooKeeperDoes(String required, String allowsFailed, int error)

@@ -1,4 +1,5 @@
 package io.quorate.server.zookeeper;
+import org.junit.jupiter.api.Tag;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * ZooKeeper's Java client, its shell and Curator, with TLS and SASL, while the leader is killed.
  */
+@Tag("slow")
 class SecureClientsTest {
   private static final int TIMEOUT_MILLIS = 30_000;
   private static final String JAAS_FILE = "java.security.auth.login.config";
@@ -131,6 +133,7 @@ class SecureClientsTest {
         .containsExactly("x509", "sasl");
   }
 
+  @Tag("smoke")
   @Test
   void javaClient_withCertificateAndDigestMd5() throws Exception {
     start(DIGEST);

@@ -17,7 +17,7 @@ class ConfigReferenceTest {
       "To write it: mvn test -pl core-server/server -Dtest=ConfigReferenceTest"
           + " -Dquorate.test.jvmArgs=-Dquorate.rewrite=true";
 
-  private static final Path EXAMPLE = Path.of("../cli/src/main/dist/conf/quorate.conf.example");
+  private static final Path EXAMPLE = Path.of("../distribution/src/main/conf/quorate.conf.example");
 
   static Stream<Arguments> documents() {
     return Stream.of(
@@ -38,7 +38,7 @@ class ConfigReferenceTest {
 
   @Test
   void example_isAConfigurationThatStarts() {
-    Path data = EXAMPLE.toAbsolutePath().getParent().resolveSibling("data");
+    Path data = EXAMPLE.toAbsolutePath().normalize().getParent().resolveSibling("data");
     assertThat(ConfigParser.read(EXAMPLE)).isEqualTo(ServerConfig.of("data.dir", data));
   }
 }

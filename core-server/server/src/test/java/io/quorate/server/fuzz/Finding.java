@@ -4,7 +4,7 @@ package io.quorate.server.fuzz;
 public record Finding(String target, long caseSeed, Throwable problem) {
   /** The command that shows it again. */
   public String replay() {
-    return "core-server/bin/fuzz --target %s --case 0x%x".formatted(target, caseSeed);
+    return "samples/bin/dev fuzz --target %s --case 0x%x".formatted(target, caseSeed);
   }
 
   /** Cases that fail alike have the same. */

@@ -54,7 +54,7 @@ class FuzzerTest {
 
     assertThat(finding.problem()).isInstanceOf(java.nio.BufferUnderflowException.class);
     assertThat(finding.replay())
-        .isEqualTo("core-server/bin/fuzz --target mistaken --case 0x%x", finding.caseSeed());
+        .isEqualTo("samples/bin/dev fuzz --target mistaken --case 0x%x", finding.caseSeed());
   }
 
   @Test

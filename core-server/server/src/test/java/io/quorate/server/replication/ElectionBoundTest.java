@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * <p>Method: replicas in simulated time, the election timeout being 1 to 2 s, over many seeds. The
  * election bound of three times the shorter one is what docs/adr/0003-replication.md promises.
  */
+@Tag("slow")
 class ElectionBoundTest {
   private static final long ELECTION_MILLIS = 1_000;
   private static final long BOUND_MILLIS = 3 * ELECTION_MILLIS;
@@ -66,6 +68,7 @@ class ElectionBoundTest {
     }
   }
 
+  @Tag("smoke")
   @ParameterizedTest
   @CsvSource({"3, true", "3, false", "5, true", "5, false", "7, true", "7, false"})
   void leaderCutInOneDirection_writesGoOnWithinTheElectionBound(int servers, boolean outgoing) {

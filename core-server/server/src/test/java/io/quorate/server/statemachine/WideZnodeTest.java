@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * A znode with very many children, at a hundredth of the million that {@code bin/million-children}
+ * A znode with very many children, at a hundredth of the million that {@code dev million-children}
  * measures on a whole server.
  */
 class WideZnodeTest {

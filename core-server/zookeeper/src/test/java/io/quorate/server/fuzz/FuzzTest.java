@@ -4,15 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Goal: whatever bytes come, each reader takes them or refuses them as documented.
  *
- * <p>Method: the first cases of each target, always the same; {@code core-server/bin/fuzz} runs for
+ * <p>Method: the first cases of each target, always the same; {@code samples/bin/dev fuzz} runs for
  * longer.
  */
+@Tag("slow")
 class FuzzTest {
   private static final long SEED = 1;
 

@@ -1,4 +1,5 @@
 package io.quorate.recipes.barrier;
+import org.junit.jupiter.api.Tag;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,6 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Goal: nobody passes too early, nobody waits for the dead. Method: real servers and sessions. */
+@Tag("slow")
 class BarrierTrapsTest extends EnsembleFixture {
   private static final Duration SHORT = Duration.ofSeconds(1);
 

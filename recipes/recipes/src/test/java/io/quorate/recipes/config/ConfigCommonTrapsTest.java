@@ -1,4 +1,5 @@
 package io.quorate.recipes.config;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -26,6 +27,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** Goal: the traps that every recipe has to stand, for config, config tree and near cache. */
+@Tag("slow")
 class ConfigCommonTrapsTest extends EnsembleFixture {
 
   private Config<String> config(QuorateClient client) {

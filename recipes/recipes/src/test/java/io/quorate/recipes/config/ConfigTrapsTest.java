@@ -1,4 +1,5 @@
 package io.quorate.recipes.config;
+import org.junit.jupiter.api.Tag;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -33,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Goal: the promises of a config value, trap by trap. */
+@Tag("slow")
 class ConfigTrapsTest extends EnsembleFixture {
 
   record Limits(int max) {

@@ -1,4 +1,5 @@
 package io.quorate.recipes.discovery;
+import org.junit.jupiter.api.Tag;
 
 import static io.quorate.recipes.discovery.DiscoveryFixture.LONG;
 import static io.quorate.recipes.discovery.DiscoveryFixture.SHORT;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.TestInstance;
  * names concern nothing that discovery decides. Method: as {@link DiscoveryTrapsTest}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class DiscoveryCommonTrapsTest {
   /** Of registering, finding and closing. */
   private static final int CYCLES = Boolean.getBoolean("quorate.long") ? 10_000 : 100;

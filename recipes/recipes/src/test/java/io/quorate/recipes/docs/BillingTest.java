@@ -1,4 +1,5 @@
 package io.quorate.recipes.docs;
+import org.junit.jupiter.api.Tag;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -21,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 @QuorateEnsemble(servers = 3) // started once for the class, in well under a second
+@Tag("slow")
 class BillingTest {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 

@@ -1,4 +1,5 @@
 package io.quorate.recipes.jdbc;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.sqlite.BusyHandler;
 
 /** {@link FencingContract} with SQLite, where one writer locks the whole file. */
+@Tag("slow")
 class SqliteFencingTest extends FencingContract {
   private final AtomicInteger waiters = new AtomicInteger();
 

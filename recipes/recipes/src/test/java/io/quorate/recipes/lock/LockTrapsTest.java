@@ -1,4 +1,5 @@
 package io.quorate.recipes.lock;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.Test;
  * ensemble; what is in the queue is read from the ensemble.
  */
 @SuppressWarnings("LockNotBeforeTry") // the locking is what is looked at
+@Tag("slow")
 class LockTrapsTest extends LockTestBase {
   private static final Duration HOUR = Duration.ofHours(1);
 

@@ -1,4 +1,5 @@
 package io.quorate.recipes.queue;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What the queue asks of the ensemble. */
+@Tag("slow")
 class QueueCostTest extends EnsembleFixture {
   private static final int ITEMS = 1_000;
 

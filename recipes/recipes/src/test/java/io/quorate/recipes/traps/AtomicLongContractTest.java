@@ -1,4 +1,5 @@
 package io.quorate.recipes.traps;
+import org.junit.jupiter.api.Tag;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
@@ -7,6 +8,7 @@ import java.time.Duration;
 import java.util.Map;
 
 /** One addition; values of other types are made by the same code. */
+@Tag("slow")
 class AtomicLongContractTest extends RecipeContract {
   @Override
   String recipe() {

@@ -1,4 +1,5 @@
 package io.quorate.recipes.traps;
+import org.junit.jupiter.api.Tag;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
@@ -6,6 +7,7 @@ import java.time.Duration;
 import java.util.Map;
 
 /** Holding it closed; who blocks waits at it. */
+@Tag("slow")
 class BarrierContractTest extends RecipeContract {
   @Override
   String recipe() {

@@ -1,4 +1,5 @@
 package io.quorate.recipes.traps;
+import org.junit.jupiter.api.Tag;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
@@ -12,6 +13,7 @@ import java.util.Map;
  * Joining a group; in effect is who shows itself as a member. What only concerns a member's znode
  * is not tried a second time.
  */
+@Tag("slow")
 class GroupContractTest extends RecipeContract {
   private static final String KEPT = "a member is a persistent node, which is tested";
 

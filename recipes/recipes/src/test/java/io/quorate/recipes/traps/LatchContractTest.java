@@ -1,4 +1,5 @@
 package io.quorate.recipes.traps;
+import org.junit.jupiter.api.Tag;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
@@ -7,6 +8,7 @@ import java.time.Duration;
 import java.util.Map;
 
 /** The only count that a latch waits for, which opens it. */
+@Tag("slow")
 class LatchContractTest extends RecipeContract {
   @Override
   String recipe() {

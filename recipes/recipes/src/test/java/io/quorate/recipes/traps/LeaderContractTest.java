@@ -1,4 +1,5 @@
 package io.quorate.recipes.traps;
+import org.junit.jupiter.api.Tag;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** The latch. */
+@Tag("slow")
 class LeaderContractTest extends RecipeContract {
   private final AtomicInteger ids = new AtomicInteger();
 

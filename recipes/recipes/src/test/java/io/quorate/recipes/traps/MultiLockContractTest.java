@@ -1,4 +1,5 @@
 package io.quorate.recipes.traps;
+import org.junit.jupiter.api.Tag;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Two locks as one. */
+@Tag("slow")
 class MultiLockContractTest extends RecipeContract {
   @Override
   String recipe() {

@@ -1,4 +1,5 @@
 package io.quorate.recipes.traps;
+import org.junit.jupiter.api.Tag;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A member that is to own the only item. */
+@Tag("slow")
 class PartitionerContractTest extends RecipeContract {
   private final AtomicInteger ids = new AtomicInteger();
 

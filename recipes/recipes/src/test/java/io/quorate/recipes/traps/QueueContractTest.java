@@ -1,4 +1,5 @@
 package io.quorate.recipes.traps;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.Map;
 
 /** An item that is taken. */
+@Tag("slow")
 class QueueContractTest extends RecipeContract {
   @Override
   String recipe() {

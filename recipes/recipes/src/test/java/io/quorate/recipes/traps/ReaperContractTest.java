@@ -1,4 +1,5 @@
 package io.quorate.recipes.traps;
+import org.junit.jupiter.api.Tag;
 
 import io.quorate.Quorate;
 import io.quorate.client.ConnectionState;
@@ -19,6 +20,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** An empty parent that is deleted. */
+@Tag("slow")
 class ReaperContractTest extends RecipeContract {
   private static final Duration EMPTY_FOR = Duration.ofMillis(40);
 

@@ -18,7 +18,8 @@ public record RecipeMutant(Mutant mutant, String test) {
   private static final int SECONDS_MAX = 120;
 
   private static final String RECIPES = "recipes/recipes/src/main/java/io/quorate/recipes/";
-  private static final String DISPATCH = "core-client/client/src/main/java/io/quorate/client/dispatch/";
+  private static final String DISPATCH =
+      "core-client/client/src/main/java/io/quorate/client/dispatch/";
 
   public static final List<RecipeMutant> ALL =
       List.of(

@@ -16,8 +16,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Goal: the tests of the recipes find mistakes that others made. All of them are made in the build,
- * and one is looked for; {@code recipes/bin/mutants} looks for all, as {@code -Plong} does.
+ * and one is looked for; {@code samples/bin/dev recipe-mutants} looks for all, as {@code -Plong}
+ * does.
  */
+@Tag("slow")
 class RecipeMutantsTest {
   /** Names of those to look for, with commas; empty for all. */
   private static final String WANTED = System.getProperty("quorate.mutants", "");
@@ -35,6 +37,7 @@ class RecipeMutantsTest {
     assertThat(RecipeMutant.ALL).hasSize(12).doesNotHaveDuplicates();
   }
 
+  @Tag("smoke")
   @Test
   void allMistakes_canStillBeMade() throws IOException {
     Mutant.compileAll(RecipeMutant.ALL.stream().map(RecipeMutant::mutant).toList(), work);

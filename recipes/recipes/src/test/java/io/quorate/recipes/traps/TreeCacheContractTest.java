@@ -1,4 +1,5 @@
 package io.quorate.recipes.traps;
+import org.junit.jupiter.api.Tag;
 
 import io.quorate.Quorate;
 import io.quorate.client.CreateOptions;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** A copy of everything. */
+@Tag("slow")
 class TreeCacheContractTest extends RecipeContract {
   @Override
   String recipe() {

@@ -1,4 +1,5 @@
 package io.quorate.recipes.traps;
+import org.junit.jupiter.api.Tag;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * Goal: whatever the wall clock does, nothing is lost early or held too long (C9): nobody looks at
  * it. Method: the compiled classes of recipes and client.
  */
+@Tag("slow")
 class WallClockTest {
   private final JavaClasses classes =
       asTheJvmFindsThem(

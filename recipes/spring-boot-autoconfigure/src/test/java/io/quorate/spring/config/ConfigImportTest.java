@@ -1,4 +1,5 @@
 package io.quorate.spring.config;
+import org.junit.jupiter.api.Tag;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -49,6 +50,7 @@ import org.springframework.validation.annotation.Validated;
 
 /** Goal: an application always has complete and valid values. Method: a real server. */
 @QuorateEnsemble(servers = 1, scope = QuorateEnsemble.Scope.METHOD)
+@Tag("slow")
 class ConfigImportTest {
   private static final String IMPORT = "spring.config.import=quorate:";
   private static final String NAME = "spring.application.name=shop";
@@ -196,6 +198,7 @@ class ConfigImportTest {
   }
 
   /** Spring Cloud Commons #1133, #1161 and #1372. */
+  @Tag("smoke")
   @Test
   void changesArrive_andDeletedKeysReturnToTheirDefaults() throws Exception {
     start(IMPORT);

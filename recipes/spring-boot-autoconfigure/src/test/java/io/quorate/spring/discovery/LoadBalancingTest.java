@@ -1,4 +1,5 @@
 package io.quorate.spring.discovery;
+import org.junit.jupiter.api.Tag;
 
 import static io.quorate.spring.Applications.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -43,6 +44,7 @@ import org.springframework.web.reactive.function.client.WebClient;
 
 /** Each HTTP client of Spring against instances that answer, refuse connections, or break them. */
 @QuorateEnsemble(servers = 1, scope = QuorateEnsemble.Scope.METHOD)
+@Tag("slow")
 class LoadBalancingTest {
   @RegisterExtension final Applications applications = new Applications();
 
@@ -220,6 +222,7 @@ class LoadBalancingTest {
   }
 
   /** Spring Cloud Commons #1215 and #1254. */
+  @Tag("smoke")
   @Test
   void calls_alternate_avoidADrainingInstance_andNeedNoServer() throws Exception {
     Registration first = answering("a", "");

@@ -1,4 +1,5 @@
 package io.quorate.spring.discovery;
+import org.junit.jupiter.api.Tag;
 
 import static io.quorate.spring.Applications.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -29,6 +30,7 @@ import org.springframework.web.client.RestClient;
 
 /** An application with a real web server. */
 @QuorateEnsemble(servers = 1)
+@Tag("slow")
 class RegistrationTest {
   @RegisterExtension final Applications applications = new Applications();
 
@@ -51,6 +53,7 @@ class RegistrationTest {
   }
 
   /** Spring Cloud Consul #67, #178, #197 and #602. */
+  @Tag("smoke")
   @Test
   void instance_isRegisteredWhileItIsReady_andDrainsBeforeItStops(
       EmbeddedEnsemble ensemble, QuorateClient other) throws Exception {

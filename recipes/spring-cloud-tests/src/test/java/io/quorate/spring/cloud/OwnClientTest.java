@@ -1,4 +1,5 @@
 package io.quorate.spring.cloud;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -43,6 +44,7 @@ import reactor.core.publisher.Mono;
 
 /** Spring Cloud's annotations and interfaces on our client, with its ZooKeeper starters off. */
 @QuorateEnsemble(servers = 1)
+@Tag("slow")
 class OwnClientTest {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 

@@ -1,4 +1,5 @@
 package io.quorate.spring.cloud;
+import org.junit.jupiter.api.Tag;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -43,6 +44,7 @@ import org.springframework.web.client.RestClient;
  * while servers and sessions are lost.
  */
 @QuorateEnsemble(servers = 3)
+@Tag("slow")
 class SpringCloudTest {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
@@ -179,6 +181,7 @@ class SpringCloudTest {
         .toList();
   }
 
+  @Tag("smoke")
   @Test
   void instancesOfBothKinds_findEachOther(EmbeddedEnsemble ensemble, QuorateClient client)
       throws InterruptedException {

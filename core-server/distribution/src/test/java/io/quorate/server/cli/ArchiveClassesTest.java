@@ -1,0 +1,69 @@
+package io.quorate.server.cli;
+import org.junit.jupiter.api.Tag;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Goal: tools and servers use the archived classes, and ignore an outdated archive. */
+@Tag("slow")
+class ArchiveClassesTest {
+  @Test
+  void archivesAreUsed_untilAJarChanges(@TempDir Path home) throws Exception {
+    install(home);
+    String logged = "QUORATE_OPTS=-Xlog:class+load bin/quorate ";
+    String archived = "QuorateMain source: shared objects file";
+
+    assertThat(run(home, "bin/archive-classes")).isEmpty();
+
+    assertThat(run(home, logged + "get --help | grep QuorateMain")).contains(archived);
+    assertThat(run(home, logged + "server --help | grep QuorateMain")).contains(archived);
+    assertThat(run(home, logged + "get / --connect 127.0.0.1:1 --timeout 1ms || true"))
+        .contains("picocli.CommandLine source: shared objects file", "ClientIo source")
+        .doesNotContain("org.jline", "com.fasterxml");
+
+    Files.setLastModifiedTime(home.resolve("lib/0.jar"), FileTime.fromMillis(0));
+    assertThat(run(home, "bin/quorate get --help")).startsWith("Usage:");
+  }
+
+  /** Creates a distribution from the class path of this test. Java archives only jars. */
+  private static void install(Path home) throws IOException {
+    Path bin = Files.createDirectories(home.resolve("bin"));
+    for (String script : List.of("quorate", "archive-classes")) {
+      Files.copy(Path.of("src/main/bin", script), bin.resolve(script));
+      assertThat(bin.resolve(script).toFile().setExecutable(true)).isTrue();
+    }
+    Path conf = Files.createDirectory(home.resolve("conf"));
+    Files.copy(Path.of("src/main/conf/logback.xml"), conf.resolve("logback.xml"));
+    Path lib = Files.createDirectory(home.resolve("lib"));
+    ToolProvider jarTool = ToolProvider.findFirst("jar").orElseThrow();
+    int jars = 0;
+    for (String entry : System.getProperty("java.class.path").split(":", 0)) {
+      Path jar = lib.resolve(jars++ + ".jar");
+      if (Files.isDirectory(Path.of(entry))) {
+        jarTool.run(System.out, System.err, "c0f", jar.toString(), "-C", entry, ".");
+      } else {
+        Files.copy(Path.of(entry), jar);
+      }
+    }
+  }
+
+  private static String run(Path home, String command) throws IOException, InterruptedException {
+    Process process =
+        new ProcessBuilder("sh", "-c", command)
+            .directory(home.toFile())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+    return output;
+  }
+}

@@ -1,0 +1,100 @@
+package io.quorate.server.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Goal: the script of the distribution starts the JVM that its user wants. Method: its Java is
+ * another script, which prints what it is given.
+ */
+class LauncherTest {
+  private static final Path SCRIPT = Path.of("src/main/bin/quorate");
+
+  @TempDir private Path javaHome;
+
+  @BeforeEach
+  void writeJava() throws IOException {
+    Path java = Files.createDirectory(javaHome.resolve("bin")).resolve("java");
+    Files.writeString(
+        java,
+        """
+        #!/bin/sh
+        [ "$1" = -version ] && echo 'openjdk version "17.0.1" 2021-10-19' >&2 && exit
+        printf '%s\\n' "$@"
+        """);
+    assertThat(java.toFile().setExecutable(true)).isTrue();
+  }
+
+  /** What it said, line by line; the arguments of Java are the last ones. */
+  private List<String> run(Map<String, String> environment, String... args)
+      throws IOException, InterruptedException {
+    ProcessBuilder builder = new ProcessBuilder("sh", SCRIPT.toString());
+    builder.command().addAll(List.of(args));
+    builder.environment().keySet().removeIf(name -> name.matches(".*(JVM|JAVA|QUORATE|ZK).*"));
+    builder.environment().putAll(environment);
+    builder.environment().put("JAVA_HOME", javaHome.toString());
+    Process process = builder.redirectErrorStream(true).start();
+    List<String> said = new String(process.getInputStream().readAllBytes(), UTF_8).lines().toList();
+    assertThat(process.waitFor()).isZero();
+    return said;
+  }
+
+  @Test
+  void whatZooKeeperWasTold_counts_andTheRestIsNamed() throws Exception {
+    Map<String, String> environment =
+        Map.of(
+            "ZK_SERVER_HEAP",
+            "2000",
+            "SERVER_JVMFLAGS",
+            "-Dzookeeper.snapCount=5000 -Xmx8g",
+            "JVMFLAGS",
+            "-Dreadonlymode.enabled=true -Dznode.container.checkIntervalMs=1000",
+            "JAVA_OPTS",
+            "-Dcom.sun.management.jmxremote.port=1099");
+
+    List<String> said = run(environment, "server", "--zoo-cfg", "zoo.cfg");
+
+    assertThat(said)
+        .startsWith(
+            "-Dcom.sun.management.jmxremote.port is not used: QUORATE_OPTS holds the flags for"
+                + " the JVM")
+        .contains(
+            "-Dzookeeper.snapCount=5000",
+            "-Dreadonlymode.enabled=true",
+            "-Dznode.container.checkIntervalMs=1000")
+        .endsWith("server", "--zoo-cfg", "zoo.cfg");
+    assertThat(said.stream().filter(line -> line.startsWith("-Xm")))
+        .containsExactly("-Xmx2000m", "-Xmx8g"); // the last one holds
+  }
+
+  @Test
+  void whoeverRunsByOurConfiguration_isToldByQuorateOpts() throws Exception {
+    Map<String, String> environment = Map.of("JAVA_OPTS", "-Xmx8g", "QUORATE_OPTS", "-Xmx1g");
+    assertThat(run(environment, "server", "--config", "zoo-cfg.conf"))
+        .containsSubsequence("-Xmx512m", "-Xmx1g")
+        .doesNotContain("-Xmx8g");
+  }
+
+  @Test
+  void versionOfJava_comesFromItsReleaseFile() throws Exception {
+    Files.writeString(javaHome.resolve("release"), "IMPLEMENTOR=\"X\"\nJAVA_VERSION=\"24\"\n");
+    assertThat(run(Map.of(), "status")).contains("--enable-native-access=ALL-UNNAMED");
+  }
+
+  @Test
+  void toolsLog_ifTheyKeepRunningOrTheUserAsks() throws Exception {
+    String none = "-Dslf4j.provider=io.quorate.server.cli.NoLogging";
+    assertThat(run(Map.of(), "get", "/a")).contains(none);
+    assertThat(run(Map.of("QUORATE_LOG", "DEBUG"), "get", "/a")).doesNotContain(none);
+    assertThat(run(Map.of(), "--timeout", "1s", "watch", "/a")).doesNotContain(none);
+  }
+}

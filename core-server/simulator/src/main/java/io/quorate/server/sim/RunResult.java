@@ -1,0 +1,79 @@
+package io.quorate.server.sim;
+
+import io.quorate.server.mutant.Mutant;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What came of one run.
+ *
+ * @param done what was done to it, in order, with times since the ensemble was founded
+ * @param called when clients called, as the writes that a scenario may put in the place of the
+ *     calls
+ */
+record RunResult(
+    long seed,
+    SimConfig config,
+    @Nullable Violation violation,
+    long steps,
+    long events,
+    long simulatedNanos,
+    long sinceFoundedNanos,
+    long traceHash,
+    int entries,
+    Marks marks,
+    List<Step> done,
+    List<Step> called) {
+
+  boolean passed() {
+    return violation == null;
+  }
+
+  /** The command that repeats this run. */
+  String replay() {
+    return String.format(
+        Locale.ROOT,
+        "samples/bin/dev sim --seed 0x%x --preset %s%s --log full",
+        seed,
+        config.preset().optionName(),
+        Mutant.ofThisJvm().isEmpty() ? "" : " --mutant " + Mutant.ofThisJvm());
+  }
+
+  /** The verdict; of a failure also where it was and what it broke. */
+  String summary() {
+    String run =
+        String.format(
+            Locale.ROOT,
+            "seed=0x%x%s step=%d t=%.3fs entries=%d hash=%016x",
+            seed,
+            commit(),
+            steps,
+            simulatedNanos / 1e9,
+            entries,
+            traceHash);
+    if (violation == null) {
+      return "PASS " + run;
+    }
+    int node = violation.node();
+    return String.format(
+        Locale.ROOT,
+        "FAIL %s node=%s rule=%s%n     %s",
+        run,
+        node == 0 ? "-" : node < SimConfig.CLIENT_ID_BASE ? "n" + node : "c" + node,
+        violation.rule(),
+        violation.getMessage());
+  }
+
+  /** With the command that repeats a failure. */
+  @Override
+  public String toString() {
+    return violation == null ? summary() : summary() + "\n     replay: " + replay();
+  }
+
+  /** The command that began the run knows it, if there is a repository. */
+  private static String commit() {
+    String commit = System.getenv("QUORATE_COMMIT");
+    return commit == null || commit.isEmpty() ? "" : " commit=" + commit;
+  }
+}

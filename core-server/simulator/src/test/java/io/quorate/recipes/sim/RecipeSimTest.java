@@ -1,0 +1,152 @@
+package io.quorate.recipes.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.recipes.history.Kind;
+import io.quorate.recipes.sim.RecipeSimMain.Totals;
+import io.quorate.server.mutant.Mutant;
+import io.quorate.server.sim.Stage;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Goal: the recipes keep their promises in the simulator, and a run is the same again. Method: a
+ * few seeds that together reach what is rare; {@code samples/bin/dev recipe-sim} runs thousands.
+ */
+@Tag("slow")
+class RecipeSimTest {
+  private record Run(long seed, String preset, @Nullable String job) {
+    /** For a JVM that runs the same. */
+    List<String> arguments() {
+      List<String> arguments = new ArrayList<>(List.of(RecipeSimMain.class.getName()));
+      arguments.addAll(List.of("--seed", Long.toString(seed), "--preset", preset));
+      if (job != null) {
+        arguments.addAll(List.of("--job", job));
+      }
+      return arguments;
+    }
+  }
+
+  /** Reaches all that is rare. After a change of the code it may not: then the next ones do. */
+  private static final Run FIRST = new Run(14, "clock", null);
+
+  private static final int NEXT_MAX = 20;
+
+  @TempDir private Path work;
+
+  @Tag("smoke")
+  @Test
+  void fixedSeeds_passAndReachWhatTheyAreFor_andTheFirstIsTheSameAgain()
+      throws IOException, InterruptedException {
+    Process elsewhere = Mutant.javaWithout(FIRST.arguments()).start();
+    try (Totals totals = new Totals()) {
+      Stage.Outcome first = run(totals, FIRST);
+      run(totals, new Run(0, "crash", null));
+      for (int next = 1; next <= NEXT_MAX && !missing(totals).isEmpty(); next++) {
+        run(totals, new Run(FIRST.seed() + next, FIRST.preset(), null));
+      }
+      System.out.println(totals.text(0));
+
+      assertThat(missing(totals)).as("what no seed reached").isEmpty();
+      assertThat(run(totals, FIRST).traceHash()).isEqualTo(first.traceHash());
+      assertThat(said(elsewhere))
+          .contains(String.format(Locale.ROOT, "hash=%016x", first.traceHash()));
+    }
+  }
+
+  private static List<String> missing(Totals totals) {
+    List<String> missing = new ArrayList<>();
+    for (Kind kind :
+        List.of(
+            Kind.GRANTED,
+            Kind.LOST,
+            Kind.STORE_REFUSED,
+            Kind.GUARD_REFUSED,
+            Kind.ELECTED,
+            Kind.DEPOSED,
+            Kind.ACKED,
+            Kind.ACK_REFUSED)) {
+      if (totals.count(kind) == 0) {
+        missing.add(kind.name());
+      }
+    }
+    if (totals.redeliveries() == 0) {
+      missing.add("redeliveries");
+    }
+    if (totals.lostWithSession() == 0) {
+      missing.add("grants lost with their session");
+    }
+    return missing;
+  }
+
+  /** {@code samples/bin/dev recipe-sim --job partition --seeds 100} has a thousand and more. */
+  @Test
+  void g4_partitionerWhileMembersComeAndGo_noItemIsOwnedTwice_andAllAreInTheEnd() {
+    try (Totals totals = new Totals()) {
+      // Of these presets most runs lose items with a session.
+      for (long seed = 0; seed < 3; seed++) {
+        run(totals, new Run(seed, "clock", Company.PARTITION));
+        run(totals, new Run(seed, "session", Company.PARTITION));
+      }
+      System.out.println(totals.text(0));
+
+      assertThat(totals.joinsAndLosses()).isGreaterThan(100);
+      assertThat(totals.lostWithSession()).as("items lost with their session").isPositive();
+      assertThat(totals.count(Kind.STORE_REFUSED)).as("late writes refused").isPositive();
+    }
+  }
+
+  private static Stage.Outcome run(Totals totals, Run run) {
+    Stage.Outcome outcome = totals.run(run.seed(), run.preset(), run.job(), null);
+    assertThat(outcome.rule()).as(outcome.text()).isNull();
+    return outcome;
+  }
+
+  static Stream<SimMutant> mutants() {
+    return SimMutant.ALL.stream();
+  }
+
+  @Tag("smoke")
+  @Test
+  void allMistakes_canStillBeMade() throws IOException {
+    Mutant.compileAll(mutants().map(SimMutant::edit).toList(), work);
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @MethodSource("mutants")
+  void mistake_isFound(SimMutant mutant) throws IOException, InterruptedException {
+    Path classes = mutant.edit().compile(work);
+    Run run = new Run(mutant.seed(), mutant.preset(), mutant.job());
+    String text = said(mutant.edit().java(classes, run.arguments()).start());
+    for (int next = 1; next <= NEXT_MAX && !text.contains("FAIL"); next++) {
+      run = new Run(mutant.seed() + next, mutant.preset(), mutant.job());
+      text = said(mutant.edit().java(classes, run.arguments()).start());
+    }
+
+    assertThat(text).contains("FAIL").contains("rule=");
+    assertThat(said(Mutant.javaWithout(run.arguments()).start())).contains("PASS");
+  }
+
+  private static String said(Process process) throws IOException, InterruptedException {
+    try (InputStream stream = process.getInputStream()) {
+      String output = new String(stream.readAllBytes(), StandardCharsets.UTF_8);
+      process.waitFor();
+      return output;
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+}

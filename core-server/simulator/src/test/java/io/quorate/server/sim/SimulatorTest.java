@@ -1,0 +1,158 @@
+package io.quorate.server.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.seeds.SeededTest;
+import io.quorate.server.mutant.Mutant;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Tag("slow")
+class SimulatorTest {
+  private static final long FIRST_SEED = 1_000;
+  private static final int SEEDS = Boolean.getBoolean("quorate.long") ? 2_000 : 50;
+  private static final int THREADS = 2;
+
+  /** Too rare for a short batch to be sure of. */
+  private static final Set<Mark> RARE =
+      EnumSet.of(
+          Mark.OPERATOR_RESTARTS,
+          Mark.CONFIGURATION_UPDATED,
+          Mark.OVERLOADED,
+          Mark.CEILING_REACHED,
+          Mark.SNAPSHOT_POSTPONED,
+          Mark.DIFFERENCE_VANISHED,
+          Mark.LINEARIZABLE_AT_DEPOSED,
+          Mark.GUARD_REFUSED,
+          Mark.TOLD_FROM_HISTORY,
+          Mark.EVENT_FILTERED,
+          Mark.ROT_FOUND,
+          Mark.READMITTED,
+          Mark.ANSWER_REPEATED,
+          Mark.DEATH_AT_TRUNCATION,
+          Mark.EXCUSED,
+          Mark.MENDED,
+          Mark.OLD_IMAGE,
+          Mark.OLD_COPY,
+          Mark.ONLY_READ,
+          Mark.ZEROED_SECTOR,
+          Mark.LOST_WRITE,
+          Mark.MISDIRECTED_WRITE,
+          Mark.MISSING_FILE);
+
+  /**
+   * A leader's log ends in entries of its own epoch, which a follower that must cut does not have:
+   * cutting alone never makes them equal.
+   */
+  private static final Set<Mark> NEVER = EnumSet.of(Mark.SYNC_TRUNC);
+
+  @Tag("smoke")
+  @SeededTest(10)
+  void randomRun_breaksNoRule(long seed) {
+    RunResult result = run(seed);
+    assertThat(result.passed()).as("%s", result).isTrue();
+  }
+
+  /** In this run, a scheduled restart of a client is due after the end has silenced it. */
+  @Test
+  void silencedClient_doesNotStartAgain() {
+    assertThat(run(0x2a6).violation()).isNull();
+  }
+
+  @Test
+  void fixedSeeds_passAndReachEveryMark() throws InterruptedException {
+    Totals totals = new Totals();
+    long began = System.nanoTime();
+    List<String> failures = Collections.synchronizedList(new ArrayList<>());
+    AtomicLong next = new AtomicLong(FIRST_SEED);
+    List<Thread> workers = new ArrayList<>();
+    for (int i = 0; i < THREADS; i++) {
+      Thread worker =
+          new Thread(
+              () -> {
+                long seed;
+                while ((seed = next.getAndIncrement()) < FIRST_SEED + SEEDS) {
+                  RunResult result = run(seed);
+                  totals.add(result);
+                  if (!result.passed()) {
+                    failures.add(result.config() + "\n" + result);
+                  }
+                }
+              },
+              "sim-" + i);
+      worker.start();
+      workers.add(worker);
+    }
+    for (Thread worker : workers) {
+      worker.join();
+    }
+    System.out.println(totals.tables((System.nanoTime() - began) / 1e9));
+    assertThat(failures).isEmpty();
+    for (Mark mark : Mark.values()) {
+      if (!NEVER.contains(mark) && (SEEDS > 50 || !RARE.contains(mark))) {
+        assertThat(totals.marks().count(mark)).as("times that %s was reached", mark).isPositive();
+      }
+    }
+  }
+
+  /** Rarer than the fixed seeds can promise, so that seeds are tried until one reaches it. */
+  @ParameterizedTest
+  @CsvSource({"DAMAGE, OLD_COPY", "LOW_DISK, ONLY_READ"})
+  void rareMark_isReachedByOneOfTheFirstSeeds(Preset preset, Mark mark) {
+    long times = 0;
+    for (long seed = 0; seed < 40 && times == 0; seed++) {
+      RunResult result = Simulation.run(SimConfig.draw(preset, seed), seed, null);
+      assertThat(result.passed()).as("%s", result).isTrue();
+      times = result.marks().count(mark);
+    }
+    assertThat(times).isPositive();
+  }
+
+  @Test
+  void sameSeedAgain_alsoAfterAnother_givesTheSameTrace() {
+    RunResult first = run(15);
+    RunResult other = run(14);
+    RunResult again = run(15);
+    assertThat(again.traceHash()).isEqualTo(first.traceHash()).isNotEqualTo(other.traceHash());
+    assertThat(again.steps()).isEqualTo(first.steps());
+  }
+
+  @Test
+  void sameSeedInAFreshJvm_givesTheSameTrace() throws IOException, InterruptedException {
+    RunResult here = run(31);
+    Process process =
+        Mutant.javaWithout(
+                List.of(
+                    "-Duser.language=tr",
+                    "-Duser.timezone=Asia/Kolkata",
+                    SimMain.class.getName(),
+                    "--seed",
+                    "31"))
+            .start();
+    String output;
+    try (InputStream stream = process.getInputStream()) {
+      output = new String(stream.readAllBytes(), StandardCharsets.UTF_8);
+    }
+    assertThat(process.waitFor()).as(output).isZero();
+    Matcher hash = Pattern.compile("hash=([0-9a-f]{16})").matcher(output);
+    assertThat(hash.find()).as(output).isTrue();
+    assertThat(Long.parseUnsignedLong(hash.group(1), 16)).isEqualTo(here.traceHash());
+  }
+
+  private static RunResult run(long seed) {
+    return Simulation.run(SimConfig.draw(Preset.ofSeed(seed), seed), seed, null);
+  }
+}

@@ -1,0 +1,188 @@
+package io.quorate.recipes.torture;
+
+import io.quorate.Quorate;
+import io.quorate.client.Consistency;
+import io.quorate.client.NoNodeException;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.Znode;
+import io.quorate.recipes.history.Entry;
+import io.quorate.recipes.history.Kind;
+import io.quorate.recipes.queue.DeadLetter;
+import io.quorate.recipes.queue.Item;
+import io.quorate.recipes.queue.QueueSizes;
+import io.quorate.recipes.queue.WorkQueue;
+import io.quorate.server.process.ServerProcesses;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+
+/**
+ * What is there when the dust has settled: nothing fails any more, nobody begins anything new, and
+ * whatever was begun has to come to its end. Notes it. Confined to the run.
+ */
+final class Settlement {
+  private static final String WHO = "run";
+  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration LAST_LOOK = Duration.ofSeconds(10);
+  private static final Duration POLL = Duration.ofMillis(100);
+
+  private final ServerProcesses servers;
+  private final List<ClientGroup> groups;
+  private final HistoryFile history;
+
+  Settlement(ServerProcesses servers, List<ClientGroup> groups, HistoryFile history) {
+    this.servers = servers;
+    this.groups = groups;
+    this.history = history;
+  }
+
+  void await() throws IOException, InterruptedException {
+    servers.awaitAllServing();
+    tellAll(ClientProcess.SETTLE);
+    try (QuorateClient client =
+        QuorateClient.builder(servers.connectString())
+            .clientName(WHO)
+            .requestTimeout(PATIENCE)
+            .build()) {
+      requireFreeLocks(client);
+      emptyQueue(client);
+      compare(client);
+    }
+    List<Long> digests = servers.equalDigests();
+    if (digests.stream().distinct().count() != 1) {
+      note(Kind.UNEXPECTED, "digests", 0, "three equal ones expected, found " + digests);
+    }
+  }
+
+  private void note(Kind kind, String subject, long value, String text) {
+    history.note(WHO, kind, subject, 0, value, text);
+  }
+
+  private List<String> tellAll(String command) throws IOException, InterruptedException {
+    for (ClientGroup group : groups) {
+      group.tell(command);
+    }
+    List<String> lines = new ArrayList<>();
+    for (ClientGroup group : groups) {
+      lines.addAll(group.answer());
+    }
+    return lines;
+  }
+
+  /** Nobody works any more, so a lock that is still taken has been left behind. */
+  private void requireFreeLocks(QuorateClient client) throws IOException, InterruptedException {
+    for (String path : LockJob.PATHS) {
+      if (!soon(() -> places(client, path).isEmpty())) {
+        note(Kind.UNEXPECTED, path, 0, "still taken by nobody: " + places(client, path));
+      }
+    }
+  }
+
+  private static List<String> places(QuorateClient client, String path)
+      throws InterruptedException {
+    try {
+      return client.children(path, Consistency.LINEARIZABLE).names().stream()
+          .filter(name -> !name.equals("held"))
+          .toList();
+    } catch (NoNodeException e) {
+      return List.of();
+    }
+  }
+
+  /** Those who consume go on: whatever was put, they have to get. */
+  private void emptyQueue(QuorateClient client) throws IOException, InterruptedException {
+    WorkQueue<String> queue = QueueJob.open(Quorate.on(client));
+    if (!empties(queue)) {
+      note(Kind.UNEXPECTED, QueueJob.PATH, 0, "never empty: " + queue.sizes());
+      for (Item<String> item = queue.poll(LAST_LOOK); item != null; item = queue.poll(LAST_LOOK)) {
+        note(Kind.LEFT, item.value(), item.attempt(), "");
+        item.ack();
+      }
+    }
+    for (DeadLetter<String> dead : queue.deadLetters()) {
+      String item = new String(dead.payload(), StandardCharsets.UTF_8);
+      note(Kind.DEAD, item, dead.attempts(), dead.reason());
+    }
+  }
+
+  /** Whether it becomes empty; not if nothing leaves it for too long. */
+  private static boolean empties(WorkQueue<String> queue) throws IOException, InterruptedException {
+    for (long there = waiting(queue); there > 0; there = waiting(queue)) {
+      long before = there;
+      if (!soon(() -> waiting(queue) < before)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static long waiting(WorkQueue<String> queue) throws InterruptedException {
+    QueueSizes sizes = queue.sizes();
+    return sizes.ready() + sizes.inFlight() + sizes.delayed();
+  }
+
+  /** All clients come to have the same; what they have at last is noted, the same or not. */
+  private void compare(QuorateClient client) throws IOException, InterruptedException {
+    Znode count = client.join(client.getAsync(ConfigJob.COUNT, Consistency.LINEARIZABLE));
+    byte[] data = Objects.requireNonNull(count.data(), "data");
+    long committed = ConfigJob.Count.CODEC.decode(data).number();
+    String live = live();
+    note(Kind.COMMITTED, ConfigJob.COUNT, committed, "");
+    note(Kind.TOTAL, CounterJob.SUM, Quorate.on(client).atomicLong(CounterJob.SUM).get(), "");
+    note(Kind.LIVE, DiscoveryJob.SERVICE, 0, live);
+    note(Kind.LIVE, GroupJob.MEMBERS, 0, live);
+    note(Kind.TO_DIVIDE, GroupJob.PATH, 0, GroupJob.ITEMS);
+    List<Entry> reports = new ArrayList<>();
+    soon(
+        () -> {
+          reports.clear();
+          for (String line : tellAll(ClientProcess.REPORT)) {
+            reports.add(Objects.requireNonNull(Entry.parse(line), line));
+          }
+          return GroupJob.isDivided(reports)
+              && reports.stream()
+                  .allMatch(
+                      report ->
+                          switch (report.kind()) {
+                            case SETTLED -> report.value() == committed;
+                            case FOUND -> report.text().equals(live);
+                            default -> true;
+                          });
+        });
+    reports.forEach(history::write);
+  }
+
+  /** The instances of all clients, as {@link DiscoveryJob} tells them. */
+  private String live() {
+    List<String> live = new ArrayList<>();
+    for (ClientGroup group : groups) {
+      for (int client = 1; client <= group.orders().clients(); client++) {
+        int port = DiscoveryJob.port(group.orders().life());
+        live.add(DiscoveryJob.text(group.orders().clientId(client), port));
+      }
+    }
+    return live.stream().sorted().collect(Collectors.joining(" "));
+  }
+
+  /** Something that has to come true. */
+  private interface Condition {
+    boolean holds() throws IOException, InterruptedException;
+  }
+
+  /** Whether it comes true in time. */
+  private static boolean soon(Condition condition) throws IOException, InterruptedException {
+    long endNanos = System.nanoTime() + PATIENCE.toNanos();
+    while (!condition.holds()) {
+      if (System.nanoTime() - endNanos > 0) {
+        return false;
+      }
+      LockSupport.parkNanos(POLL.toNanos());
+    }
+    return true;
+  }
+}

@@ -1,0 +1,137 @@
+package io.quorate.server.process;
+
+import io.quorate.server.faults.SocketThread;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All that goes between servers, and between servers and processes of clients, goes through here:
+ * one {@link Wire} for each pair.
+ *
+ * <p>Servers look for each other at addresses of their own on loopback, where this listens and
+ * passes on. Who dials is read from the first bytes, see {@code docs/protocol-peer.md}.
+ */
+public final class Network implements Links {
+  /** Preamble, length, checksum, kind of the message; then comes the id of the dialler. */
+  private static final int DIALLER_AT = 4 + 4 + 4 + 1;
+
+  private final ServerProcesses servers;
+  private final List<ServerSocket> listeners = new ArrayList<>();
+  private final Map<String, Wire> wires = new TreeMap<>();
+
+  /** Between the servers. */
+  public Network(ServerProcesses servers) throws IOException {
+    this.servers = servers;
+    for (int id = 1; id <= ServerProcesses.SERVERS; id++) {
+      for (int dialler = id + 1; dialler <= ServerProcesses.SERVERS; dialler++) {
+        wires.put(peers(dialler, id), new Wire(peers(dialler, id)));
+      }
+      int server = id;
+      int port = servers.peerPort(id);
+      ServerSocket listener = new ServerSocket(port, 50, InetAddress.getByName(peerHost(id)));
+      accept(listener, dialler -> onPeer(dialler, server, port));
+    }
+  }
+
+  /** Where the peers of a server look for it. */
+  public static String peerHost(int server) {
+    return "127.0.1." + server;
+  }
+
+  private static String peers(int dialler, int server) {
+    return "servers " + server + "-" + dialler;
+  }
+
+  private static String clients(int process, int server) {
+    return "clients " + process + "-server " + server;
+  }
+
+  /** What is done with a new connection. */
+  private interface OnConnection {
+    void accepted(Socket socket) throws IOException;
+  }
+
+  private void accept(ServerSocket listener, OnConnection action) {
+    listeners.add(listener);
+    SocketThread.start(
+        "accept " + listener,
+        () -> {
+          while (true) {
+            Socket socket = listener.accept();
+            socket.setTcpNoDelay(true);
+            action.accepted(socket);
+          }
+        });
+  }
+
+  private void onPeer(Socket dialler, int server, int port) {
+    SocketThread.start(
+        "who dials",
+        () -> {
+          byte[] begin = dialler.getInputStream().readNBytes(DIALLER_AT + 1);
+          Wire wire = begin.length > DIALLER_AT ? peerWire(begin[DIALLER_AT], server) : null;
+          if (wire == null) {
+            dialler.close();
+          } else {
+            wire.connect(dialler, begin, port);
+          }
+        });
+  }
+
+  private @Nullable Wire peerWire(int dialler, int server) {
+    return wires.get(peers(dialler, server));
+  }
+
+  @Override
+  public String connectClients(int process) throws IOException {
+    StringJoiner addresses = new StringJoiner(",");
+    for (int id = 1; id <= ServerProcesses.SERVERS; id++) {
+      Wire wire = new Wire(clients(process, id));
+      wires.put(clients(process, id), wire);
+      ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+      int port = servers.clientPort(id);
+      accept(listener, dialler -> wire.connect(dialler, new byte[0], port));
+      addresses.add("127.0.0.1:" + listener.getLocalPort());
+    }
+    return addresses.toString();
+  }
+
+  @Override
+  public Wire betweenServers(int one, int other) {
+    return wire(peers(Math.max(one, other), Math.min(one, other)));
+  }
+
+  @Override
+  public Wire betweenClientsAndServer(int process, int server) {
+    return wire(clients(process, server));
+  }
+
+  @Override
+  public boolean canReset() {
+    return true;
+  }
+
+  private Wire wire(String name) {
+    Wire wire = wires.get(name);
+    if (wire == null) {
+      throw new IllegalArgumentException("no wire " + name + " among " + wires.keySet());
+    }
+    return wire;
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (ServerSocket listener : listeners) {
+      listener.close();
+    }
+    wires.values().forEach(Wire::reset);
+  }
+}

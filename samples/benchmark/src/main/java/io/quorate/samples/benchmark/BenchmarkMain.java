@@ -1,0 +1,262 @@
+package io.quorate.samples.benchmark;
+
+import io.quorate.samples.benchmark.Results.Result;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * {@code samples/bin/dev benchmark}: lets all sides work in turn, and compares them round by round.
+ */
+final class BenchmarkMain {
+  private static final Path DOCS = Path.of("docs");
+  private static final String TABLES_BEGIN =
+      "<!-- written by samples/bin/dev benchmark --publish -->\n";
+  private static final String TABLES_END = "<!-- end of the tables -->\n";
+
+  private static final String SOAK = "writes-16x32";
+  private static final long SOAK_INTERVAL_MILLIS = 30_000;
+
+  /** A smaller difference between two rounds is noise. */
+  private static final double FASTER = 1.05;
+
+  /** The JVM optimizes a method after at most so many calls ({@code Tier4CompileThreshold}). */
+  private static final long WARM_OPERATIONS = 15_000;
+
+  /** A slow workload counts as compiled after this many rounds, even with fewer operations. */
+  private static final int WARM_ROUNDS_MAX = 15;
+
+  private int rounds = 5;
+  private long millis = 2000;
+  private int znodes = 1_000_000;
+  private Path directory = Path.of("samples", "benchmark", "target", "run");
+  private int soakMinutes;
+  private boolean publish;
+  private final List<Workload> workloads = new ArrayList<>();
+
+  private final PrintStream out;
+  private final long start = System.nanoTime();
+  private final Set<String> failed = new LinkedHashSet<>();
+
+  private BenchmarkMain(PrintStream out) {
+    this.out = out;
+  }
+
+  public static void main(String... args) throws IOException, InterruptedException {
+    try {
+      System.exit(run(System.out, args));
+    } catch (IllegalArgumentException e) {
+      System.err.println("benchmark: " + e.getMessage());
+      System.exit(2);
+    }
+  }
+
+  /** Returns the exit code: 1 if a workload failed. */
+  static int run(PrintStream out, String... args) throws IOException, InterruptedException {
+    BenchmarkMain benchmark = new BenchmarkMain(out);
+    benchmark.parse(args);
+    if (benchmark.publish) {
+      return benchmark.publish();
+    }
+    return benchmark.soakMinutes > 0 ? benchmark.soak() : benchmark.measure();
+  }
+
+  private void parse(String... args) {
+    for (int i = 0; i < args.length; i++) {
+      boolean needsValue = args[i].startsWith("--") && !args[i].equals("--publish");
+      if (needsValue && i + 1 == args.length) {
+        throw new IllegalArgumentException("expected a value after " + args[i]);
+      }
+      switch (args[i]) {
+        case "--rounds" -> rounds = positive(args[i], args[++i]);
+        case "--millis" -> millis = positive(args[i], args[++i]);
+        case "--znodes" -> znodes = positive(args[i], args[++i]);
+        case "--dir" -> directory = Path.of(args[++i]);
+        case "--soak" -> soakMinutes = positive(args[i], args[++i]);
+        case "--publish" -> publish = true;
+        default -> workloads.add(Workload.of(args[i]));
+      }
+    }
+  }
+
+  private static int positive(String option, String value) {
+    if (!value.matches("[1-9][0-9]{0,8}")) {
+      throw new IllegalArgumentException(
+          "expected a positive number after %s, found %s".formatted(option, value));
+    }
+    return Integer.parseInt(value);
+  }
+
+  // ---- measuring
+
+  private int measure() throws IOException, InterruptedException {
+    Path file = directory.resolve("results.json");
+    boolean all = workloads.isEmpty();
+    Results results = new Results(conditions(), List.of());
+    Results stored = !all && Files.exists(file) ? Results.read(file) : results;
+    if (!stored.conditions().equals(results.conditions())) {
+      stored = results; // older results can't be compared with the new ones
+    }
+    // The workloads with TLS need longer rounds, so they run only on request.
+    List<Workload> chosen =
+        all
+            ? Workload.ALL.stream().filter(each -> each.group != Workload.Group.TLS).toList()
+            : workloads;
+    try (Processes processes = processes(Ensemble.FLAGS)) {
+      for (Workload workload : chosen) {
+        progress("%d of %d: %s ", chosen.indexOf(workload) + 1, chosen.size(), workload.id);
+        try {
+          Result result = measure(processes, workload);
+          results = results.with(result);
+          stored = stored.with(result);
+          stored.write(file);
+        } catch (IOException e) {
+          fail(workload, e);
+        }
+      }
+    }
+    out.printf("%n%n%s%nAll figures are in %s.%n", Tables.of(results), file);
+    if (failed.isEmpty()) {
+      return 0;
+    }
+    out.println("These workloads failed: " + String.join(" ", failed));
+    return 1;
+  }
+
+  /** Loads Quorate alone, and prints its latency and its memory for each interval. */
+  private int soak() throws IOException, InterruptedException {
+    if (!workloads.isEmpty()) {
+      throw new IllegalArgumentException("--soak always runs " + SOAK + " and takes no workload");
+    }
+    List<String> flags = new ArrayList<>(Ensemble.FLAGS);
+    flags.add("-Xmx512m"); // the default of the start script
+    try (Processes processes = processes(flags)) {
+      out.print("warming up ");
+      warmUp(processes, Workload.of(SOAK), Side.QUORATE);
+      int intervals = (int) (TimeUnit.MINUTES.toMillis(soakMinutes) / SOAK_INTERVAL_MILLIS);
+      for (int interval = 1; interval <= intervals; interval++) {
+        Measured measured =
+            processes.run(Workload.of(SOAK), Side.QUORATE, interval, SOAK_INTERVAL_MILLIS);
+        progress(
+            "%,.0f writes/s, median %.1f ms, 99%% %.1f ms, longest %.0f ms, resident MiB %s",
+            measured.perSecond(),
+            measured.medianNanos() / 1e6,
+            measured.slowNanos() / 1e6,
+            measured.longestNanos() / 1e6,
+            processes.ensemble(Side.QUORATE).residentMebibytes());
+      }
+    }
+    out.println();
+    return 0;
+  }
+
+  private Processes processes(List<String> flags) throws IOException {
+    deleteRecursively(directory.resolve("processes"));
+    return new Processes(directory.resolve("processes"), znodes, flags);
+  }
+
+  private static String conditions() {
+    return "%d processors, Java %s, servers with %s"
+        .formatted(
+            Runtime.getRuntime().availableProcessors(),
+            System.getProperty("java.version"),
+            String.join(" ", Ensemble.FLAGS));
+  }
+
+  private Result measure(Processes processes, Workload workload)
+      throws IOException, InterruptedException {
+    Map<Side, List<Measured>> measured = new EnumMap<>(Side.class);
+    workload.sides().forEach(side -> measured.put(side, new ArrayList<>()));
+    Result result = new Result(workload.id, measured);
+    if (!workload.group.measuresPause()) {
+      for (Side side : workload.sides()) {
+        warmUp(processes, workload, side);
+      }
+    }
+    for (int round = 1; round <= rounds; round++) {
+      for (Side side : workload.sides()) {
+        measured.get(side).add(processes.run(workload, side, round, millis));
+      }
+      out.printf(Locale.ROOT, " %.1f", result.ratios(workload.sides().get(0)).get(round - 1));
+      out.flush();
+    }
+    return result;
+  }
+
+  /** Repeats a workload until the JVM has compiled it and it no longer becomes faster. */
+  private void warmUp(Processes processes, Workload workload, Side side)
+      throws IOException, InterruptedException {
+    double best = 0;
+    long operations = 0;
+    int steadyRounds = 0;
+    boolean compiled = false;
+    for (int done = 0; !compiled || steadyRounds < 2; done++) {
+      Measured measured = processes.run(workload, side, -done, millis);
+      operations += measured.count();
+      compiled = operations >= WARM_OPERATIONS || done + 1 >= WARM_ROUNDS_MAX;
+      double rate = measured.count() == 0 ? 0 : measured.perSecond();
+      steadyRounds = rate > best * FASTER ? 0 : steadyRounds + 1;
+      best = Math.max(best, rate);
+      out.print(".");
+      out.flush();
+    }
+  }
+
+  private void progress(String format, Object... values) {
+    Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
+    out.printf("%n%2d:%02d  ", elapsed.toMinutes(), elapsed.toSecondsPart());
+    out.printf(Locale.ROOT, format, values);
+    out.flush();
+  }
+
+  private void fail(Workload workload, IOException e) {
+    out.print(" " + workload.id + " FAILED: " + e.getMessage());
+    failed.add(workload.id);
+  }
+
+  private static void deleteRecursively(Path directory) throws IOException {
+    if (!Files.exists(directory)) {
+      return;
+    }
+    try (Stream<Path> files = Files.walk(directory)) {
+      files
+          .sorted(Comparator.reverseOrder())
+          .forEach(
+              file -> {
+                try {
+                  Files.delete(file);
+                } catch (IOException e) {
+                  throw new UncheckedIOException("can't empty " + directory, e);
+                }
+              });
+    }
+  }
+
+  // ---- documentation
+
+  /** Writes the last results to the documentation. */
+  private int publish() throws IOException {
+    Results results = Results.read(directory.resolve("results.json"));
+    Files.writeString(DOCS.resolve("benchmark.svg"), Chart.of(results));
+    Path page = DOCS.resolve("figures.md");
+    String text = Files.readString(page);
+    int begin = text.indexOf(TABLES_BEGIN) + TABLES_BEGIN.length();
+    int end = text.indexOf(TABLES_END);
+    Files.writeString(
+        page, text.substring(0, begin) + "\n" + Tables.of(results) + "\n" + text.substring(end));
+    return 0;
+  }
+}

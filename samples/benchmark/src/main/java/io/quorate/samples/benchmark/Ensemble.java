@@ -1,0 +1,303 @@
+package io.quorate.samples.benchmark;
+
+import io.quorate.server.cli.launcher.ServerProcess;
+import io.quorate.server.embedded.CertificateAuthority;
+import io.quorate.server.embedded.FreePorts;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Three servers of one side. They end with this process. */
+final class Ensemble implements AutoCloseable {
+  /**
+   * JVM options of all servers: those of Quorate's start script, with a heap for a million znodes.
+   */
+  static final List<String> FLAGS =
+      List.of(
+          "-Xms128m",
+          "-Xmx2g",
+          "-XX:+UseG1GC",
+          "-XX:G1HeapRegionSize=4m",
+          "-XX:MaxGCPauseMillis=50",
+          "-XX:+PerfDisableSharedMem",
+          "-XX:MaxInlineLevel=9",
+          "-XX:InlineSmallCode=1000",
+          "-XX:FreqInlineSize=150");
+
+  private static final int SERVERS = 3;
+  private static final long ENDING_SECONDS = 10;
+
+  /** The ports of one server. ZooKeeper has a separate one for elections. */
+  private record Ports(int client, int peer, int election) {}
+
+  private final Side side;
+  private final Path directory;
+  private final List<String> flags;
+  private final List<Ports> ports;
+  private final Process[] processes = new Process[SERVERS];
+
+  /** Starts the servers, and waits until all serve clients. */
+  Ensemble(Side side, Path directory, List<String> flags) throws IOException, InterruptedException {
+    this.side = side;
+    this.directory = directory;
+    this.flags = flags;
+    Iterator<Integer> free = FreePorts.find(3 * SERVERS).iterator();
+    ports =
+        Stream.generate(() -> new Ports(free.next(), free.next(), free.next()))
+            .limit(SERVERS)
+            .toList();
+    if (side.usesTls()) {
+      new CertificateAuthority("CN=Benchmark").issue(directory, "CN=server", "127.0.0.1");
+    }
+    for (int i = 0; i < SERVERS; i++) {
+      start(i);
+    }
+    awaitService();
+  }
+
+  private void start(int index) throws IOException {
+    Path home = Files.createDirectories(directory.resolve("server-" + (index + 1)));
+    Path log = home.resolve(ServerProcess.LOG_FILE);
+    processes[index] =
+        switch (side) {
+          case ZOOKEEPER, ZOOKEEPER_TLS -> side.start(flags, zooKeeper(home, index), log);
+          case QUORATE, QUORATE_TLS -> startQuorate(home, index);
+          case LIMIT -> side.start(flags, limit(home, index), log);
+          default -> throw new IllegalArgumentException(side + " has no servers of its own");
+        };
+  }
+
+  private void awaitService() throws IOException, InterruptedException {
+    for (String address : servers().split(",", -1)) {
+      RawConnection.open(address, 1).close();
+    }
+  }
+
+  /** Returns the addresses for clients, as {@code host:port,host:port}. */
+  String servers() {
+    return ports.stream()
+        .limit(side == Side.LIMIT ? 1 : SERVERS)
+        .map(each -> "127.0.0.1:" + each.client())
+        .collect(Collectors.joining(","));
+  }
+
+  /** Returns the ids of the processes, separated by blanks. */
+  String pids() {
+    return Arrays.stream(processes)
+        .map(process -> Long.toString(process.pid()))
+        .collect(Collectors.joining(" "));
+  }
+
+  /** Returns the resident memory of each server. */
+  List<Long> residentMebibytes() throws IOException {
+    Process ps = new ProcessBuilder("ps", "-o", "rss=", "-p", pids()).start();
+    try (BufferedReader kibibytes = ps.inputReader(StandardCharsets.UTF_8)) {
+      return kibibytes.lines().map(line -> Long.parseLong(line.strip()) >> 10).toList();
+    }
+  }
+
+  /** Writes the settings of ZooKeeper's sample file, without the admin server. */
+  private List<String> zooKeeper(Path home, int index) throws IOException {
+    Path data = Files.createDirectories(home.resolve("data"));
+    Files.writeString(data.resolve("myid"), Integer.toString(index + 1));
+    Path config = home.resolve("zoo.cfg");
+    Files.writeString(
+        config,
+        """
+        tickTime=2000
+        initLimit=10
+        syncLimit=5
+        admin.enableServer=false
+        dataDir=%s
+        clientPort=%d
+        clientPortAddress=127.0.0.1
+        %s
+        """
+            .formatted(
+                data,
+                ports.get(index).client(),
+                list(
+                    "\n",
+                    id ->
+                        "server.%d=127.0.0.1:%d:%d"
+                            .formatted(
+                                id, ports.get(id - 1).peer(), ports.get(id - 1).election()))));
+    appendIfTls(
+        config,
+        """
+        serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory
+        client.portUnification=true
+        ssl.clientAuth=none
+        ssl.keyStore.location=%1$s/tls-combined.pem
+        sslQuorum=true
+        ssl.quorum.keyStore.location=%1$s/tls-combined.pem
+        ssl.quorum.trustStore.location=%1$s/ca.crt
+        ssl.quorum.trustStore.type=PEM
+        """);
+    return List.of(ReferenceServerMain.class.getName(), config.toString());
+  }
+
+  private Process startQuorate(Path home, int index) throws IOException {
+    ServerProcess.configure(
+        home,
+        index + 1,
+        ServerProcess.onLoopback(ports.stream().map(Ports::peer).toList()),
+        ServerProcess.onLoopback(ports.stream().map(Ports::client).toList()),
+        "admin.port = off");
+    appendIfTls(
+        home.resolve(ServerProcess.CONFIG_FILE),
+        """
+        client.tls = optional
+        peer.secret = known to the servers only
+        tls.certificate = %1$s/tls-combined.pem
+        tls.trust = %1$s/ca.crt
+        """);
+    List<String> options = Stream.concat(flags.stream(), Stream.of(Side.LOGGING)).toList();
+    return ServerProcess.start(home, ServerProcess.program(options, side.classPath())).process();
+  }
+
+  /** The client port also accepts plain text, with which the benchmark looks for the leader. */
+  private void appendIfTls(Path config, String settings) throws IOException {
+    if (side.usesTls()) {
+      Files.writeString(
+          config, String.format(settings, directory.toAbsolutePath()), StandardOpenOption.APPEND);
+    }
+  }
+
+  private static String list(String separator, IntFunction<String> server) {
+    return IntStream.rangeClosed(1, SERVERS)
+        .mapToObj(server)
+        .collect(Collectors.joining(separator));
+  }
+
+  private List<String> limit(Path home, int index) {
+    Stream<Object> args =
+        Stream.of(LimitMain.class.getName(), home.resolve("log"), ports.get(0).peer());
+    Stream<Object> clients = index == 0 ? Stream.of(ports.get(0).client()) : Stream.empty();
+    return Stream.concat(args, clients).map(Object::toString).toList();
+  }
+
+  // ---- faults
+
+  /** Ends a fault. */
+  @FunctionalInterface
+  interface Repair extends AutoCloseable {
+    @Override
+    void close() throws IOException, InterruptedException;
+  }
+
+  /** Lets the leader fail after a moment. The result starts or continues it again. */
+  Repair fail(Fault fault) throws IOException, InterruptedException {
+    if (fault == Fault.NONE) {
+      return () -> {};
+    }
+    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
+    int index = leader();
+    Process leader = processes[index];
+    switch (fault) {
+      case KILLED -> {
+        leader.destroyForcibly().waitFor();
+        return () -> startAgain(index);
+      }
+      case RESTARTED -> {
+        leader.destroy();
+        leader.waitFor();
+        start(index);
+        return this::awaitService;
+      }
+      default -> {
+        signal("STOP", leader);
+        return () -> {
+          signal("CONT", leader);
+          awaitService();
+        };
+      }
+    }
+  }
+
+  /** Measures the time from the start until any server opens a session, which is a write. */
+  Measured killAndStartAll() throws IOException, InterruptedException {
+    Arrays.stream(processes).forEach(Process::destroyForcibly);
+    for (Process process : processes) {
+      process.waitFor();
+    }
+    long startNanos = System.nanoTime();
+    List<FutureTask<Long>> opened = new ArrayList<>();
+    for (int i = 0; i < SERVERS; i++) {
+      start(i);
+      String address = "127.0.0.1:" + ports.get(i).client();
+      opened.add(new FutureTask<>(() -> timeOfFirstSession(address)));
+      new Thread(opened.get(i)).start();
+    }
+    long firstNanos = Long.MAX_VALUE;
+    try {
+      for (FutureTask<Long> each : opened) {
+        firstNanos = Math.min(firstNanos, each.get());
+      }
+    } catch (ExecutionException e) {
+      throw new IOException(e.getCause());
+    }
+    Recorder recorder = new Recorder();
+    recorder.add(startNanos, firstNanos);
+    return recorder.measured();
+  }
+
+  private static long timeOfFirstSession(String address) throws IOException, InterruptedException {
+    RawConnection connection = RawConnection.open(address, 1);
+    long nanos = System.nanoTime();
+    connection.close();
+    return nanos;
+  }
+
+  private void startAgain(int index) throws IOException, InterruptedException {
+    start(index);
+    awaitService();
+  }
+
+  private int leader() throws IOException {
+    for (int i = 0; i < SERVERS; i++) {
+      if (RawConnection.isLeader("127.0.0.1:" + ports.get(i).client())) {
+        return i;
+      }
+    }
+    throw new IOException("no server is the leader");
+  }
+
+  private static void signal(String name, Process process)
+      throws IOException, InterruptedException {
+    new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
+        .inheritIO()
+        .start()
+        .waitFor();
+  }
+
+  @Override
+  public void close() throws IOException, InterruptedException {
+    for (Process process : processes) {
+      end(process);
+    }
+  }
+
+  /** Ends a process that ends with its standard input. */
+  static void end(Process process) throws IOException, InterruptedException {
+    process.getOutputStream().close();
+    if (!process.waitFor(ENDING_SECONDS, TimeUnit.SECONDS)) {
+      process.destroyForcibly().waitFor();
+    }
+  }
+}
