@@ -52,7 +52,7 @@ final class IoLane implements Lane {
     turn.lock();
     try {
       action.run();
-    } catch (Throwable e) { // thread top: one step must not hurt the others
+    } catch (Throwable e) {
       LOG.error("A step of a recipe failed: {}", owner, e);
     } finally {
       turn.unlock();

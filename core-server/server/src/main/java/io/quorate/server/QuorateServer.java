@@ -378,7 +378,7 @@ public final class QuorateServer implements AutoCloseable {
     for (int i = opened.size() - 1; i >= 0; i--) {
       try {
         opened.get(i).close();
-      } catch (Exception e) { // thread top: the rest must be closed all the same
+      } catch (Exception e) {
         LOG.warn("A part of the server could not be closed.", e);
       }
     }

@@ -37,7 +37,7 @@ public interface Codec<T> {
       public byte[] encode(T value) {
         try {
           return encoder.encode(value);
-        } catch (Exception | Error e) { // thread top: code of the user
+        } catch (Exception | Error e) {
           throw failed("the value cannot be written as " + what, e);
         }
       }
@@ -46,7 +46,7 @@ public interface Codec<T> {
       public T decode(byte[] bytes) {
         try {
           return decoder.decode(bytes);
-        } catch (Exception | Error e) { // thread top: code of the user
+        } catch (Exception | Error e) {
           throw failed(bytes.length + " bytes cannot be read as " + what, e);
         }
       }

@@ -160,7 +160,7 @@ final class FencedCall implements MethodInterceptor {
     Object result;
     try {
       result = call.proceed();
-    } catch (Throwable e) { // thread top: the application's method
+    } catch (Throwable e) {
       if (attribute.rollbackOn(e) || transaction.isRollbackOnly() || !hold.grant().isHeld()) {
         rollBack(manager, transaction, e);
       } else {

@@ -128,7 +128,7 @@ final class GuardedCall implements MethodInterceptor {
         work.get();
       }
       return result;
-    } catch (Throwable e) { // thread top: the application's method
+    } catch (Throwable e) {
       if (fenced
           || hold.grant().isHeld()
           || e instanceof GrantLostException

@@ -84,7 +84,7 @@ final class GuardedSubscription implements MethodInterceptor {
     try (Subscription interruptible = hold.interruptible()) {
       hold.requireHeld();
       return adapter.toPublisher(current.proceed(call.invocableClone(), holds));
-    } catch (Throwable e) { // thread top: the application's method
+    } catch (Throwable e) {
       return Mono.error(e);
     } finally {
       hold.leave();

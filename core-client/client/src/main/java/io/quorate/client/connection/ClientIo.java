@@ -148,7 +148,7 @@ public class ClientIo implements SessionIo {
     CompletableFuture<List<InetAddress>> begun;
     try {
       begun = CompletableFuture.supplyAsync(() -> addressesOf(host), lookupThreads);
-    } catch (RuntimeException | Error e) { // thread top: the system may refuse a thread
+    } catch (RuntimeException | Error e) {
       return CompletableFuture.failedFuture(e);
     }
     lookups.put(host, begun);

@@ -256,14 +256,14 @@ public final class CallbackDispatcher implements Lane {
     try {
       executor.execute(runner);
       return;
-    } catch (RuntimeException | Error e) { // thread top: an executor of the application
+    } catch (RuntimeException | Error e) {
       if (executor != fallback && refusalLimit.permits(clock.getAsLong())) {
         LOG.warn("The executor for callbacks failed. The client uses its own threads instead.", e);
       }
     }
     try {
       fallback.execute(runner);
-    } catch (RuntimeException | Error e) { // thread top: the system may refuse a thread
+    } catch (RuntimeException | Error e) {
       abandon(runner);
       if (noThreadLimit.permits(clock.getAsLong())) {
         LOG.error("No thread for callbacks could start. The client keeps trying.", e);
@@ -320,7 +320,7 @@ public final class CallbackDispatcher implements Lane {
       long began = sinceNanos;
       try {
         task.action().run();
-      } catch (Throwable e) { // thread top: what a callback throws must not hurt the others
+      } catch (Throwable e) {
         if (failureLimit.permits(clock.getAsLong())) {
           LOG.error("A callback failed: {}{}", task.owner(), failureLimit.suppressed(), e);
         }

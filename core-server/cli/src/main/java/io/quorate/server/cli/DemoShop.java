@@ -51,7 +51,7 @@ final class DemoShop implements AutoCloseable {
   public record Checkout(
       int itemsMax, int timeoutMillis, boolean expressDelivery, String currency) {}
 
-  /** One life of an application. It returns when the application fails. */
+  /** Runs one instance of the application. It returns when the application fails. */
   private interface Application {
     void run(Quorate quorate, String name) throws InterruptedException;
   }

@@ -238,7 +238,7 @@ class SessionsTest {
           ensemble.client("eye"),
           "cable",
           () -> proxies.forEach(FaultProxy::blackhole),
-          () -> proxies.forEach(FaultProxy::mend));
+          () -> proxies.forEach(FaultProxy::heal));
     } finally {
       for (FaultProxy proxy : proxies) {
         proxy.close();
@@ -282,7 +282,7 @@ class SessionsTest {
   }
 
   private void lostBeforeTheEnd(
-      QuorateClient holder, QuorateClient outside, String name, Runnable cut, Runnable mend)
+      QuorateClient holder, QuorateClient outside, String name, Runnable cut, Runnable heal)
       throws InterruptedException {
     String held = "/held-" + name;
     String config = "/config-" + name;
@@ -317,7 +317,7 @@ class SessionsTest {
     // Nobody asks it to: it opens its next session, and says what may have been missed.
     outside.set(config, bytes("changed meanwhile"));
     assertThat(heard).doesNotContain(ZnodeEvent.Type.DATA_CHANGED);
-    mend.run();
+    heal.run();
     ensemble.await("a resync of its watch", () -> heard.contains(ZnodeEvent.Type.RESYNC));
     ensemble.await("to be connected", () -> holder.state() == ConnectionState.CONNECTED);
     assertThat(holder.sessionId()).isNotZero().isNotEqualTo(session);

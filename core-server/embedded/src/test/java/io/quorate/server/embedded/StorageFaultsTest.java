@@ -225,7 +225,7 @@ class StorageFaultsTest extends ServerFixture {
   // --- the log -----------------------------------------------------------------------------------
 
   @Test
-  void bitFlippedInTheMiddleOfTheLog_isNamedAndMendedByTheOthers()
+  void bitFlippedInTheMiddleOfTheLog_isNamedAndRepairedByTheOthers()
       throws IOException, InterruptedException {
     int victim = killedFollower();
     Path segment = onlySegment(victim);

@@ -20,8 +20,8 @@ final class RequestGenerator {
   /** Of everybody who ever owns a znode. */
   static final List<String> CREDENTIALS = List.of("alice:a", "bob:b");
 
-  /** Allows next to nothing but to set another list: what could not be mended would stay. */
-  private static final Acl MEND = new Acl(Acl.READ | Acl.ADMIN, Identity.ANYONE);
+  /** Allows next to nothing but to set another list: what could not be repaired would stay. */
+  private static final Acl REPAIRABLE = new Acl(Acl.READ | Acl.ADMIN, Identity.ANYONE);
 
   private static final String[] NAMES = {"a", "b", "c"};
   private static final String[] ODD_PATHS = {
@@ -139,14 +139,14 @@ final class RequestGenerator {
   private List<Acl> anyAcl() {
     return switch (random.nextInt(20)) {
       case 0 -> List.of();
-      case 1 -> List.of(MEND);
+      case 1 -> List.of(REPAIRABLE);
       case 2 -> List.of(new Acl(Acl.ALL, Identity.digest("alice", "a")));
       case 3 -> Acl.CREATOR_ALL;
       case 4 -> List.of(new Acl(Acl.ALL, new Identity("digest", "no colon")));
       case 5 -> List.of(new Acl(Acl.ALL, new Identity("ip", "127.0.0.1")));
       case 6 -> List.of(new Acl(Acl.ALL & ~Acl.READ, Identity.ANYONE));
       case 7 -> List.of(new Acl(Acl.ALL, new Identity("world", "somebody")));
-      case 8 -> List.of(MEND, MEND);
+      case 8 -> List.of(REPAIRABLE, REPAIRABLE);
       default -> Acl.OPEN;
     };
   }

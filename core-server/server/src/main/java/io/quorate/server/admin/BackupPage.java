@@ -69,7 +69,7 @@ final class BackupPage {
     String failure = null;
     try {
       source.write(client, body);
-    } catch (IOException | RuntimeException e) { // thread top: only this transfer fails
+    } catch (IOException | RuntimeException e) {
       failure = e instanceof IOException ? e.getMessage() : e.toString();
       LOG.warn("A backup for {} failed: {}", channel.remoteAddress(), failure);
     } finally {

@@ -80,7 +80,7 @@ public final class LogArchive implements NodeObserver, AutoCloseable {
     try {
       copyUpTo(appliedZxid);
       completeNanos = startNanos;
-    } catch (IOException | RuntimeException e) { // thread top: the server continues without it
+    } catch (IOException | RuntimeException e) {
       closeWriter();
       if (wasOpen) {
         catchUp(); // a new writer also finds a history that the leader has sent meanwhile

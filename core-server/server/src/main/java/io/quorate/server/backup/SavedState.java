@@ -231,7 +231,7 @@ public final class SavedState {
     long before = state.appliedZxid();
     try {
       state.apply(zxid, timeMillis, command);
-    } catch (RuntimeException e) { // thread top: the command ends with the cause
+    } catch (RuntimeException e) {
       throw new BackupException(
           "The log entry %s cannot be applied: %s. To stop before it, add --at %s."
               .formatted(Zxid.format(zxid), e, Zxid.format(before)),

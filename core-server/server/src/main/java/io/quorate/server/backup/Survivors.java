@@ -201,7 +201,7 @@ public final class Survivors {
                         .noneMatch(
                             server ->
                                 server.id() == id
-                                    && membership.counts(id, server.hardState().lives())))
+                                    && membership.counts(id, server.hardState().incarnations())))
             .toList();
     return membership.voterCount() - absent.size() >= membership.majority()
         ? " These servers are a majority of the last known voters, so try to start them first."

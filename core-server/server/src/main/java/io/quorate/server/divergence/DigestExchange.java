@@ -61,7 +61,7 @@ public final class DigestExchange {
     /** The membership in force. */
     Membership membership();
 
-    /** Of this server's present life. */
+    /** Of this server's present incarnation. */
     long incarnation();
 
     void send(int peer, Message message);
@@ -98,7 +98,7 @@ public final class DigestExchange {
   /** The states after the newest applied entries, by zxid, the newest last. */
   private final LinkedHashMap<Long, StateDigest> recent = new LinkedHashMap<>();
 
-  /** Why the present life began with a rebuild; null if it did not. */
+  /** Why the present incarnation began with a rebuild; null if it did not. */
   private @Nullable Divergence rebuilt;
 
   /**
@@ -107,7 +107,7 @@ public final class DigestExchange {
    */
   private long loadedZxid = Zxid.NONE;
 
-  /** Newest zxid at which the own state was the one agreed on, in this life. */
+  /** Newest zxid at which the own state was the one agreed on, in this incarnation. */
   private long agreedZxid = Zxid.NONE;
 
   private boolean stillDiffers;
@@ -148,7 +148,7 @@ public final class DigestExchange {
 
   // --- the own state -----------------------------------------------------------------------------
 
-  /** This life begins with a state that was rebuilt because it had diverged. */
+  /** This incarnation begins with a state that was rebuilt because it had diverged. */
   public void rebuiltAfter(Divergence divergence) {
     rebuilt = divergence;
   }

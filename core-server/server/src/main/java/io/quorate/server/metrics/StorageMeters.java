@@ -19,7 +19,7 @@ public final class StorageMeters implements NodeObserver {
   private final DistributionSummary batch;
   private final Timer hardState;
   private final Counter truncations;
-  private final Counter mended;
+  private final Counter repaired;
   private final Timer read;
   private final Timer snapshotWritten;
   private final Timer snapshotRead;
@@ -37,7 +37,7 @@ public final class StorageMeters implements NodeObserver {
     hardState =
         meters.timer(
             "quorate.server.promise.save", "Time to save the promised epoch and the vote.");
-    mended =
+    repaired =
         meters.counter(
             "quorate.server.log.mended",
             "Damaged log entries that were replaced by those of other servers.");
@@ -71,8 +71,8 @@ public final class StorageMeters implements NodeObserver {
       read.record(nanos, TimeUnit.NANOSECONDS);
     } else if (effect instanceof Effect.Truncate) {
       truncations.increment();
-    } else if (effect instanceof Effect.Mend mend) {
-      mended.increment(mend.entries().size());
+    } else if (effect instanceof Effect.Repair repair) {
+      repaired.increment(repair.entries().size());
     } else if (effect instanceof Effect.StageSwitch) {
       snapshotInstalled.increment();
     }

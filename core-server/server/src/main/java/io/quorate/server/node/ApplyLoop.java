@@ -196,7 +196,7 @@ final class ApplyLoop {
     long before = live.appliedZxid();
     try {
       return step.get();
-    } catch (RuntimeException | VirtualMachineError e) { // thread top: the node ends with the cause
+    } catch (RuntimeException | VirtualMachineError e) {
       throw new NodeHaltedException(
           ("The log entry %s cannot be applied: %s. The state before it is %s. See \"An entry"
                   + " cannot be applied\" in docs/operations/runbook.md.")

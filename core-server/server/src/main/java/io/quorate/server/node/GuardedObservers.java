@@ -30,7 +30,7 @@ public final class GuardedObservers implements Observers {
     for (Guarded each : observers) {
       try {
         event.accept(each.observer());
-      } catch (Throwable e) { // thread top: around a callback
+      } catch (Throwable e) {
         each.guard().report(e);
         each.guard().run(each.observer()::missedEvent);
       }

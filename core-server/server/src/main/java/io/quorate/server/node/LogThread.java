@@ -67,7 +67,7 @@ public final class LogThread implements StoragePort, AutoCloseable {
         }
       }
       worker.settle();
-    } catch (Throwable e) { // thread top: without its log the node can't go on
+    } catch (Throwable e) {
       faults.fatal(name, e);
     }
   }

@@ -224,7 +224,7 @@ public final class NodeRunner implements PeerInbox, ClientInbox, AutoCloseable {
         calls.remove();
         turnCalls++;
       }
-    } catch (Throwable e) { // thread top: whatever it was, the node can't go on
+    } catch (Throwable e) {
       running = false;
       faults.fatal("node " + config.serverId(), e);
     }

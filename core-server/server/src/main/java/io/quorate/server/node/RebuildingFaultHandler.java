@@ -36,7 +36,7 @@ public final class RebuildingFaultHandler implements FaultHandler {
   private void run(Divergence divergence) {
     try {
       rebuild.accept(divergence);
-    } catch (Throwable e) { // thread top: a server that can't rebuild its state can't go on
+    } catch (Throwable e) {
       next.fatal("rebuild of server " + nodeId, e);
     }
   }

@@ -95,7 +95,7 @@ public final class SnapshotThread implements SnapshotPort, AutoCloseable {
         () -> {
           try {
             work.run();
-          } catch (Throwable e) { // thread top: a snapshot that can't be written or read is fatal
+          } catch (Throwable e) {
             if (!closing) {
               faults.fatal(name, e);
             }

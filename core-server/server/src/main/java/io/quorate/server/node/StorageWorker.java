@@ -66,15 +66,15 @@ public final class StorageWorker {
   }
 
   /**
-   * Recovers the data of the server and begins a new life of it, which is durable on return. So an
-   * older copy of the data directory can be told from the present one.
+   * Recovers the data of the server and begins a new incarnation of it, which is durable on return.
+   * So an older copy of the data directory can be told from the present one.
    *
    * @param rebuilt what was wrong with the state; null if nothing was
-   * @param random gives the life its number
+   * @param random gives the incarnation its number
    */
   public Recovered recover(@Nullable Divergence rebuilt, RandomSource random) {
     Recovered found = storage.recover(rebuilt == null ? Long.MAX_VALUE : rebuilt.trustedZxid());
-    Recovered begun = found.inNewLife(random.nextLong() | 1); // never 0
+    Recovered begun = found.inNewIncarnation(random.nextLong() | 1); // never 0
     HardState hardState = begun.hardState();
     if (hardState != null && !hardState.equals(found.hardState())) {
       storage.saveHardState(hardState);
@@ -146,9 +146,9 @@ public final class StorageWorker {
       storage.truncateAfter(truncate.afterZxid(), truncate.afterHash());
       return new Input.Truncated();
     }
-    if (effect instanceof Effect.Mend mend) {
-      storage.mend(mend.entries());
-      return new Input.Mended();
+    if (effect instanceof Effect.Repair repair) {
+      storage.repair(repair.entries());
+      return new Input.Repaired();
     }
     if (effect instanceof Effect.ReadLog read) {
       return new Input.LogRead(storage.read(read.afterZxid(), read.maxBytes()));

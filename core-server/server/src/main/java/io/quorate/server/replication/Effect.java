@@ -42,9 +42,9 @@ public sealed interface Effect {
 
   /**
    * Put these in the place of damaged entries with the same zxid and hash, and sync; those that the
-   * log does not have any more do not matter. Completes with {@link Input.Mended}.
+   * log does not have any more do not matter. Completes with {@link Input.Repaired}.
    */
-  record Mend(List<LogEntry> entries) implements Storage {}
+  record Repair(List<LogEntry> entries) implements Storage {}
 
   /**
    * Read entries after {@code afterZxid} (exclusive), at least one, about {@code maxBytes};

@@ -397,7 +397,7 @@ final class Follower implements Role {
   }
 
   @Override
-  public void onNotMended(int peer) {
+  public void onNotRepaired(int peer) {
     if (peer == leader && phase == Phase.STREAM) {
       synchronizeAnew("server " + leader + " has purged what is damaged here");
     }

@@ -79,7 +79,7 @@ final class Followers {
 
   /** Chooses how to synchronize a follower at that position, and begins. */
   void synchronize(Progress follower, Message.Position position) {
-    if (follower.noteLoss(position, node.lives(follower.peer, position.incarnation()))) {
+    if (follower.noteLoss(position, node.incarnations(follower.peer, position.incarnation()))) {
       node.notice(
           "server %d had acknowledged entries up to %s, but its log ends at %s: its data directory was restored or lost files. It does not vote until it is synchronized"
               .formatted(

@@ -9,10 +9,11 @@ import org.jspecify.annotations.Nullable;
  * it leaves the node before both slots of the superblock contain it.
  *
  * @param clusterId the ensemble it belongs to; 0 = none yet
- * @param incarnation this life of the data directory, drawn at random by each start; never 0 once
- *     the server belongs to an ensemble
- * @param earlier lives that this one continues, oldest first. The list begins with the life that
- *     {@code membership} names; a server whose life is not named there continues nothing
+ * @param incarnation this incarnation of the data directory, drawn at random by each start; never 0
+ *     once the server belongs to an ensemble
+ * @param earlier incarnations that this one continues, oldest first. The list begins with the
+ *     incarnation that {@code membership} names; a server whose incarnation is not named there
+ *     continues nothing
  * @param epoch the greatest epoch it has promised to (accepted epoch); never decreases
  * @param votedFor the candidate or leader that got the promise; meaningless before the first vote
  * @param membership the newest membership known to be committed; null before founding completed
@@ -34,19 +35,20 @@ public record HardState(
     earlier = List.copyOf(earlier);
   }
 
-  /** Of a life that continues no other. */
+  /** Of an incarnation that continues no other. */
   public HardState(
       long clusterId, long incarnation, long epoch, int votedFor, @Nullable Membership membership) {
     this(clusterId, incarnation, List.of(), epoch, votedFor, membership);
   }
 
   /** The same data directory after the next start. */
-  public HardState inNewLife(long newIncarnation) {
-    List<Long> lives = incarnation == 0 ? new ArrayList<>() : new ArrayList<>(lives());
-    if (lives.size() > EARLIER_MAX) {
-      lives.remove(1); // the first one is named by the membership, the last ones may be soon
+  public HardState inNewIncarnation(long newIncarnation) {
+    List<Long> incarnations =
+        incarnation == 0 ? new ArrayList<>() : new ArrayList<>(incarnations());
+    if (incarnations.size() > EARLIER_MAX) {
+      incarnations.remove(1); // the first one is named by the membership, the last ones may be soon
     }
-    return new HardState(clusterId, newIncarnation, lives, epoch, votedFor, membership);
+    return new HardState(clusterId, newIncarnation, incarnations, epoch, votedFor, membership);
   }
 
   /** The same with another vote. */
@@ -55,28 +57,28 @@ public record HardState(
   }
 
   /**
-   * The same with a newer committed membership. If it names none of a voter's lives, the voter has
-   * lost something that it had promised or acknowledged, and continues nothing.
+   * The same with a newer committed membership. If it names none of a voter's incarnations, the
+   * voter has lost something that it had promised or acknowledged, and continues nothing.
    */
   HardState withMembership(Membership committed, int id) {
     Member self = committed.member(id);
-    // An observer keeps all its lives, because a promotion may already name any of them.
+    // An observer keeps all its incarnations, because a promotion may already name any of them.
     int named = self == null || !self.voter() ? 0 : earlier.indexOf(self.incarnation());
     List<Long> continued = named < 0 ? List.of() : earlier.subList(named, earlier.size());
     return new HardState(clusterId, incarnation, continued, epoch, votedFor, committed);
   }
 
-  /** The present life and those that it continues. */
-  public List<Long> lives() {
-    return lives(earlier, incarnation);
+  /** The present incarnation and those that it continues. */
+  public List<Long> incarnations() {
+    return incarnations(earlier, incarnation);
   }
 
-  static List<Long> lives(List<Long> earlier, long incarnation) {
+  static List<Long> incarnations(List<Long> earlier, long incarnation) {
     if (earlier.isEmpty()) {
       return List.of(incarnation);
     }
-    List<Long> lives = new ArrayList<>(earlier);
-    lives.add(incarnation);
-    return lives;
+    List<Long> incarnations = new ArrayList<>(earlier);
+    incarnations.add(incarnation);
+    return incarnations;
   }
 }

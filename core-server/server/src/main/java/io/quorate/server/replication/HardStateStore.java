@@ -117,7 +117,7 @@ final class HardStateStore {
   }
 
   private boolean isNamedIn(Membership membership) {
-    return membership.counts(node.id(), current.lives());
+    return membership.counts(node.id(), current.incarnations());
   }
 
   /** The oldest save is durable. Returns what has to be done next. */

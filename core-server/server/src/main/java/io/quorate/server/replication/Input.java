@@ -22,7 +22,7 @@ public sealed interface Input {
    */
   record PeerDown(int peer, String reason) implements Input {}
 
-  /** A message arrived: in order of sending within one life of the link. */
+  /** A message arrived: in order of sending within one incarnation of the link. */
   record Receive(int from, Message message) implements Input {}
 
   /**
@@ -62,7 +62,7 @@ public sealed interface Input {
 
   record Truncated() implements Input {}
 
-  record Mended() implements Input {}
+  record Repaired() implements Input {}
 
   /**
    * Entries read, in order, the first one following the asked position; empty if that position is

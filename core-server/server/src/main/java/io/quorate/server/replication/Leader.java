@@ -314,7 +314,7 @@ final class Leader implements Role {
       if (incarnation != member.incarnation()) {
         if (incarnation != 0 && !node.counts(inForce, member.id(), incarnation)) {
           node.notice(
-              "server %d does not continue the life that the ensemble knows of it: its data directory was wiped, restored or copied, or lost files. It has been synchronized and may vote again"
+              "server %d came back with a data directory that was wiped, restored or copied, or that lost files. It has been synchronized and may vote again"
                   .formatted(member.id()));
         }
         append(inForce.withIncarnation(member.id(), incarnation));

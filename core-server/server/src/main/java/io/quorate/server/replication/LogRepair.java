@@ -30,7 +30,7 @@ final class LogRepair {
   private long nextAskNanos;
 
   /** Received entries that storage is writing to their places. */
-  private List<LogEntry> mending = List.of();
+  private List<LogEntry> repairing = List.of();
 
   LogRepair(NodeState node) {
     this.node = node;
@@ -38,7 +38,7 @@ final class LogRepair {
 
   /** Asks for the next damaged entries, if there are any and it is time. */
   void pump() {
-    if (node.log.isWhole() || !mending.isEmpty() || node.now() - nextAskNanos < 0) {
+    if (node.log.isWhole() || !repairing.isEmpty() || node.now() - nextAskNanos < 0) {
       return;
     }
     int peer = nextPeer();
@@ -86,7 +86,7 @@ final class LogRepair {
   /** The answer of a peer. Entries of another history have other hashes and are ignored. */
   void onFound(int from, Message.EntriesFound found) {
     LogView log = node.log;
-    if (from != asked || !mending.isEmpty() || log.isWhole()) {
+    if (from != asked || !repairing.isEmpty() || log.isWhole()) {
       return;
     }
     List<LogEntry> missing = new ArrayList<>();
@@ -102,20 +102,21 @@ final class LogRepair {
       if (refusals < node.peers.up().size()) {
         nextAskNanos = node.now();
       }
-      node.role().onNotMended(from);
+      node.role().onNotRepaired(from);
       return;
     }
-    mending = missing;
-    node.emit(new Effect.Mend(missing));
+    repairing = missing;
+    node.emit(new Effect.Repair(missing));
   }
 
   /** The entries are in their places on the disk. */
-  void onMended() {
-    for (LogEntry entry : mending) {
-      node.log.mended(entry);
+  void onRepaired() {
+    for (LogEntry entry : repairing) {
+      node.log.repaired(entry);
     }
-    node.remark("damaged entries of the log mended from server " + asked + ": " + mending.size());
-    mending = List.of();
+    node.remark(
+        "Repaired " + repairing.size() + " damaged log entries with copies from server " + asked);
+    repairing = List.of();
     refusals = 0;
     nextAskNanos = node.now();
     node.role().onDurable();

@@ -134,7 +134,7 @@ final class LogView {
   }
 
   /** A damaged entry was repaired. */
-  void mended(LogEntry entry) {
+  void repaired(LogEntry entry) {
     if (ids.contains(entry.zxid(), entry.chainHash())) {
       holes.remove(entry.zxid());
       note(entry);
@@ -212,7 +212,7 @@ final class LogView {
     Membership membership = membershipOf(entry);
     if (membership != null) {
       memberships.add(membership);
-      memberships.sort(Comparator.comparingLong(Membership::zxid)); // a mended one may be older
+      memberships.sort(Comparator.comparingLong(Membership::zxid)); // a repaired one may be older
     }
   }
 

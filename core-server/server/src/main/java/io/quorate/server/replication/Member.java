@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
  *
  * @param id not negative, and unique in the ensemble
  * @param voter whether it counts towards quorums; observers do not
- * @param incarnation which life of its data directory votes and acks under this membership; 0 as
- *     long as it is not known
+ * @param incarnation which incarnation of its data directory votes and acks under this membership;
+ *     0 as long as it is not known
  * @param host where its peers reach it
  * @param peerPort where its peers reach it
  */

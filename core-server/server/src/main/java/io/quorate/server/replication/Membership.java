@@ -79,11 +79,11 @@ public record Membership(
   /**
    * Whether the server is a voter with one of these incarnations.
    *
-   * @param lives the present incarnation and those that it continues
+   * @param incarnations the present incarnation and those that it continues
    */
-  public boolean counts(int id, List<Long> lives) {
-    for (long life : lives) {
-      if (counts(id, life)) {
+  public boolean counts(int id, List<Long> incarnations) {
+    for (long incarnation : incarnations) {
+      if (counts(id, incarnation)) {
         return true;
       }
     }

@@ -29,7 +29,7 @@ public sealed interface Message {
    *
    * @param clusterId 0 = none yet
    * @param incarnation 0 = none yet
-   * @param earlier lives that this one continues, oldest first
+   * @param earlier incarnations that this one continues, oldest first
    * @param founded whether the sender has a history or knows a membership in force
    * @param epoch greatest epoch that it has promised, durably
    * @param membership the newest committed one; before that, the founding or configured members
@@ -47,9 +47,9 @@ public sealed interface Message {
       earlier = List.copyOf(earlier);
     }
 
-    /** The present life and those that it continues. */
-    List<Long> lives() {
-      return HardState.lives(earlier, incarnation);
+    /** The present incarnation and those that it continues. */
+    List<Long> incarnations() {
+      return HardState.incarnations(earlier, incarnation);
     }
   }
 

@@ -209,26 +209,28 @@ final class NodeState {
   }
 
   /**
-   * Whether votes and acks of that life of a server count: the membership names it or a life that
-   * it continues. A voter that lost its data must not count for its own readmission, so the
-   * committed membership has to agree.
+   * Whether votes and acks of that incarnation of a server count: the membership names it or an
+   * incarnation that it continues. A voter that lost its data must not count for its own
+   * readmission, so the committed membership has to agree.
    */
   boolean counts(Membership membership, int id, long incarnation) {
-    List<Long> lives = lives(id, incarnation);
+    List<Long> incarnations = incarnations(id, incarnation);
     Membership committed = committed();
     boolean awaitsReadmission =
-        committed.zxid() != Zxid.NONE && committed.isVoter(id) && !committed.counts(id, lives);
-    return !awaitsReadmission && membership.counts(id, lives);
+        committed.zxid() != Zxid.NONE
+            && committed.isVoter(id)
+            && !committed.counts(id, incarnations);
+    return !awaitsReadmission && membership.counts(id, incarnations);
   }
 
-  /** That life of a server and those that it continues, as far as the server said so. */
-  List<Long> lives(int id, long incarnation) {
+  /** That incarnation of a server and those that it continues, as far as the server said so. */
+  List<Long> incarnations(int id, long incarnation) {
     if (id == id()) {
-      return hardState.durable().lives();
+      return hardState.durable().incarnations();
     }
     Message.Hello hello = peers.hello(id);
     return hello != null && hello.incarnation() == incarnation
-        ? hello.lives()
+        ? hello.incarnations()
         : List.of(incarnation);
   }
 

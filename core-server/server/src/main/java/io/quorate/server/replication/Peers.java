@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The links that are up, and what the servers at their other ends said of themselves. */
 final class Peers {
-  private static final int LIVES_KEPT = 8;
+  private static final int INCARNATIONS_KEPT = 8;
 
   private static final class Link {
     private Message.@Nullable Hello hello;
@@ -16,8 +16,8 @@ final class Peers {
 
   private final TreeMap<Integer, Link> links = new TreeMap<>();
 
-  /** Lives that each peer said it was in, the present one last. */
-  private final TreeMap<Integer, List<Long>> lives = new TreeMap<>();
+  /** The incarnations that each peer has reported, the current one last. */
+  private final TreeMap<Integer, List<Long>> incarnations = new TreeMap<>();
 
   /** The servers that this one connects to. */
   private List<Member> servers = List.of();
@@ -56,21 +56,22 @@ final class Peers {
   /**
    * A peer with a link introduced itself.
    *
-   * @return whether it has returned to an earlier life, so that two processes must be using its id
+   * @return whether it has returned to an earlier incarnation, so that two processes must be using
+   *     its id
    */
   boolean said(int peer, Message.Hello hello) {
     link(peer).hello = hello;
     if (isStranger(peer)) {
       return false;
     }
-    List<Long> known = lives.computeIfAbsent(peer, id -> new ArrayList<>());
-    long life = hello.incarnation();
-    if (life == 0 || (!known.isEmpty() && known.get(known.size() - 1) == life)) {
+    List<Long> known = incarnations.computeIfAbsent(peer, id -> new ArrayList<>());
+    long incarnation = hello.incarnation();
+    if (incarnation == 0 || (!known.isEmpty() && known.get(known.size() - 1) == incarnation)) {
       return false;
     }
-    boolean back = known.remove((Long) life);
-    known.add(life);
-    if (known.size() > LIVES_KEPT) {
+    boolean back = known.remove((Long) incarnation);
+    known.add(incarnation);
+    if (known.size() > INCARNATIONS_KEPT) {
       known.remove(0);
     }
     return back;

@@ -27,7 +27,7 @@ final class Progress {
   /** Of the position that the rest is based on. Meaningless before the peer told one. */
   long syncId;
 
-  /** The life of the server that told the position; 0 if none did on this link. */
+  /** The incarnation of the server that told the position; 0 if none did on this link. */
   long incarnation;
 
   /** Durable at the peer, on this leader's chain; at most {@link #sentZxid}. */
@@ -58,7 +58,7 @@ final class Progress {
   private long chunkStoredOffset;
   private long chunkProgressNanos;
 
-  /** What the peer had acknowledged when its link was lost, and in which life. */
+  /** What the peer had acknowledged when its link was lost, and in which incarnation. */
   long acknowledgedZxid = Zxid.NONE;
 
   private long acknowledgedBy;
@@ -134,11 +134,11 @@ final class Progress {
    * Compares a new position with what the peer had acknowledged. While one leader is in office, the
    * log of a server becomes shorter only if the server loses data.
    *
-   * @param lives of the server that told the position
+   * @param incarnations of the server that told the position
    * @return whether it has lost data
    */
-  boolean noteLoss(Message.Position position, List<Long> lives) {
-    boolean lost = position.lastZxid() < acknowledgedZxid && lives.contains(acknowledgedBy);
+  boolean noteLoss(Message.Position position, List<Long> incarnations) {
+    boolean lost = position.lastZxid() < acknowledgedZxid && incarnations.contains(acknowledgedBy);
     lostData |= lost;
     return lost;
   }

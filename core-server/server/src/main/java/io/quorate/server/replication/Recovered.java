@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param snapshot the newest verified snapshot, or null
  * @param log identifiers of every retained entry; its base is at or below the snapshot, or 0
  * @param holes entries that are known by identifier but damaged; a server with one above its
- *     snapshot does not lead until it was mended
+ *     snapshot does not lead until it was repaired
  * @param records the readable entries that are no commands, in order; they name the members of the
  *     ensemble
  * @param lastTimeMillis time of the last entry; 0 if there is none or it is damaged
@@ -34,14 +34,14 @@ public record Recovered(
   }
 
   /**
-   * The same for the next life of the server. Its hard state has to be saved before the server says
-   * anything. A server without an ensemble has no life to continue.
+   * The same for the next incarnation of the server. Its hard state has to be saved before the
+   * server says anything. A server without an ensemble has no incarnation to continue.
    */
-  public Recovered inNewLife(long incarnation) {
+  public Recovered inNewIncarnation(long incarnation) {
     HardState next =
         hardState == null || hardState.clusterId() == 0
             ? hardState
-            : hardState.inNewLife(incarnation);
+            : hardState.inNewIncarnation(incarnation);
     return new Recovered(next, snapshot, log, holes, records, lastTimeMillis);
   }
 

@@ -143,8 +143,8 @@ public final class Replica {
       Runnable next = node.hardState.saved();
       sayHello(); // first, because a peer ignores servers of which it does not know the cluster
       next.run();
-    } else if (input instanceof Input.Mended) {
-      node.repair.onMended();
+    } else if (input instanceof Input.Repaired) {
+      node.repair.onRepaired();
     } else if (input instanceof Input.LogRead read) {
       node.logRead(read.entries());
     } else if (input instanceof Input.SnapshotChunkRead read) {
@@ -504,7 +504,7 @@ public final class Replica {
     return node.hardState.durable().clusterId();
   }
 
-  /** Of this server's present life, as promised durably; 0 as long as it has none. */
+  /** Of this server's present incarnation, as promised durably; 0 as long as it has none. */
   public long incarnation() {
     return node.hardState.durable().incarnation();
   }

@@ -75,7 +75,7 @@ sealed interface Role permits Unfounded, Looking, Follower, Leader, Dissolved {
   default void onDurable() {}
 
   /** That peer does not have the entries that are damaged here. */
-  default void onNotMended(int peer) {}
+  default void onNotRepaired(int peer) {}
 
   /** See {@link Input.Propose}. */
   default void onPropose(int count, byte[] commands, boolean endsSessions) {}

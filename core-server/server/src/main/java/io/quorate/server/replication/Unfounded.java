@@ -166,7 +166,7 @@ final class Unfounded implements Role {
     return true;
   }
 
-  /** Begins a new life in that ensemble. Earlier promises still bind it. */
+  /** Begins a new incarnation in that ensemble. Earlier promises still bind it. */
   private HardState identity(long clusterId) {
     HardState known = node.hardState.current();
     return new HardState(

@@ -42,7 +42,8 @@ public final class Confirmations {
   private long lastToken;
 
   /**
-   * @param firstToken from a random start, so that no earlier life of this server used the tokens
+   * @param firstToken from a random start, so that no earlier incarnation of this server used the
+   *     tokens
    */
   Confirmations(long firstToken) {
     lastToken = firstToken;

@@ -31,7 +31,9 @@ import org.slf4j.LoggerFactory;
 public final class Security implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Security.class);
 
-  /** A certificate expires soon if less than 30 days and less than a fifth of its life remain. */
+  /**
+   * A certificate expires soon if less than 30 days and less than a fifth of its validity remain.
+   */
   private static final Duration SOON_MAX = Duration.ofDays(30);
 
   private static final int SOON_PART = 5;
@@ -200,8 +202,9 @@ public final class Security implements AutoCloseable {
 
   private static boolean expiresSoon(X509Certificate certificate, Instant now) {
     Instant end = certificate.getNotAfter().toInstant();
-    Duration life = Duration.between(certificate.getNotBefore().toInstant(), end);
-    return now.isAfter(end.minus(life.dividedBy(SOON_PART))) && now.isAfter(end.minus(SOON_MAX));
+    Duration validity = Duration.between(certificate.getNotBefore().toInstant(), end);
+    return now.isAfter(end.minus(validity.dividedBy(SOON_PART)))
+        && now.isAfter(end.minus(SOON_MAX));
   }
 
   /** Returns the seconds until the first certificate expires; NaN without certificates. */

@@ -12,7 +12,7 @@ import java.util.List;
  *
  * <p>{@code origin} is the server that received the request. {@code tag} identifies the request on
  * this server, which begins with a random tag at each start. So it does not take a request of its
- * earlier life for a new one. Other servers ignore both.
+ * earlier incarnation for a new one. Other servers ignore both.
  */
 public sealed interface Command {
 

@@ -54,7 +54,7 @@ public interface Storage extends AutoCloseable {
    * Replaces damaged entries durably by intact ones with the same zxid and hash. Ignores entries
    * that the log no longer has.
    */
-  void mend(List<LogEntry> entries);
+  void repair(List<LogEntry> entries);
 
   /**
    * Reads and verifies the entries that follow {@code afterZxid}: at least one, and no more than

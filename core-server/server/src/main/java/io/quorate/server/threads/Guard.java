@@ -26,7 +26,7 @@ public final class Guard {
     try {
       task.run();
       return true;
-    } catch (Throwable e) { // thread top: the server continues
+    } catch (Throwable e) {
       report(e);
       return false;
     }

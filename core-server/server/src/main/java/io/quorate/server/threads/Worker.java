@@ -54,7 +54,7 @@ public final class Worker implements Executor, AutoCloseable {
         () -> {
           try {
             result.complete(task.get());
-          } catch (Throwable e) { // thread top: the caller may have stopped waiting
+          } catch (Throwable e) {
             guard.report(e);
             result.completeExceptionally(e);
           }

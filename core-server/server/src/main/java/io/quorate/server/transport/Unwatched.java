@@ -45,7 +45,7 @@ public final class Unwatched {
             () -> {
               try {
                 task.run();
-              } catch (Throwable e) { // thread top: the handler of the connection decides
+              } catch (Throwable e) {
                 channel.pipeline().fireExceptionCaught(e);
               }
             });

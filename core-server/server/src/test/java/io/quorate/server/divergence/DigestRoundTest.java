@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Who is wrong. Each server's answer is a letter: equal letters, equal states; upper case counts,
- * lower case does not (an observer, a life that is not in force); '.' has not answered.
+ * lower case does not (an observer, an incarnation that is not in force); '.' has not answered.
  */
 class DigestRoundTest {
   private static final long ZXID = 0x1_0000_0007L;
@@ -56,7 +56,7 @@ class DigestRoundTest {
     "ABCa,  3, SPLIT, ''", // an observer decides nothing
     "A..b,  3, OPEN, ''",
     "AB.a,  3, DISPUTED, ''",
-    "Aab,   3, OPEN, ''", // lives that are not in force
+    "Aab,   3, OPEN, ''", // incarnations that are not in force
     "AAb,   3, AGREED, 3",
   })
   void answers_haveTheirVerdict(String answers, int voters, String verdict, String differing) {

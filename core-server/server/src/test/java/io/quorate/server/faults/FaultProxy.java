@@ -59,7 +59,7 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     /**
-     * From that moment on new connections are closed until {@link FaultProxy#mend}, so that the
+     * From that moment on new connections are closed until {@link FaultProxy#heal}, so that the
      * client can't send the message again before.
      */
     public Fault andRefuse() {
@@ -127,18 +127,18 @@ public final class FaultProxy implements AutoCloseable {
     connections.forEach(Connection::end);
   }
 
-  /** Connections end, and new ones are closed until {@link #mend}. */
+  /** Connections end, and new ones are closed until {@link #heal}. */
   public void refuse() {
     refuses = true;
     reset();
   }
 
-  /** No byte gets through any more, and nobody is told, until {@link #mend}. */
+  /** No byte gets through any more, and nobody is told, until {@link #heal}. */
   public void blackhole() {
     vanishes = true;
   }
 
-  public void mend() {
+  public void heal() {
     if (vanishes) {
       reset(); // what lost bytes is of no use to anybody
     }

@@ -130,7 +130,7 @@ public final class Fuzzer {
       return allocated > target.allocatedBytesMax()
           ? new AllocatedTooMuch(target.allocatedBytesMax(), allocated)
           : null;
-    } catch (Throwable e) { // thread top: whatever was not expected is what this looks for
+    } catch (Throwable e) {
       return e;
     }
   }

@@ -146,7 +146,7 @@ final class MemoryStorage implements Storage {
   }
 
   @Override
-  public void mend(List<LogEntry> entries) {
+  public void repair(List<LogEntry> entries) {
     throw new UnsupportedOperationException("nothing is ever damaged here");
   }
 

@@ -95,9 +95,9 @@ final class FakeDisk {
     return damaged.contains(zxid);
   }
 
-  /** What the next process finds: as the real storage, it begins a new life. */
+  /** What the next process finds: as the real storage, it begins a new incarnation. */
   Recovered start(RandomSource random) {
-    Recovered begun = recover().inNewLife(random.nextLong());
+    Recovered begun = recover().inNewIncarnation(random.nextLong());
     hardState = begun.hardState();
     return begun;
   }
@@ -135,13 +135,13 @@ final class FakeDisk {
       entries.removeIf(entry -> entry.zxid() > cut.afterZxid());
       damaged.tailSet(cut.afterZxid(), false).clear();
       return new Input.Truncated();
-    } else if (effect instanceof Effect.Mend mend) {
-      for (LogEntry entry : mend.entries()) {
+    } else if (effect instanceof Effect.Repair repair) {
+      for (LogEntry entry : repair.entries()) {
         if (ids.contains(entry.zxid(), entry.chainHash())) {
           damaged.remove(entry.zxid());
         }
       }
-      return new Input.Mended();
+      return new Input.Repaired();
     } else if (effect instanceof Effect.ReadLog read) {
       return new Input.LogRead(read(read.afterZxid(), read.maxBytes()));
     } else if (effect instanceof Effect.ReadSnapshotChunk read) {

@@ -197,19 +197,19 @@ class FollowerTest {
     assertThat(anew.lastZxid()).isEqualTo(Zxid.of(2, 0));
   }
 
-  /** Each start draws a new life, so one that comes back after another was never over. */
+  /** Each start draws a new incarnation, so one that comes back after another was never over. */
   @Test
-  void lifeThatComesBack_isASecondServerOfThatId() {
+  void incarnationThatComesBack_isASecondServerOfThatId() {
     following();
     step(new Input.PeerUp(3));
-    for (long life : new long[] {33, 34, 34}) {
-      assertThat(noticesOf(life)).isEmpty();
+    for (long incarnation : new long[] {33, 34, 34}) {
+      assertThat(noticesOf(incarnation)).isEmpty();
     }
     assertThat(noticesOf(33)).singleElement().asString().contains("two servers run as server 3");
   }
 
-  private List<String> noticesOf(long life) {
-    Message hello = new Message.Hello(CLUSTER, life, List.of(), true, 2, MEMBERSHIP);
+  private List<String> noticesOf(long incarnation) {
+    Message hello = new Message.Hello(CLUSTER, incarnation, List.of(), true, 2, MEMBERSHIP);
     return step(new Input.Receive(3, hello)).stream()
         .filter(effect -> effect instanceof Effect.Notice)
         .map(effect -> ((Effect.Notice) effect).text())

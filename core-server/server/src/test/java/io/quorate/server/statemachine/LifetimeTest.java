@@ -117,7 +117,7 @@ class LifetimeTest {
     Command.Sweep.Target emptied = target("/x");
     subject.write(new WriteOp.Delete("/x", -1));
     create("/x", CreateMode.PERSISTENT, 0, 1);
-    assertThat(sweep(start + 9_000, emptied)).as("another life").isEmpty();
+    assertThat(sweep(start + 9_000, emptied)).as("another incarnation").isEmpty();
     assertThat(sweep(start + 9_000, target("/x"), target("/x"))).hasSize(2);
     assertThat(subject.stat("/x")).isNull();
   }

@@ -189,7 +189,7 @@ class WatchFiringTest {
     assertThat(registry.count()).isZero();
     assertThat(Firings.of(registry, List.of(new ZnodeChange(NODE_DATA_CHANGED, "/a", 9))))
         .isEmpty();
-    registry.add(1, 5, "/a", WatchKind.PERSISTENT); // of another life
+    registry.add(1, 5, "/a", WatchKind.PERSISTENT); // of another incarnation
     int slices = 1;
     while (registry.dropSome(100)) {
       slices++;

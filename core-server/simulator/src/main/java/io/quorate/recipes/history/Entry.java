@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * One thing that happened, as somebody saw it.
  *
  * @param nanos when it was noted, by the machine's monotonic clock: all processes have the same
- * @param who one life of one client, or whoever else noted it; without blanks
+ * @param who one incarnation of one client, or whoever else noted it; without blanks
  * @param kind says what the rest means
  * @param subject what it is about
  * @param token a fencing token or zxid; 0 for none

@@ -24,7 +24,7 @@ final class Company implements Application {
   private final Dice dice;
 
   /** What each process does. */
-  private final List<Function<Life, Job>> jobs;
+  private final List<Function<ClientContext, Job>> jobs;
 
   private final List<Program> programs = new ArrayList<>();
   private boolean settling;
@@ -33,36 +33,36 @@ final class Company implements Application {
   private final class Program {
     private final int number;
     private final Stage.Clock clock;
-    private int lives;
-    private Life life;
+    private int incarnations;
+    private ClientContext context;
 
     Program(int number) {
       this.number = number;
       this.clock = stage.clock("p" + number);
-      this.life = begin();
+      this.context = begin();
     }
 
-    private Life begin() {
-      return new Life(stage, judge, number, ++lives, clock, jobs);
+    private ClientContext begin() {
+      return new ClientContext(stage, judge, number, ++incarnations, clock, jobs);
     }
 
     void die(long downNanos) {
-      if (!life.process().isDead()) {
-        life.note(Kind.DIED, "process", 0, 0, "");
-        life.process().die();
+      if (!context.process().isDead()) {
+        context.note(Kind.DIED, "process", 0, 0, "");
+        context.process().die();
         stage.after(
             downNanos,
             () -> {
-              life = begin();
+              context = begin();
               if (settling) {
-                life.settle();
+                context.settle();
               }
             });
       }
     }
   }
 
-  private Company(Stage stage, List<Function<Life, Job>> jobs) {
+  private Company(Stage stage, List<Function<ClientContext, Job>> jobs) {
     this.stage = stage;
     this.jobs = jobs;
     this.judge = new Judge(stage);
@@ -95,8 +95,8 @@ final class Company implements Application {
     for (int i = 0; i < count; i++) {
       programs.add(new Program(i));
     }
-    again("CLIENT_CUT", one -> one.life.process().cut());
-    again("CLIENT_PAUSE", one -> one.life.process().pause(shortOrTooLong()));
+    again("CLIENT_CUT", one -> one.context.process().cut());
+    again("CLIENT_PAUSE", one -> one.context.process().pause(shortOrTooLong()));
     again("CLIENT_ISOLATION", this::isolate);
     again("CLIENT_DEATH", one -> one.die(dice.between(50, 3_000) * Dice.MILLI));
     again("CLOCK_LEAP", one -> one.clock.leap(dice.between(100, 10_000) * Dice.MILLI));
@@ -148,8 +148,8 @@ final class Company implements Application {
   public void settle() {
     settling = true;
     for (Program program : programs) {
-      program.life.process().wake();
-      program.life.settle();
+      program.context.process().wake();
+      program.context.settle();
     }
   }
 
@@ -157,18 +157,19 @@ final class Company implements Application {
   public boolean isSettled() {
     judge.throwIfAccused();
     return programs.stream()
-        .allMatch(program -> !program.life.process().isDead() && program.life.process().isOver());
+        .allMatch(
+            program -> !program.context.process().isDead() && program.context.process().isOver());
   }
 
   @Override
   public String describe() {
-    return programs.stream().map(program -> program.life.describe()).toList() + " " + judge;
+    return programs.stream().map(program -> program.context.describe()).toList() + " " + judge;
   }
 
   @Override
   public void expires(long session) {
     for (Program program : programs) {
-      if (program.life.reliesOn(session)) {
+      if (program.context.reliesOn(session)) {
         throw stage.violation(
             "D11 SafeUntilEnds",
             program.number,

@@ -15,7 +15,7 @@ final class Held {
   /** Written with guards. */
   static final String GUARDED = "/guarded";
 
-  private final Life life;
+  private final ClientContext context;
   private final String subject;
   private final Share share;
   private final Grant grant;
@@ -25,13 +25,13 @@ final class Held {
   /**
    * @param wishedNanos true time at which it was asked for, or before
    */
-  Held(Life life, String subject, Share share, Grant grant, long wishedNanos) {
-    this.life = life;
+  Held(ClientContext context, String subject, Share share, Grant grant, long wishedNanos) {
+    this.context = context;
     this.subject = subject;
     this.share = share;
     this.grant = grant;
     if (isPromised()) {
-      life.judge().granted(this);
+      context.judge().granted(this);
       note(Kind.GRANTED, wishedNanos);
     }
     grant.onLost(
@@ -39,11 +39,11 @@ final class Held {
           lost = true;
           note(Kind.LOST, 0);
           if (loss.cause() == GrantLoss.Cause.SESSION_LOST) {
-            life.judge().lostWithItsSession();
+            context.judge().lostWithItsSession();
           }
           store();
           // By then others had their turn.
-          life.after(life.client().sessionTimeout().toNanos(), this::writeLate);
+          context.after(context.client().sessionTimeout().toNanos(), this::writeLate);
         });
   }
 
@@ -63,7 +63,7 @@ final class Held {
   }
 
   int program() {
-    return life.program();
+    return context.program();
   }
 
   boolean isExclusive() {
@@ -82,11 +82,11 @@ final class Held {
 
   /** As above; who stands still or is dead hears nothing. */
   boolean knowsItsEnd() {
-    return isOver() || !life.process().isAwake() || life.process().isOver();
+    return isOver() || !context.process().isAwake() || context.process().isOver();
   }
 
   void note(Kind kind, long value) {
-    life.note(kind, subject, token(), value, share.toString());
+    context.note(kind, subject, token(), value, share.toString());
   }
 
   /** Gives it back; the future never fails. */
@@ -110,28 +110,29 @@ final class Held {
   /** Writes to the store outside, where it arrives a little later, or much. */
   void store() {
     String late = late();
-    long sentNanos = life.judge().nowNanos();
-    life.network(
+    long sentNanos = context.judge().nowNanos();
+    context.network(
         () -> {
-          boolean taken = life.judge().store(this);
+          boolean taken = context.judge().store(this);
           Kind kind = taken ? (isExclusive() ? Kind.STORED : Kind.COMPARED) : Kind.STORE_REFUSED;
-          life.note(kind, subject, token(), sentNanos, late);
+          context.note(kind, subject, token(), sentNanos, late);
         });
   }
 
   /** Writes to the ensemble; completes when it is known what came of it. */
   CompletableFuture<Void> guard() {
     String late = late();
-    return life.client()
+    return context
+        .client()
         .multiAsync(grant.guard(), Op.set(GUARDED, new byte[0]))
         .handle(
             (done, failure) -> {
               if (failure == null) {
-                life.note(Kind.GUARDED, subject, token(), done.zxid(), late);
+                context.note(Kind.GUARDED, subject, token(), done.zxid(), late);
               } else if (Settled.unwrap(failure) instanceof GrantLostException) {
-                life.note(Kind.GUARD_REFUSED, subject, token(), 0, late);
+                context.note(Kind.GUARD_REFUSED, subject, token(), 0, late);
               } else {
-                life.failed("guarded write", failure);
+                context.failed("guarded write", failure);
               }
               return null;
             });

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaderJob implements Job {
   private static final String PATH = "/leader";
 
-  private final Life life;
+  private final ClientContext context;
   private final Dice dice;
   private final LeaderLatch latch;
   private @Nullable Held held;
@@ -19,13 +19,14 @@ final class LeaderJob implements Job {
   private boolean leaving;
   private boolean settled;
 
-  LeaderJob(Life life) {
-    this.life = life;
-    this.dice = life.dice("leader");
-    this.queuedNanos = life.judge().nowNanos();
+  LeaderJob(ClientContext context) {
+    this.context = context;
+    this.dice = context.dice("leader");
+    this.queuedNanos = context.judge().nowNanos();
     this.latch =
-        life.recipes()
-            .leader(PATH, life.name())
+        context
+            .recipes()
+            .leader(PATH, context.name())
             .handOver(Duration.ofSeconds(2))
             .onElected(this::elected)
             .onDeposed(this::deposed);
@@ -38,8 +39,8 @@ final class LeaderJob implements Job {
   }
 
   private void elected(Term term) {
-    life.note(Kind.ELECTED, PATH, term.fencingToken(), 0, "");
-    held = new Held(life, PATH, Share.ALL, term, queuedNanos);
+    context.note(Kind.ELECTED, PATH, term.fencingToken(), 0, "");
+    held = new Held(context, PATH, Share.ALL, term, queuedNanos);
   }
 
   private void deposed(Term term) {
@@ -48,8 +49,8 @@ final class LeaderJob implements Job {
     if (was != null) {
       was.releasing();
     }
-    life.note(Kind.DEPOSED, PATH, term.fencingToken(), 0, "");
-    queuedNanos = life.judge().nowNanos();
+    context.note(Kind.DEPOSED, PATH, term.fencingToken(), 0, "");
+    queuedNanos = context.judge().nowNanos();
   }
 
   private void step() {
@@ -59,24 +60,25 @@ final class LeaderJob implements Job {
     Held leading = held;
     if (leading != null) {
       leading.store();
-      if (life.isSettling() && latch.isLeader()) {
+      if (context.isSettling() && latch.isLeader()) {
         leave();
       } else {
         var unused = leading.guard(); // notes what comes of it
         if (dice.oneIn(15)) {
-          latch.term().ifPresent(term -> life.afterwards(term.releaseAsync(), () -> {}));
+          latch.term().ifPresent(term -> context.afterwards(term.releaseAsync(), () -> {}));
         } else if (dice.oneIn(15)) {
-          life.then(latch.deposeAsync(), asked -> {}, failure -> life.failed("depose", failure));
+          context.then(
+              latch.deposeAsync(), asked -> {}, failure -> context.failed("depose", failure));
         }
       }
     }
-    life.after(dice.between(20, 200) * Dice.MILLI, this::step);
+    context.after(dice.between(20, 200) * Dice.MILLI, this::step);
   }
 
   private void leave() {
     if (!leaving) {
       leaving = true;
-      life.afterwards(latch.closeAsync(), () -> settled = true);
+      context.afterwards(latch.closeAsync(), () -> settled = true);
     }
   }
 

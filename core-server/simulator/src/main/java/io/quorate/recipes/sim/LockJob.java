@@ -36,7 +36,7 @@ final class LockJob implements Job {
     void begin(Duration patience);
   }
 
-  private final Life life;
+  private final ClientContext context;
   private final Dice dice;
   private final Quorate quorate;
   private final DistributedReadWriteLock catalog;
@@ -47,10 +47,10 @@ final class LockJob implements Job {
 
   private boolean settled;
 
-  LockJob(Life life) {
-    this.life = life;
-    this.dice = life.dice("locks");
-    this.quorate = life.recipes();
+  LockJob(ClientContext context) {
+    this.context = context;
+    this.dice = context.dice("locks");
+    this.quorate = context.recipes();
     this.catalog = quorate.readWriteLock(CATALOG);
     this.pool = quorate.semaphore(POOL, PERMITS);
     last.addAll(
@@ -80,11 +80,11 @@ final class LockJob implements Job {
   }
 
   private void next() {
-    life.after(dice.between(1, 150) * Dice.MILLI, this::wish);
+    context.after(dice.between(1, 150) * Dice.MILLI, this::wish);
   }
 
   private void wish() {
-    if (life.isSettling()) {
+    if (context.isSettling()) {
       if (last.isEmpty()) {
         settled = true;
       } else {
@@ -128,11 +128,11 @@ final class LockJob implements Job {
   }
 
   private void write(Duration patience) {
-    long wished = life.judge().nowNanos();
+    long wished = context.judge().nowNanos();
     when(
         catalog.writeLock().acquireAsync(patience),
         writer -> {
-          Held held = new Held(life, CATALOG, Share.WRITER, writer, wished);
+          Held held = new Held(context, CATALOG, Share.WRITER, writer, wished);
           work(
               List.of(held),
               () -> dice.oneIn(2) ? downgrade(held, writer, wished) : held.release());
@@ -143,37 +143,37 @@ final class LockJob implements Job {
     // From now on readers may be let in.
     held.releasing();
     CompletableFuture<Void> over = new CompletableFuture<>();
-    life.then(
+    context.then(
         writer.downgradeAsync(),
         reader -> {
-          Held shared = new Held(life, CATALOG, Share.READER, reader, wished);
+          Held shared = new Held(context, CATALOG, Share.READER, reader, wished);
           shared.store();
-          life.after(
+          context.after(
               dice.between(0, 100) * Dice.MILLI,
-              () -> life.afterwards(shared.release(), () -> over.complete(null)));
+              () -> context.afterwards(shared.release(), () -> over.complete(null)));
         },
         failure -> {
           if (!(failure instanceof GrantLostException)) {
-            life.failed("downgrade", failure);
+            context.failed("downgrade", failure);
           }
-          life.afterwards(writer.releaseAsync(), () -> over.complete(null));
+          context.afterwards(writer.releaseAsync(), () -> over.complete(null));
         });
     return over;
   }
 
   /** Works under a lock that is released by itself. */
   private void call(Duration patience) {
-    long wished = life.judge().nowNanos();
+    long wished = context.judge().nowNanos();
     CompletableFuture<Void> called =
         quorate
             .lock(PLAIN)
             .callAsync(
                 patience,
                 grant -> {
-                  Held held = new Held(life, PLAIN, Share.ALL, grant, wished);
+                  Held held = new Held(context, PLAIN, Share.ALL, grant, wished);
                   held.store();
                   CompletableFuture<Void> worked = new CompletableFuture<>();
-                  life.after(
+                  context.after(
                       dice.between(0, 150) * Dice.MILLI,
                       () -> {
                         held.releasing();
@@ -181,28 +181,28 @@ final class LockJob implements Job {
                       });
                   return worked;
                 });
-    life.then(
+    context.then(
         called,
         done -> next(),
         failure -> {
           if (!(failure instanceof GrantLostException)) {
-            life.failed("call", failure);
+            context.failed("call", failure);
           }
           next();
         });
     if (dice.oneIn(2)) {
-      life.losePatience(called, dice);
+      context.losePatience(called, dice);
     }
   }
 
   private void both(Duration patience) {
-    long wished = life.judge().nowNanos();
+    long wished = context.judge().nowNanos();
     when(
         quorate.lockAll(SECOND, PLAIN).acquireAsync(patience),
         (MultiGrant both) -> {
           List<Held> held = new ArrayList<>();
-          held.add(new Held(life, PLAIN, Share.ALL, both.grants().get(0), wished));
-          held.add(new Held(life, SECOND, Share.ALL, both.grants().get(1), wished));
+          held.add(new Held(context, PLAIN, Share.ALL, both.grants().get(0), wished));
+          held.add(new Held(context, SECOND, Share.ALL, both.grants().get(1), wished));
           work(
               held,
               () -> {
@@ -215,30 +215,30 @@ final class LockJob implements Job {
   // ---- what is the same for all
 
   private void ask(String subject, Share share, CompletableFuture<? extends Grant> asked) {
-    long wished = life.judge().nowNanos();
+    long wished = context.judge().nowNanos();
     when(
         asked,
         grant -> {
-          Held held = new Held(life, subject, share, grant, wished);
+          Held held = new Held(context, subject, share, grant, wished);
           work(List.of(held), held::release);
         });
   }
 
   private <G> void when(CompletableFuture<G> asked, Consumer<? super G> granted) {
-    life.then(
+    context.then(
         asked,
         grant -> {
-          if (life.isSettling()) {
+          if (context.isSettling()) {
             last.pollFirst();
           }
           granted.accept(grant);
         },
         failure -> {
-          life.failed("acquire", failure);
+          context.failed("acquire", failure);
           next();
         });
-    if (!life.isSettling() && dice.oneIn(5)) {
-      life.losePatience(asked, dice);
+    if (!context.isSettling() && dice.oneIn(5)) {
+      context.losePatience(asked, dice);
     }
   }
 
@@ -247,13 +247,13 @@ final class LockJob implements Job {
     held.forEach(Held::store);
     boolean guards = held.get(0).isExclusive() && dice.oneIn(2);
     long nanos = dice.between(0, dice.oneIn(12) ? 3_000 : 150) * Dice.MILLI;
-    life.after(
+    context.after(
         nanos,
         () -> {
           held.forEach(Held::store);
           CompletableFuture<Void> written =
               guards ? held.get(0).guard() : CompletableFuture.completedFuture(null);
-          life.afterwards(written, () -> life.afterwards(end.get(), this::next));
+          context.afterwards(written, () -> context.afterwards(end.get(), this::next));
         });
   }
 

@@ -44,17 +44,18 @@ final class PartitionJob implements Job {
                     .allMatch(count -> least <= count && count <= most);
         if (divided) {
           PartitionJob any = jobs.values().iterator().next();
-          any.life.note(Kind.TO_DIVIDE, PATH, 0, 0, String.join(" ", ITEMS));
+          any.context.note(Kind.TO_DIVIDE, PATH, 0, 0, String.join(" ", ITEMS));
           jobs.values()
               .forEach(
-                  job -> job.life.note(Kind.OWNING, PATH, 0, 0, String.join(" ", job.promised())));
+                  job ->
+                      job.context.note(Kind.OWNING, PATH, 0, 0, String.join(" ", job.promised())));
         }
       }
       return divided;
     }
   }
 
-  private final Life life;
+  private final ClientContext context;
   private final Dice dice;
   private final Table table;
   private final Map<String, Held> held = new TreeMap<>();
@@ -66,12 +67,12 @@ final class PartitionJob implements Job {
   private @Nullable SetPartitioner member;
   private boolean settled;
 
-  PartitionJob(Life life, Table table) {
-    this.life = life;
-    this.dice = life.dice("partition");
+  PartitionJob(ClientContext context, Table table) {
+    this.context = context;
+    this.dice = context.dice("partition");
     this.table = table;
-    this.begunNanos = life.judge().nowNanos();
-    table.jobs.put(life.program(), this);
+    this.begunNanos = context.judge().nowNanos();
+    table.jobs.put(context.program(), this);
   }
 
   @Override
@@ -80,12 +81,13 @@ final class PartitionJob implements Job {
     step();
   }
 
-  /** With the id of its lives before, which the ensemble may not have missed yet. */
+  /** With the id of its incarnations before, which the ensemble may not have missed yet. */
   private void join() {
-    life.note(Kind.JOINING, PATH, 0, 0, "");
+    context.note(Kind.JOINING, PATH, 0, 0, "");
     member =
-        life.recipes()
-            .partitioner(PATH, "p" + life.program(), ITEMS)
+        context
+            .recipes()
+            .partitioner(PATH, "p" + context.program(), ITEMS)
             .handOver(Duration.ofSeconds(2))
             .rebalanceAfter(dice.oneIn(2) ? Duration.ZERO : dice.millis(1, 400))
             .onTaken(this::taken)
@@ -96,7 +98,7 @@ final class PartitionJob implements Job {
   private void taken(OwnedItem item) {
     String subject = PATH + "/" + item.name();
     long wished = wishedNanos.getOrDefault(item.name(), begunNanos);
-    Held mine = new Held(life, subject, Share.ALL, item, wished);
+    Held mine = new Held(context, subject, Share.ALL, item, wished);
     held.put(item.name(), mine);
     mine.store();
   }
@@ -107,7 +109,7 @@ final class PartitionJob implements Job {
       was.releasing();
       held.remove(item.name());
     }
-    wishedNanos.put(item.name(), life.judge().nowNanos());
+    wishedNanos.put(item.name(), context.judge().nowNanos());
   }
 
   /** Items that nobody else can have now, by what this process could know. */
@@ -123,25 +125,25 @@ final class PartitionJob implements Job {
     held.values().forEach(Held::store);
     if (present == null) {
       join();
-    } else if (life.isSettling()) {
+    } else if (context.isSettling()) {
       if (table.isDivided()) {
-        life.afterwards(leave(present), () -> settled = true);
+        context.afterwards(leave(present), () -> settled = true);
         return;
       }
     } else if (dice.oneIn(12)) {
       var unused = leave(present); // goes on beside the next membership
-      life.after(dice.between(20, 1_000) * Dice.MILLI, this::rejoin);
+      context.after(dice.between(20, 1_000) * Dice.MILLI, this::rejoin);
       return;
     } else if (!held.isEmpty() && dice.oneIn(4)) {
-      held.values().forEach(each -> life.afterwards(each.guard(), () -> {}));
+      held.values().forEach(each -> context.afterwards(each.guard(), () -> {}));
     } else if (dice.oneIn(40)) {
-      present.owned().forEach(item -> life.afterwards(item.releaseAsync(), () -> {}));
+      present.owned().forEach(item -> context.afterwards(item.releaseAsync(), () -> {}));
     }
-    life.after(dice.between(20, 300) * Dice.MILLI, this::step);
+    context.after(dice.between(20, 300) * Dice.MILLI, this::step);
   }
 
   private CompletableFuture<Void> leave(SetPartitioner present) {
-    life.note(Kind.LEAVING, PATH, 0, 0, "");
+    context.note(Kind.LEAVING, PATH, 0, 0, "");
     return present.closeAsync();
   }
 

@@ -34,11 +34,11 @@ final class QueueJob implements Job {
     private boolean deadAreNoted;
 
     private boolean putsNoMore() {
-      return all.stream().allMatch(job -> job.putsNoMore || job.life.process().isOver());
+      return all.stream().allMatch(job -> job.putsNoMore || job.context.process().isOver());
     }
   }
 
-  private final Life life;
+  private final ClientContext context;
   private final Dice dice;
   private final Crew crew;
   private final WorkQueue<String> queue;
@@ -47,12 +47,13 @@ final class QueueJob implements Job {
   private boolean putsNoMore;
   private boolean settled;
 
-  QueueJob(Life life, Crew crew) {
-    this.life = life;
-    this.dice = life.dice("queue");
+  QueueJob(ClientContext context, Crew crew) {
+    this.context = context;
+    this.dice = context.dice("queue");
     this.crew = crew;
     this.queue =
-        life.recipes()
+        context
+            .recipes()
             .queue(PATH, TEXT)
             .visibility(Duration.ofSeconds(2))
             .maxHold(Duration.ofSeconds(4))
@@ -69,21 +70,21 @@ final class QueueJob implements Job {
     }
     consumer =
         queue
-            .consumer(task -> life.after(dice.between(0, 50) * Dice.MILLI, task), this::handle)
+            .consumer(task -> context.after(dice.between(0, 50) * Dice.MILLI, task), this::handle)
             .start();
   }
 
   // ---- producer
 
   private void produce() {
-    if (life.isSettling()) {
+    if (context.isSettling()) {
       putsNoMore = true;
       lookIfEmpty();
       return;
     }
     List<String> items = new ArrayList<>();
     for (int left = dice.oneIn(5) ? 3 : 1; left > 0; left--) {
-      items.add(life.name() + "-" + number++);
+      items.add(context.name() + "-" + number++);
     }
     WorkQueue<String> target = queue;
     if (dice.oneIn(5)) {
@@ -92,7 +93,7 @@ final class QueueJob implements Job {
       target = queue.priority(dice.below(10));
     }
     note(Kind.PUTTING, items);
-    life.then(
+    context.then(
         target.putAllAsync(items),
         ids -> {
           note(Kind.PUT, items);
@@ -102,17 +103,17 @@ final class QueueJob implements Job {
           if (!(failure instanceof OutcomeUnknownException)) {
             note(Kind.PUT_REFUSED, items);
           }
-          life.failed("put", failure);
+          context.failed("put", failure);
           produceLater();
         });
   }
 
   private void produceLater() {
-    life.after(dice.between(50, 900) * Dice.MILLI, this::produce);
+    context.after(dice.between(50, 900) * Dice.MILLI, this::produce);
   }
 
   private void note(Kind kind, List<String> items) {
-    items.forEach(item -> life.note(kind, item, 0, 0, ""));
+    items.forEach(item -> context.note(kind, item, 0, 0, ""));
   }
 
   // ---- consumers
@@ -122,7 +123,7 @@ final class QueueJob implements Job {
       return;
     }
     CompletableFuture<@Nullable Item<String>> taken = queue.pollAsync(dice.millis(0, 1_500));
-    life.then(
+    context.then(
         taken,
         item -> {
           if (item == null) {
@@ -133,28 +134,28 @@ final class QueueJob implements Job {
         },
         failure -> {
           if (!settled) {
-            life.failed("take", failure);
+            context.failed("take", failure);
           }
           takeLater();
         });
     if (dice.oneIn(10)) {
-      life.losePatience(taken, dice);
+      context.losePatience(taken, dice);
     }
   }
 
   private void takeLater() {
-    life.after(dice.between(1, 50) * Dice.MILLI, this::take);
+    context.after(dice.between(1, 50) * Dice.MILLI, this::take);
   }
 
   private void workOn(Item<String> item) {
     Held held = taken(item);
     long nanos = dice.between(0, dice.oneIn(15) ? 3_000 : 80) * Dice.MILLI;
-    life.after(nanos, () -> finish(item, held));
+    context.after(nanos, () -> finish(item, held));
   }
 
   private Held taken(Item<String> item) {
-    life.note(Kind.TAKEN, item.value(), item.fencingToken(), item.attempt(), "");
-    Held held = new Held(life, "/items/" + item.value(), Share.ALL, item, 0);
+    context.note(Kind.TAKEN, item.value(), item.fencingToken(), item.attempt(), "");
+    Held held = new Held(context, "/items/" + item.value(), Share.ALL, item, 0);
     held.store();
     return held;
   }
@@ -162,21 +163,21 @@ final class QueueJob implements Job {
   /** Without a look whether it is still this taker's. */
   private void finish(Item<String> item, Held held) {
     held.store();
-    int luck = life.isSettling() ? 100 : dice.below(100);
+    int luck = context.isSettling() ? 100 : dice.below(100);
     if (luck < 5) {
       held.releasing();
       ended("retry", item.retryAsync("bad luck"));
     } else if (luck < 10) {
-      life.afterwards(held.release(), this::take);
+      context.afterwards(held.release(), this::take);
     } else if (luck < 13) {
       take(); // forgotten
     } else if (luck < 25) {
       Duration longer = dice.millis(100, 3_000);
       Runnable end =
           () ->
-              life.after(
+              context.after(
                   dice.between(0, 300) * Dice.MILLI, () -> ended("ack", acknowledge(item, held)));
-      life.then(
+      context.then(
           item.extendAsync(longer),
           done -> end.run(),
           failure -> {
@@ -189,7 +190,7 @@ final class QueueJob implements Job {
   }
 
   private void ended(String what, CompletableFuture<Void> end) {
-    life.then(
+    context.then(
         end,
         done -> take(),
         failure -> {
@@ -200,20 +201,20 @@ final class QueueJob implements Job {
 
   private void lateOrFailed(String what, Throwable failure) {
     if (!(failure instanceof GrantLostException)) {
-      life.failed(what, failure);
+      context.failed(what, failure);
     }
   }
 
   private CompletableFuture<Void> acknowledge(Item<String> item, Held held) {
     held.releasing();
-    life.note(Kind.ACKING, item.value(), item.fencingToken(), 0, "");
+    context.note(Kind.ACKING, item.value(), item.fencingToken(), 0, "");
     CompletableFuture<Void> acked = item.ackAsync();
-    life.then(
+    context.then(
         acked,
-        done -> life.note(Kind.ACKED, item.value(), item.fencingToken(), 0, ""),
+        done -> context.note(Kind.ACKED, item.value(), item.fencingToken(), 0, ""),
         failure -> {
           if (failure instanceof GrantLostException) {
-            life.note(Kind.ACK_REFUSED, item.value(), item.fencingToken(), 0, "");
+            context.note(Kind.ACK_REFUSED, item.value(), item.fencingToken(), 0, "");
           }
         });
     return acked;
@@ -222,7 +223,7 @@ final class QueueJob implements Job {
   /** A handler can't wait here: the item is acknowledged by the time it returns, or fails. */
   private void handle(Item<String> item) {
     Held held = taken(item);
-    if (!life.isSettling() && dice.oneIn(10)) {
+    if (!context.isSettling() && dice.oneIn(10)) {
       held.releasing();
       throw new IllegalStateException("this attempt fails");
     }
@@ -233,11 +234,11 @@ final class QueueJob implements Job {
 
   private void lookIfEmpty() {
     if (!crew.putsNoMore()) {
-      life.after(200 * Dice.MILLI, this::lookIfEmpty);
+      context.after(200 * Dice.MILLI, this::lookIfEmpty);
       return;
     }
-    Runnable again = () -> life.after(200 * Dice.MILLI, this::lookIfEmpty);
-    life.then(
+    Runnable again = () -> context.after(200 * Dice.MILLI, this::lookIfEmpty);
+    context.then(
         queue.sizesAsync(),
         sizes -> {
           if (isEmpty(sizes)) {
@@ -254,20 +255,20 @@ final class QueueJob implements Job {
   }
 
   private void noteDead() {
-    life.then(
+    context.then(
         queue.deadLettersAsync(),
         dead -> {
           if (!crew.deadAreNoted) {
             crew.deadAreNoted = true;
             for (DeadLetter<String> each : dead) {
               String item = new String(each.payload(), StandardCharsets.UTF_8);
-              life.note(Kind.DEAD, item, 0, each.attempts(), each.reason());
+              context.note(Kind.DEAD, item, 0, each.attempts(), each.reason());
             }
           }
           settled = true;
           var unused = consumer == null ? null : consumer.closeAsync();
         },
-        failure -> life.after(200 * Dice.MILLI, this::noteDead));
+        failure -> context.after(200 * Dice.MILLI, this::noteDead));
   }
 
   @Override

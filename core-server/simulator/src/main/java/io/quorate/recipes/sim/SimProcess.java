@@ -17,8 +17,8 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One life of one process in simulated time: an I/O thread and one for callbacks, a clock, timers,
- * connections. It can stand still, while its clock and the network go on, and die.
+ * One incarnation of one process in simulated time: an I/O thread and one for callbacks, a clock,
+ * timers, connections. It can stand still, while its clock and the network go on, and die.
  */
 final class SimProcess implements SessionIo {
   private static final long MILLI = Dice.MILLI;
@@ -90,7 +90,7 @@ final class SimProcess implements SessionIo {
     this.afterEach = afterEach;
   }
 
-  // ---- life -------------------------------------------------------------------------------------
+  // ---- lifecycle --------------------------------------------------------------------------------
 
   boolean isDead() {
     return dead;

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 final class AppliedIsCommitted extends Checker {
   private final Ghost ghost;
   private final TreeMap<Integer, Long> applied = new TreeMap<>();
-  private final TreeMap<Integer, Long> lives = new TreeMap<>();
+  private final TreeMap<Integer, Long> incarnations = new TreeMap<>();
 
   /** Digests of wrong states that servers had which were altered on purpose. */
   private final Set<Long> altered = new HashSet<>();
@@ -45,10 +45,13 @@ final class AppliedIsCommitted extends Checker {
         zxid,
         digest,
         ghost.digestAt(zxid));
-    Long life = lives.put(machine.id(), machine.life());
+    Long incarnation = incarnations.put(machine.id(), machine.incarnation());
     Long before = applied.put(machine.id(), zxid);
     require(
-        life == null || life != machine.life() || before == null || zxid > before,
+        incarnation == null
+            || incarnation != machine.incarnation()
+            || before == null
+            || zxid > before,
         machine.id(),
         "applied 0x%x after 0x%x",
         zxid,

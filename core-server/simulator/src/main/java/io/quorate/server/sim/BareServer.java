@@ -113,10 +113,10 @@ final class BareServer {
     }
   }
 
-  private void tick(Replica life) {
-    if (replica == life) {
+  private void tick(Replica running) {
+    if (replica == running) {
       step(new Input.Tick());
-      world.after(random.between(30, 50) * MILLI, () -> tick(life));
+      world.after(random.between(30, 50) * MILLI, () -> tick(running));
     }
   }
 
@@ -144,24 +144,25 @@ final class BareServer {
   // --- effects -----------------------------------------------------------------------------------
 
   void step(Input input) {
-    Replica life = replica;
-    if (life != null) {
-      life.step(input, clock.monotonicNanos(), clock.wallMillis())
-          .forEach(effect -> execute(life, effect));
+    Replica running = replica;
+    if (running != null) {
+      running
+          .step(input, clock.monotonicNanos(), clock.wallMillis())
+          .forEach(effect -> execute(running, effect));
     }
   }
 
-  private void execute(Replica life, Effect effect) {
+  private void execute(Replica running, Effect effect) {
     if (effect instanceof Effect.Send send) {
       send(send);
     } else if (effect instanceof Effect.Storage work) {
-      store(life, work);
+      store(running, work);
     } else if (effect instanceof Effect.Connect connect) {
       know(connect.peers().stream().map(Member::id).collect(Collectors.toSet()));
     } else if (effect instanceof Effect.Deliver deliver) {
       deliver.entries().stream()
           .filter(entry -> entry.kind() == EntryKind.COMMANDS)
-          .forEach(entry -> story.applied(this, life.clusterId(), entry));
+          .forEach(entry -> story.applied(this, running.clusterId(), entry));
     } else if (effect instanceof Effect.RoleChanged changed) {
       story.note(this, changed.cause());
     } else if (effect instanceof Effect.Notice notice) {
@@ -190,12 +191,12 @@ final class BareServer {
     return links.get(link.peer().id) == link;
   }
 
-  private void store(Replica life, Effect.Storage work) {
+  private void store(Replica running, Effect.Storage work) {
     diskBusyUntilNanos = Math.max(diskBusyUntilNanos, world.now()) + random.between(1, 5) * MILLI;
     world.at(
         diskBusyUntilNanos,
         () -> {
-          if (replica == life) {
+          if (replica == running) {
             worker.execute(List.of(work)).forEach(this::step);
           }
         });

@@ -45,7 +45,7 @@ final class ClientNetwork {
     private final int server;
     private final Listener listener;
     private final List<byte[]> queued = new ArrayList<>();
-    private long serverLife;
+    private long serverIncarnation;
     private boolean serverOpen;
     private boolean clientOpen = true;
     private @Nullable Pipe up;
@@ -85,7 +85,7 @@ final class ClientNetwork {
         world.after(delay(), () -> endAtClient("connection refused"));
         return;
       }
-      serverLife = machine().life();
+      serverIncarnation = machine().incarnation();
       serverOpen = true;
       up =
           new Pipe(
@@ -136,7 +136,7 @@ final class ClientNetwork {
     }
 
     private void arrivedAtServer(byte[] bytes) {
-      if (!serverOpen || machine().life() != serverLife) {
+      if (!serverOpen || machine().incarnation() != serverIncarnation) {
         if (machine().isUp()) {
           endAtClient("connection reset by peer");
         }
@@ -164,7 +164,7 @@ final class ClientNetwork {
       if (serverOpen) {
         serverOpen = false;
         queued.clear();
-        if (machine().life() == serverLife) {
+        if (machine().incarnation() == serverIncarnation) {
           machine().clientClosed(this);
         }
       }
@@ -221,7 +221,7 @@ final class ClientNetwork {
 
     @Override
     public void send(ServerMessage message) {
-      machine().beforeEffect(serverLife);
+      machine().beforeEffect(serverIncarnation);
       if (message instanceof ServerMessage.SessionOpened opened) {
         session = opened.sessionId();
       } else if (message instanceof ServerMessage.SessionAttached attached) {
@@ -241,7 +241,7 @@ final class ClientNetwork {
 
     @Override
     public void flush() {
-      machine().beforeEffect(serverLife);
+      machine().beforeEffect(serverIncarnation);
       for (byte[] bytes : queued) {
         if (down != null) {
           down.send(bytes);

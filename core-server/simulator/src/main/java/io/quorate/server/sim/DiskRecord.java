@@ -59,7 +59,9 @@ final class DiskRecord {
     return kept && membership != null && other.hardState != null && !other.isNamedIn(membership);
   }
 
-  /** Whether that membership names the life that the disk is in, or one that this continues. */
+  /**
+   * Whether that membership names the incarnation that the disk is in, or one that this continues.
+   */
   boolean isNamedIn(Membership named) {
     return hardState != null && names(named, id, hardState);
   }
@@ -67,10 +69,12 @@ final class DiskRecord {
   /** Written anew, so that a mistake in the product is not made here too. */
   static boolean names(Membership membership, int id, HardState hardState) {
     Member member = membership.member(id);
-    return member != null && member.voter() && hardState.lives().contains(member.incarnation());
+    return member != null
+        && member.voter()
+        && hardState.incarnations().contains(member.incarnation());
   }
 
-  /** Whether it has damage that was not found, or not mended yet. */
+  /** Whether it has damage that was not found, or not repaired yet. */
   boolean hasRot() {
     return rot;
   }
@@ -79,7 +83,7 @@ final class DiskRecord {
     return unseenRot;
   }
 
-  /** Entries that recovery found damaged, and that are not mended yet. */
+  /** Entries that recovery found damaged, and that are not repaired yet. */
   int damagedEntries() {
     return damaged.size();
   }
@@ -98,7 +102,7 @@ final class DiskRecord {
     return lostLog;
   }
 
-  /** A committed entry says that the disk counts; with damage, once that is mended. */
+  /** A committed entry says that the disk counts; with damage, once that is repaired. */
   void readmitted() {
     if (!rot) {
       wholeBeforeRot = false;
@@ -211,7 +215,7 @@ final class DiskRecord {
   }
 
   /** Entries came back from a peer. */
-  void mended(List<LogEntry> entries) {
+  void repaired(List<LogEntry> entries) {
     boolean news = false;
     for (LogEntry entry : entries) {
       news |= damaged.remove(entry.zxid());

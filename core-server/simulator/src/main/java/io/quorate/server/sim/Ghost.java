@@ -379,10 +379,10 @@ final class Ghost {
   }
 
   /**
-   * The newest committed entry that names a life of a server which that hard state does not
+   * The newest committed entry that names an incarnation of a server which that hard state does not
    * continue; null if the newest membership names one that it does.
    */
-  @Nullable LogEntry lastNamingOtherLife(int server, HardState hardState) {
+  @Nullable LogEntry lastNamingOtherIncarnation(int server, HardState hardState) {
     for (int i = committed.size() - 1; i >= 0; i--) {
       LogEntry entry = committed.get(i);
       if (entry.kind() == EntryKind.MEMBERSHIP) {

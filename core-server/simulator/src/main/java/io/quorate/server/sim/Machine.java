@@ -117,12 +117,12 @@ final class Machine {
 
   private @Nullable ServerConfig nodeConfig;
   private SimDisk disk;
-  private long life;
+  private long incarnation;
   private boolean alive;
   private boolean ioErrorInjected;
 
   /** In which the disk failed once; -1 if that was never. */
-  private long lifeOfIoError = -1;
+  private long incarnationOfIoError = -1;
 
   /**
    * Counts how often the disk was filled, so that a later filling outlasts an earlier one's end.
@@ -174,7 +174,7 @@ final class Machine {
   /** Whether the state was altered, ever: then it may differ until that is found. */
   private boolean wasAltered;
 
-  // Of the present life.
+  // Of the present incarnation.
   private boolean alterNext;
   private boolean altered;
   private boolean differed;
@@ -215,9 +215,9 @@ final class Machine {
     return id;
   }
 
-  /** Counts the starts of the process; messages for an earlier life are lost. */
-  long life() {
-    return life;
+  /** Counts the starts of the process; messages for an earlier incarnation are lost. */
+  long incarnation() {
+    return incarnation;
   }
 
   /** Whether a node runs and can be reached. */
@@ -385,7 +385,7 @@ final class Machine {
   void healDisk() {
     slowNanos = 0;
     if (storageBusy) {
-      workLater(life);
+      workLater(incarnation);
     }
   }
 
@@ -393,7 +393,7 @@ final class Machine {
     slowNanos = nanos;
   }
 
-  // --- life and death ----------------------------------------------------------------------------
+  // --- start and stop ----------------------------------------------------------------------------
 
   void start() {
     if (alive || spare) {
@@ -404,7 +404,7 @@ final class Machine {
     }
     peers.clear();
     alive = true;
-    life++;
+    incarnation++;
     stages = false;
     refusedWritesAtStart = disk.refusedWrites();
     alterNext = false;
@@ -423,7 +423,7 @@ final class Machine {
     backlog.clear();
     pausedUntilNanos = 0;
     effectsUntilDeath = -1;
-    world.trace().add(world.now(), Trace.Kind.START, id, life, 0);
+    world.trace().add(world.now(), Trace.Kind.START, id, incarnation, 0);
     Storage real =
         new FileStorage(
             disk,
@@ -442,26 +442,26 @@ final class Machine {
       downTimeAfterDeath = random.between(1, 50) * MILLI;
       disk.crashBefore(random.below(20));
     }
-    later(life, diskDelay(), this::recover);
+    later(incarnation, diskDelay(), this::recover);
   }
 
   private void recover() {
     Divergence rebuilt = toRebuild;
     toRebuild = null;
-    Recovered found = worker.recover(rebuilt, world.random("life/" + id + "/" + life));
+    Recovered found = worker.recover(rebuilt, world.random("life/" + id + "/" + incarnation));
     if (found.snapshot() != null) {
       world.marks().hit(Mark.RESTART_FROM_SNAPSHOT);
     }
-    long now = life;
+    long now = incarnation;
     ReplicaConfig replicaConfig =
         ReplicaConfig.defaults(id, configured)
             .withTimings(HEARTBEAT_NANOS, ELECTION_MIN_NANOS, ELECTION_MAX_NANOS)
             .withLimits(
                 new ReplicaConfig.Limits(config.tailBytes(), 600, 2_000, 700, 7, counterMax()));
-    RandomSource replicaRandom = world.random("replica/" + id + "/" + life);
+    RandomSource replicaRandom = world.random("replica/" + id + "/" + incarnation);
     replica = new Replica(replicaConfig, replicaRandom);
-    RandomSource secrets = world.random("secrets/" + id + "/" + life);
-    RandomSource jitter = world.random("jitter/" + id + "/" + life);
+    RandomSource secrets = world.random("secrets/" + id + "/" + incarnation);
+    RandomSource jitter = world.random("jitter/" + id + "/" + incarnation);
     NodePorts ports =
         new NodePorts(
             simulation.network().transportOf(this, now),
@@ -526,13 +526,13 @@ final class Machine {
     fresh.close();
   }
 
-  private void tick(long inLife) {
+  private void tick(long ofIncarnation) {
     node.tick();
     for (Checker checker : simulation.checkers()) {
       checker.ticked(this);
     }
     turn();
-    later(inLife, config.tickNanos() + random.below(1_000_000), () -> tick(inLife));
+    later(ofIncarnation, config.tickNanos() + random.below(1_000_000), () -> tick(ofIncarnation));
   }
 
   /** Dies now; {@code power} also takes what was not synced. */
@@ -551,18 +551,19 @@ final class Machine {
   void shutDown(long downTimeNanos) {
     if (isUp()) {
       boolean led = leads();
-      long inLife = life;
+      long ofIncarnation = incarnation;
       input(() -> node.depart());
-      endWhenDeparted(inLife, led, world.now() + 2 * SECOND, downTimeNanos);
+      endWhenDeparted(ofIncarnation, led, world.now() + 2 * SECOND, downTimeNanos);
     }
   }
 
-  private void endWhenDeparted(long inLife, boolean led, long untilNanos, long downTimeNanos) {
-    if (life != inLife) {
+  private void endWhenDeparted(
+      long ofIncarnation, boolean led, long untilNanos, long downTimeNanos) {
+    if (incarnation != ofIncarnation) {
       return;
     }
     if (!node.hasDeparted() && world.now() < untilNanos) {
-      world.after(5 * MILLI, () -> endWhenDeparted(inLife, led, untilNanos, downTimeNanos));
+      world.after(5 * MILLI, () -> endWhenDeparted(ofIncarnation, led, untilNanos, downTimeNanos));
       return;
     }
     if (led && !leads() && replica.status().serving()) {
@@ -572,11 +573,11 @@ final class Machine {
   }
 
   private void restartAfter(long downTimeNanos) {
-    long dead = life;
+    long dead = incarnation;
     world.after(
         downTimeNanos,
         () -> {
-          if (!alive && life == dead && !staysDown) {
+          if (!alive && incarnation == dead && !staysDown) {
             start();
           }
         });
@@ -630,7 +631,7 @@ final class Machine {
         (operation, name) -> {
           if (operation == failing && disk.operations() >= target) {
             ioErrorInjected = true;
-            lifeOfIoError = life;
+            incarnationOfIoError = incarnation;
             world.marks().hit(Mark.IO_ERROR);
             disk.setHook((other, file) -> {});
             throw new IOException("injected: input/output error at " + failing);
@@ -664,11 +665,11 @@ final class Machine {
   }
 
   /** Called by the ports before each effect of a node. */
-  void beforeEffect(long inLife) {
-    if (inLife == lifeOfIoError) {
+  void beforeEffect(long ofIncarnation) {
+    if (ofIncarnation == incarnationOfIoError) {
       throw new Violation("S9 NothingAfterAnIoError", id, "goes on after its disk failed");
     }
-    if (inLife == life && effectsUntilDeath >= 0 && effectsUntilDeath-- == 0) {
+    if (ofIncarnation == incarnation && effectsUntilDeath >= 0 && effectsUntilDeath-- == 0) {
       world.marks().hit(Mark.DEATH_BETWEEN_EFFECTS);
       throw new CrashError("between effects");
     }
@@ -684,13 +685,13 @@ final class Machine {
     }
     // Power and disk do not fail together: see damage().
     boolean power = unsynced.isPowerCut() && !record.hasUnseenRot();
-    world.trace().add(world.now(), Trace.Kind.DEATH, id, life, power ? 1 : 0);
+    world.trace().add(world.now(), Trace.Kind.DEATH, id, incarnation, power ? 1 : 0);
     if (storageBusy || !submitted.isEmpty()) {
       world.marks().hit(Mark.DEATH_WITH_DISK_WORK_PENDING);
     }
     declare();
     alive = false;
-    life++;
+    incarnation++;
     node = null;
     replica = null;
     storage = null;
@@ -757,7 +758,8 @@ final class Machine {
     if (old == null) {
       return;
     }
-    boolean proven = old.hardState() != null && simulation.allKnowLaterLife(this, old.hardState());
+    boolean proven =
+        old.hardState() != null && simulation.allKnowLaterIncarnation(this, old.hardState());
     world.marks().hit(proven ? Mark.OLD_COPY : Mark.OLD_IMAGE);
     wipe(downTimeNanos);
     old.files()
@@ -786,8 +788,8 @@ final class Machine {
     if (world.now() < pausedUntilNanos) {
       return;
     }
-    long now = life;
-    while (now == life && !backlog.isEmpty() && world.now() >= pausedUntilNanos) {
+    long now = incarnation;
+    while (now == incarnation && !backlog.isEmpty() && world.now() >= pausedUntilNanos) {
       execute(backlog.removeFirst());
     }
   }
@@ -798,14 +800,14 @@ final class Machine {
 
   // --- the process's threads ---------------------------------------------------------------------
 
-  /** After a while, in this life, as one step of the process. */
-  private void later(long inLife, long delayNanos, Runnable action) {
-    world.after(delayNanos, () -> run(inLife, action));
+  /** After a while, in this incarnation, as one step of the process. */
+  private void later(long ofIncarnation, long delayNanos, Runnable action) {
+    world.after(delayNanos, () -> run(ofIncarnation, action));
   }
 
-  /** One step of the process of that life: now, or when it no longer stands still. */
-  private void run(long inLife, Runnable action) {
-    if (!alive || life != inLife) {
+  /** One step of the process of that incarnation: now, or when it no longer stands still. */
+  private void run(long ofIncarnation, Runnable action) {
+    if (!alive || incarnation != ofIncarnation) {
       return;
     }
     if (isPaused()) {
@@ -816,11 +818,11 @@ final class Machine {
   }
 
   private void execute(Runnable action) {
-    long now = life;
+    long now = incarnation;
     try {
       action.run();
     } catch (CrashError e) {
-      if (now == life) {
+      if (now == incarnation) {
         if (effectsUntilDeath != -1 || !e.getMessage().equals("between effects")) {
           world.marks().hit(Mark.DEATH_AT_DISK_OPERATION);
         }
@@ -856,7 +858,7 @@ final class Machine {
     } catch (RuntimeException e) {
       throw new Violation("R34 AssertionsHold", id, e.toString(), e);
     }
-    if (now == life) {
+    if (now == incarnation) {
       observe();
     }
   }
@@ -923,7 +925,7 @@ final class Machine {
   private void turn() {
     if (!turnPending) {
       turnPending = true;
-      long now = life;
+      long now = incarnation;
       later(now, random.nextBelow(TURN_NANOS_MAX), this::endTurn);
     }
   }
@@ -939,8 +941,8 @@ final class Machine {
     return random.around(config.diskDelayNanos()) + (slowNanos == 0 ? 0 : random.around(slowNanos));
   }
 
-  private void submit(long inLife, List<Effect.Storage> effects) {
-    beforeEffect(inLife);
+  private void submit(long ofIncarnation, List<Effect.Storage> effects) {
+    beforeEffect(ofIncarnation);
     boolean leads = leads();
     for (Effect.Storage effect : effects) {
       if (effect instanceof Effect.Append append) {
@@ -961,17 +963,17 @@ final class Machine {
     submitted.addAll(effects);
     if (!storageBusy) {
       storageBusy = true;
-      workLater(inLife);
+      workLater(ofIncarnation);
     }
   }
 
   /** The log thread takes all that waits, as one batch, and goes on while something does. */
-  private void work(long inLife) {
+  private void work(long ofIncarnation) {
     if (mustWaitForRoom()) {
       world.marks().hit(Mark.DISK_FULL_WAITS);
       node.storageDone(List.of(new Input.SpaceMeasured(0)));
       turn();
-      workAfter(inLife, 100 * MILLI);
+      workAfter(ofIncarnation, 100 * MILLI);
       return;
     }
     List<Effect.Storage> batch = List.copyOf(submitted);
@@ -982,7 +984,7 @@ final class Machine {
       // Handed over in order, whatever each hand-over takes.
       lastDoneNanos = Math.max(lastDoneNanos, world.now() + random.below(300_000));
       later(
-          inLife,
+          ofIncarnation,
           lastDoneNanos - world.now(),
           () -> {
             node.storageDone(done);
@@ -995,7 +997,7 @@ final class Machine {
         worker.settle(); // it stays idle
       }
     } else {
-      workLater(inLife);
+      workLater(ofIncarnation);
     }
   }
 
@@ -1013,40 +1015,40 @@ final class Machine {
     return needed > disk.usableBytes() && config.diskReserveBytes() > 0 && !reserveMustHold;
   }
 
-  private void workLater(long inLife) {
-    workAfter(inLife, diskDelay());
+  private void workLater(long ofIncarnation) {
+    workAfter(ofIncarnation, diskDelay());
   }
 
-  private void workAfter(long inLife, long nanos) {
+  private void workAfter(long ofIncarnation, long nanos) {
     long ticket = ++workTicket;
     later(
-        inLife,
+        ofIncarnation,
         nanos,
         () -> {
           if (ticket == workTicket) {
-            work(inLife);
+            work(ofIncarnation);
           }
         });
   }
 
   /** The snapshot thread: a write is several steps, between which the log thread may work. */
   private final class Snapshots implements SnapshotPort {
-    private final long inLife;
+    private final long ofIncarnation;
     private long lastDoneNanos;
 
-    Snapshots(long inLife) {
-      this.inLife = inLife;
+    Snapshots(long ofIncarnation) {
+      this.ofIncarnation = ofIncarnation;
     }
 
     /** One after the other, in order. */
     private void next(Runnable action) {
       lastDoneNanos = Math.max(lastDoneNanos, world.now()) + diskDelay();
-      world.at(lastDoneNanos, () -> run(inLife, action));
+      world.at(lastDoneNanos, () -> run(ofIncarnation, action));
     }
 
     @Override
     public void write(StateView view, SnapshotMeta meta) {
-      beforeEffect(inLife);
+      beforeEffect(ofIncarnation);
       next(
           () -> {
             Storage.SnapshotSink sink = storage.createSnapshot(meta);
@@ -1068,7 +1070,7 @@ final class Machine {
         world.marks().hit(Mark.SNAPSHOT_TAKEN);
       }
       later(
-          inLife,
+          ofIncarnation,
           random.below(300_000),
           () -> {
             if (counted) {
@@ -1082,7 +1084,7 @@ final class Machine {
 
     @Override
     public void load(SnapshotMeta meta) {
-      beforeEffect(inLife);
+      beforeEffect(ofIncarnation);
       next(
           () -> {
             StateMachine state = SnapshotThread.loadNow(storage, meta, knownVersion());
@@ -1090,7 +1092,7 @@ final class Machine {
               return;
             }
             later(
-                inLife,
+                ofIncarnation,
                 random.below(300_000),
                 () -> {
                   node.stateLoaded(state);
@@ -1165,7 +1167,7 @@ final class Machine {
   private void input(Runnable call) {
     if (isUp()) {
       run(
-          life,
+          incarnation,
           () -> {
             call.run();
             turn();
@@ -1323,10 +1325,10 @@ final class Machine {
     world.trace().add(world.now(), Trace.Kind.DURABLE, id, log().lastZxid(), log().lastHash());
   }
 
-  void mended(List<LogEntry> entries) {
-    record.mended(entries);
-    world.marks().hit(Mark.MENDED);
-    world.trace().add(world.now(), Trace.Kind.DURABLE, id, entries.size(), 0, "mended");
+  void repaired(List<LogEntry> entries) {
+    record.repaired(entries);
+    world.marks().hit(Mark.REPAIRED);
+    world.trace().add(world.now(), Trace.Kind.DURABLE, id, entries.size(), 0, "repaired");
   }
 
   void truncating(long afterZxid) {

@@ -107,7 +107,7 @@ enum Mark {
   /** A server found its log or its snapshots damaged. */
   ROT_FOUND,
   /** A server got damaged entries back from another one. */
-  MENDED,
+  REPAIRED,
   /** A server halted itself. */
   HALT,
   /** Links between servers were cut. */

@@ -402,13 +402,16 @@ record MutantHunt(Mutant mutant, Preset preset) {
               "old-copy-counts",
               REPLICATION + "Membership.java",
               "    return false;\n  }\n\n  public int voterCount() {",
-              "    return lives.size() > 1 && isVoter(id);\n  }\n\n  public int voterCount() {",
+              "    return incarnations.size() > 1 && isVoter(id);\n"
+                  + "  }\n\n"
+                  + "  public int voterCount() {",
               Preset.DAMAGE),
           hunt(
               "restart-counts-as-wipe",
               REPLICATION + "Membership.java",
-              "for (long life : lives) {",
-              "for (long life : lives.subList(lives.size() - 1, lives.size())) {",
+              "for (long incarnation : incarnations) {",
+              "for (long incarnation : incarnations.subList(incarnations.size() - 1,"
+                  + " incarnations.size())) {",
               Preset.CRASH),
           hunt(
               "two-voters-in-one-step",

@@ -60,9 +60,9 @@ final class ObservedStorage implements Storage {
   }
 
   @Override
-  public void mend(List<LogEntry> entries) {
-    storage.mend(entries);
-    machine.mended(entries);
+  public void repair(List<LogEntry> entries) {
+    storage.repair(entries);
+    machine.repaired(entries);
   }
 
   @Override

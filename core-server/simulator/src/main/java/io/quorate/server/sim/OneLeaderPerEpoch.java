@@ -3,9 +3,9 @@ package io.quorate.server.sim;
 import io.quorate.server.replication.ReplicaStatus;
 import java.util.TreeMap;
 
-/** Z7: at most one server, in one life, leads an epoch. */
+/** Z7: at most one server, in one incarnation, leads an epoch. */
 final class OneLeaderPerEpoch extends Checker {
-  private record Leader(int node, long life) {}
+  private record Leader(int node, long incarnation) {}
 
   private final World world;
   private final TreeMap<Long, Leader> leaders = new TreeMap<>();
@@ -20,7 +20,7 @@ final class OneLeaderPerEpoch extends Checker {
     if (after.role() != ReplicaStatus.Role.LEADER) {
       return;
     }
-    Leader leader = new Leader(machine.id(), machine.life());
+    Leader leader = new Leader(machine.id(), machine.incarnation());
     Leader earlier = leaders.putIfAbsent(after.epoch(), leader);
     require(
         earlier == null || earlier.equals(leader),

@@ -34,7 +34,9 @@ final class PeerNetwork {
     final int[] ids;
     final boolean[] up = new boolean[2];
 
-    /** Lives of the connection that a side was told of, and those that its node took note of. */
+    /**
+     * Incarnations of the connection that a side was told of, and those that its node took note of.
+     */
     final long[] told = new long[2];
 
     final long[] seen = new long[2];
@@ -42,7 +44,7 @@ final class PeerNetwork {
     final List<List<byte[]>> queued = List.of(new ArrayList<>(), new ArrayList<>());
     long generation;
 
-    /** The newest life of the connection that each side was told of. */
+    /** The newest incarnation of the connection that each side was told of. */
     final long[] toldGeneration = new long[2];
 
     boolean dialling;
@@ -95,7 +97,7 @@ final class PeerNetwork {
         return; // it died of the news
       }
       generation++;
-      long life = generation;
+      long incarnation = generation;
       for (int side = 0; side < 2; side++) {
         damages[side] = false;
         damaged[side] = null;
@@ -109,12 +111,12 @@ final class PeerNetwork {
                 new Pipe.Sink() {
                   @Override
                   public void message(byte[] bytes) {
-                    arrived(life, to, bytes);
+                    arrived(incarnation, to, bytes);
                   }
 
                   @Override
                   public void end() {
-                    if (generation == life) {
+                    if (generation == incarnation) {
                       down(to, "connection reset by peer");
                     }
                   }
@@ -125,7 +127,7 @@ final class PeerNetwork {
       world.after(
           delay(ids[0], ids[1]),
           () -> {
-            if (generation != life || toldGeneration[1] == life) {
+            if (generation != incarnation || toldGeneration[1] == incarnation) {
               return;
             }
             if (machine(1).isUp() && up[0]) {
@@ -147,16 +149,16 @@ final class PeerNetwork {
     }
 
     /** The transport closes a connection on which nothing whole comes for too long. */
-    private void listen(long life, int side, int silentBeats) {
+    private void listen(long incarnation, int side, int silentBeats) {
       world.after(
           BEAT_NANOS,
           () -> {
-            if (generation != life || !up[side]) {
+            if (generation != incarnation || !up[side]) {
               return;
             }
             int silent = hears(side) ? 0 : silentBeats + 1;
             if (silent < BEATS) {
-              listen(life, side, silent);
+              listen(incarnation, side, silent);
             } else {
               world.marks().hit(Mark.SILENT_LINK_CLOSED);
               down(side, "heard nothing for 5000 ms");
@@ -184,13 +186,13 @@ final class PeerNetwork {
       }
     }
 
-    private void arrived(long life, int to, byte[] bytes) {
-      if (generation != life) {
+    private void arrived(long incarnation, int to, byte[] bytes) {
+      if (generation != incarnation) {
         world.marks().hit(Mark.OLD_CONNECTION_DROPPED);
         return;
       }
       if (!up[to]) {
-        if (to == 1 && toldGeneration[1] != life && machine(1).isUp()) {
+        if (to == 1 && toldGeneration[1] != incarnation && machine(1).isUp()) {
           // Not yet told that the connection is up: the machine's backlog keeps the order.
           up(1);
         } else {
@@ -211,7 +213,7 @@ final class PeerNetwork {
       for (byte[] message : stream.send(bytes, damagedByte, 1 << random.below(8))) {
         deliver(to, message);
       }
-      if (stream.isEnded() && generation == life) {
+      if (stream.isEnded() && generation == incarnation) {
         world.marks().hit(Mark.WIRE_ERROR_FOUND);
         down(to, "a frame does not fit its checksum");
       }
@@ -267,12 +269,12 @@ final class PeerNetwork {
 
     /** The process behind {@code side} started: what is left of older connections is reset. */
     void started(int side) {
-      long life = generation;
+      long incarnation = generation;
       if (up[1 - side]) {
         world.after(
             delay(ids[side], ids[1 - side]) * 4,
             () -> {
-              if (generation == life && !up[side]) {
+              if (generation == incarnation && !up[side]) {
                 down(1 - side, "connection reset by peer");
               }
             });
@@ -326,8 +328,8 @@ final class PeerNetwork {
     link.seen[link.side(id)]++;
   }
 
-  /** The port of one life of a server. */
-  PeerTransport transportOf(Machine machine, long life) {
+  /** The port of one incarnation of a server. */
+  PeerTransport transportOf(Machine machine, long incarnation) {
     int id = machine.id();
     return new PeerTransport() {
       @Override
@@ -345,7 +347,7 @@ final class PeerNetwork {
 
       @Override
       public void send(int peer, byte[] body) {
-        machine.beforeEffect(life);
+        machine.beforeEffect(incarnation);
         Link link = links[id][peer];
         int side = link.side(id);
         if (link.up[side] && link.seen[side] == link.told[side]) {

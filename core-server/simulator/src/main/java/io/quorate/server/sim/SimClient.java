@@ -78,7 +78,7 @@ final class SimClient {
   private final LockUser lockUser;
 
   private @Nullable SessionMachine machine;
-  private long life;
+  private long incarnation;
   private long sessionId;
 
   /** Also after the session was released: its last answers still come. */
@@ -177,20 +177,20 @@ final class SimClient {
     return outstanding.size();
   }
 
-  // --- life --------------------------------------------------------------------------------------
+  // --- lifecycle ---------------------------------------------------------------------------------
 
   void start() {
     if (machine != null) {
       return;
     }
-    life++;
+    incarnation++;
     closing = false;
     silenced = false;
     List<String> servers = new ArrayList<>();
     for (Machine server : simulation.machines()) {
       servers.add(String.valueOf(server.id()));
     }
-    Xoshiro256 own = world.random("session/" + id + "/" + life);
+    Xoshiro256 own = world.random("session/" + id + "/" + incarnation);
     machine =
         new SessionMachine(
             new SessionConfig(
@@ -261,7 +261,7 @@ final class SimClient {
     if (machine == null) {
       return;
     }
-    life++;
+    incarnation++;
     if (connection != null) {
       connection.closeByClient();
       connection = null;
@@ -296,14 +296,14 @@ final class SimClient {
     if (world.now() < pausedUntilNanos) {
       return;
     }
-    long now = life;
+    long now = incarnation;
     if (random.chance(1, 2)) {
       backlog.addFirst(() -> run(new SessionInput.Tick()));
     }
-    while (now == life && !backlog.isEmpty() && world.now() >= pausedUntilNanos) {
+    while (now == incarnation && !backlog.isEmpty() && world.now() >= pausedUntilNanos) {
       backlog.removeFirst().run();
     }
-    if (now == life && machine != null) {
+    if (now == incarnation && machine != null) {
       run(new SessionInput.Tick());
     }
   }
@@ -327,11 +327,11 @@ final class SimClient {
   // --- calls -------------------------------------------------------------------------------------
 
   private void think() {
-    long now = life;
+    long now = incarnation;
     world.after(
         random.around(simulation.thinkNanos()),
         () -> {
-          if (now != life) {
+          if (now != incarnation) {
             return;
           }
           if (!idle && !isPaused()) {
@@ -480,7 +480,7 @@ final class SimClient {
     if (own == null) {
       return;
     }
-    long now = life;
+    long now = incarnation;
     List<SessionOutput> outputs;
     try {
       outputs = own.step(input, clock.monotonicNanos());
@@ -488,26 +488,26 @@ final class SimClient {
       throw new Violation("R34 AssertionsHold", id, e.toString(), e);
     }
     for (SessionOutput output : outputs) {
-      if (now != life) {
+      if (now != incarnation) {
         return;
       }
       execute(output);
     }
-    if (now == life && machine != null) {
+    if (now == incarnation && machine != null) {
       schedule();
     }
   }
 
   private void schedule() {
     long mine = ++timer;
-    long now = life;
+    long now = incarnation;
     long due = machine.nextTickNanos() - clock.monotonicNanos();
     // The clock may be slow or fast by 5 %: look again a little early, then exactly.
     long delay = due <= 0 ? 1_000 : Math.min(due - due / 16 + 1_000, SimConfig.SECOND);
     world.after(
         delay,
         () -> {
-          if (mine == timer && now == life && machine != null && !isPaused()) {
+          if (mine == timer && now == incarnation && machine != null && !isPaused()) {
             if (machine.nextTickNanos() - clock.monotonicNanos() <= 0) {
               step(new SessionInput.Tick());
             } else {
@@ -590,7 +590,7 @@ final class SimClient {
     server = Integer.parseInt(connect.server());
     int dialled = server;
     long number = connect.connection();
-    long now = life;
+    long now = incarnation;
     for (Watch watch : watches.values()) {
       watch.resumed = true;
     }
@@ -603,7 +603,7 @@ final class SimClient {
                 new ClientNetwork.Listener() {
                   @Override
                   public void opened() {
-                    if (now == life) {
+                    if (now == incarnation) {
                       world.trace().add(world.now(), Trace.Kind.CONNECTION, id, dialled, 1);
                       connectedAtZxid = simulation.acknowledgedZxid();
                       run(new SessionInput.Connected(number));
@@ -612,7 +612,7 @@ final class SimClient {
 
                   @Override
                   public void received(byte[] bytes) {
-                    if (now == life) {
+                    if (now == incarnation) {
                       try {
                         run(
                             new SessionInput.Received(
@@ -625,7 +625,7 @@ final class SimClient {
 
                   @Override
                   public void closed(String reason) {
-                    if (now == life) {
+                    if (now == incarnation) {
                       world.trace().add(world.now(), Trace.Kind.CONNECTION, id, dialled, 0, reason);
                       run(new SessionInput.Disconnected(number, reason));
                     }

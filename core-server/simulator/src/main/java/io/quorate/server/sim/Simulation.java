@@ -737,10 +737,10 @@ final class Simulation {
 
   /**
    * Whether every other voter has an entry in its log, or below its snapshot, by which that server
-   * went on to a life that the hard state does not continue.
+   * went on to an incarnation that the hard state does not continue.
    */
-  boolean allKnowLaterLife(Machine server, HardState old) {
-    LogEntry later = ghost.lastNamingOtherLife(server.id(), old);
+  boolean allKnowLaterIncarnation(Machine server, HardState old) {
+    LogEntry later = ghost.lastNamingOtherIncarnation(server.id(), old);
     return later != null
         && machines.stream()
             .filter(other -> other != server && operator.mayVote(other.id()))

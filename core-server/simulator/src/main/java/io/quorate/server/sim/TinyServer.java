@@ -32,11 +32,11 @@ final class TinyServer {
   private SimDisk disk = new SimDisk(survivors);
   private @Nullable DurableLog lostLog;
   private @Nullable HardState hardState;
-  private int lives;
+  private int incarnations;
   private int unsyncedChanges;
   private boolean hangs;
 
-  // Of the present life.
+  // Of the present incarnation.
   private @Nullable Replica replica;
   private @Nullable StorageWorker worker;
   private List<Effect.Storage> submitted = new ArrayList<>();
@@ -106,7 +106,7 @@ final class TinyServer {
 
   /** Starts the process; what its replica must be told first. */
   Input start(Membership configured, RandomSource random) {
-    lives++;
+    incarnations++;
     open();
     Recovered found = worker.recover(null, random);
     truth.recovered(this, found);
@@ -120,8 +120,8 @@ final class TinyServer {
     return new Input.Start(found);
   }
 
-  int lives() {
-    return lives;
+  int incarnations() {
+    return incarnations;
   }
 
   private Storage open() {

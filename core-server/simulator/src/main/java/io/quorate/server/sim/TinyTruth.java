@@ -119,7 +119,7 @@ final class TinyTruth {
     for (Member member : membership.members()) {
       TinyServer server = servers.get(member.id() - 1);
       HardState hardState = server.hardState();
-      if (hardState != null && hardState.lives().contains(member.incarnation())) {
+      if (hardState != null && hardState.incarnations().contains(member.incarnation())) {
         server.readmitted();
       }
     }

@@ -216,9 +216,9 @@ final class TinyWorld {
   }
 
   private void start(TinyServer server) {
-    int life = server.lives() + 1;
+    int incarnation = server.incarnations() + 1;
     try {
-      Input input = server.start(configured, chances(server.id(), life));
+      Input input = server.start(configured, chances(server.id(), incarnation));
       step(server, input);
     } catch (CrashError e) {
       strike();
@@ -240,8 +240,8 @@ final class TinyWorld {
    * Identities differ. Time-outs are the same, as clocks are not, until servers have stood in vain
    * a few times: two that keep step would go on for ever.
    */
-  private RandomSource chances(int id, int life) {
-    Xoshiro256 dice = Xoshiro256.ofSeed(100L * id + life);
+  private RandomSource chances(int id, int incarnation) {
+    Xoshiro256 dice = Xoshiro256.ofSeed(100L * id + incarnation);
     return new RandomSource() {
       @Override
       public long nextLong() {

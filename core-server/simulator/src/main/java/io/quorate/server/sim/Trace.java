@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 final class Trace {
   /** Kinds of events; the letter opens the line. The ordinal is hashed. */
   enum Kind {
-    /** A server's process starts; a = life. */
+    /** A server's process starts; a = incarnation. */
     START('S'),
-    /** A server's process dies; a = life. */
+    /** A server's process dies; a = incarnation. */
     DEATH('X'),
     /** A server's role, epoch or leader changed; a = epoch, b = leader, text = role. */
     ROLE('R'),
@@ -112,12 +112,12 @@ final class Trace {
   /** What the columns and letters mean, for {@code --log full}. */
   static String legend() {
     return "legend: seconds | letter | n<server> or c<client> | kind | a | b (hexadecimal) | text\n"
-        + "  S start a=life · X death a=life · R role a=epoch b=leader · p peer message a=from"
-        + " b=bytes · l link a=peer b=1 up\n"
-        + "  d storage batch a=effects b=disk operations · D durable a=zxid b=hash · C first"
-        + " declared committed a=zxid b=hash · A applied a=zxid b=digest\n"
-        + "  c client connection a=server b=1 open · > call a=number · < answer a=number b=zxid · w"
-        + " watch fired a=watch b=zxid · s session a=id\n"
-        + "  ! fault injected · = phase · a told by an application · # note (not hashed)";
+               + "  S start a=incarnation · X death a=incarnation · R role a=epoch b=leader · p"
+               + " peer message a=from b=bytes · l link a=peer b=1 up\n"
+               + "  d storage batch a=effects b=disk operations · D durable a=zxid b=hash · C first"
+               + " declared committed a=zxid b=hash · A applied a=zxid b=digest\n"
+               + "  c client connection a=server b=1 open · > call a=number · < answer a=number"
+               + " b=zxid · w watch fired a=watch b=zxid · s session a=id\n"
+               + "  ! fault injected · = phase · a told by an application · # note (not hashed)";
   }
 }

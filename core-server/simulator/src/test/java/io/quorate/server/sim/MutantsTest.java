@@ -72,7 +72,7 @@ class MutantsTest {
             "members-demotion-uncommitted"),
         Arguments.of(
             new Mutant(
-                "learner-forgets-lives",
+                "learner-forgets-incarnations",
                 directory + "HardState.java",
                 "self == null || !self.voter() ? 0 :",
                 "self == null ? 0 :"),

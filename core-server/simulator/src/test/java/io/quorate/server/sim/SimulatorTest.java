@@ -44,7 +44,7 @@ class SimulatorTest {
           Mark.ANSWER_REPEATED,
           Mark.DEATH_AT_TRUNCATION,
           Mark.EXCUSED,
-          Mark.MENDED,
+          Mark.REPAIRED,
           Mark.OLD_IMAGE,
           Mark.OLD_COPY,
           Mark.ONLY_READ,

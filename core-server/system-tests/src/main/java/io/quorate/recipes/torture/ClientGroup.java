@@ -13,12 +13,14 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** One process of clients through all its lives, as seen from outside. Confined to the run. */
+/**
+ * One process of clients through all its incarnations, as seen from outside. Confined to the run.
+ */
 final class ClientGroup implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
   private final Orders first;
-  private int life;
+  private int incarnation;
   private Process process;
   private BlockingQueue<String> lines = new LinkedBlockingQueue<>();
 
@@ -27,11 +29,11 @@ final class ClientGroup implements AutoCloseable {
     this.process = start();
   }
 
-  /** What its present life was told. */
+  /** What its present incarnation was told. */
   Orders orders() {
     return new Orders(
         first.process(),
-        life,
+        incarnation,
         first.clients(),
         first.servers(),
         first.store(),
@@ -44,7 +46,7 @@ final class ClientGroup implements AutoCloseable {
   }
 
   private Process start() throws IOException {
-    life++;
+    incarnation++;
     List<String> command = new ArrayList<>();
     command.add(ProcessHandle.current().info().command().orElse("java"));
     command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
@@ -76,7 +78,7 @@ final class ClientGroup implements AutoCloseable {
     process.destroyForcibly().waitFor();
   }
 
-  /** The next life, unless the present one goes on. */
+  /** The next incarnation, unless the present one goes on. */
   void restart() throws IOException {
     if (!process.isAlive()) {
       process = start();

@@ -29,7 +29,7 @@ public final class ClientProcess {
    * What a process is told when it starts.
    *
    * @param process which it is, from 1
-   * @param life how often that one was started, from 1
+   * @param incarnation how often that one was started, from 1
    * @param clients how many it has
    * @param servers where it finds them
    * @param store port of the store outside
@@ -37,7 +37,7 @@ public final class ClientProcess {
    */
   record Orders(
       int process,
-      int life,
+      int incarnation,
       int clients,
       String servers,
       int store,
@@ -46,7 +46,7 @@ public final class ClientProcess {
     List<String> arguments() {
       return List.of(
           Integer.toString(process),
-          Integer.toString(life),
+          Integer.toString(incarnation),
           Integer.toString(clients),
           servers,
           Integer.toString(store),
@@ -65,7 +65,7 @@ public final class ClientProcess {
           Path.of(arguments[6]));
     }
 
-    /** Of a client in all its lives. */
+    /** Of a client in all its incarnations. */
     String clientId(int client) {
       return "c" + process + "." + client;
     }
@@ -79,7 +79,8 @@ public final class ClientProcess {
     System.setOut(System.err); // what is logged is no answer
     List<Job> jobs = new ArrayList<>();
     HistoryFile history =
-        new HistoryFile(orders.directory(), "clients-" + orders.process() + "-" + orders.life());
+        new HistoryFile(
+            orders.directory(), "clients-" + orders.process() + "-" + orders.incarnation());
     for (int client = 1; client <= orders.clients(); client++) {
       jobs.addAll(begin(orders, client, history));
     }
@@ -105,25 +106,30 @@ public final class ClientProcess {
   private static List<Job> begin(Orders orders, int number, HistoryFile history)
       throws IOException {
     String id = orders.clientId(number);
-    String name = id + "/" + orders.life();
+    String name = id + "/" + orders.incarnation();
     QuorateClient client =
         QuorateClient.builder(orders.servers())
             .clientName(name)
             .sessionTimeout(orders.sessionTimeout())
             .requestTimeout(Duration.ofSeconds(10))
             .build();
-    ClientLife life =
-        new ClientLife(
-            name, id, orders.life(), client, history, new FencedStore.Access(orders.store()));
+    ClientContext context =
+        new ClientContext(
+            name,
+            id,
+            orders.incarnation(),
+            client,
+            history,
+            new FencedStore.Access(orders.store()));
     client.onSessionLost(
-        loss -> life.note(Kind.SESSION_LOST, "session", loss.sessionId(), 0, loss.reason()));
+        loss -> context.note(Kind.SESSION_LOST, "session", loss.sessionId(), 0, loss.reason()));
     return List.of(
-        new LockJob(life),
-        new LeaderJob(life),
-        new ConfigJob(life),
-        new QueueJob(life),
-        new DiscoveryJob(life),
-        new GroupJob(life),
-        new CounterJob(life));
+        new LockJob(context),
+        new LeaderJob(context),
+        new ConfigJob(context),
+        new QueueJob(context),
+        new DiscoveryJob(context),
+        new GroupJob(context),
+        new CounterJob(context));
   }
 }

@@ -34,48 +34,49 @@ final class ConfigJob implements Job {
             });
   }
 
-  private final ClientLife life;
+  private final ClientContext context;
   private final SplittableRandom dice;
   private final Config<Count> count;
   private final ConfigTree pair;
   private final Loop loop;
   private int updates;
 
-  ConfigJob(ClientLife life) {
-    this.life = life;
-    this.dice = life.dice("config");
-    this.count = life.recipes().config(COUNT, Count.CODEC).initially(Count.NONE).history(3).start();
+  ConfigJob(ClientContext context) {
+    this.context = context;
+    this.dice = context.dice("config");
+    this.count =
+        context.recipes().config(COUNT, Count.CODEC).initially(Count.NONE).history(3).start();
     count.onChange(now -> applied(now));
-    this.pair = life.recipes().configTree(PAIR).start();
+    this.pair = context.recipes().configTree(PAIR).start();
     pair.onChange(
         now ->
-            life.note(
+            context.note(
                 Kind.PICTURE,
                 PAIR,
                 now.zxid(),
                 0,
                 now.value("a").orElse("none") + "=" + now.value("b").orElse("none")));
-    this.loop = new Loop(life, "config", this::step);
+    this.loop = new Loop(context, "config", this::step);
   }
 
   private void applied(Count now) {
-    life.note(Kind.APPLIED, COUNT, 0, now.number(), now.writer());
+    context.note(Kind.APPLIED, COUNT, 0, now.number(), now.writer());
   }
 
   private void step() throws InterruptedException {
-    life.spend(dice.nextInt(1000));
-    String mark = life.name() + "-" + updates++;
+    context.spend(dice.nextInt(1000));
+    String mark = context.name() + "-" + updates++;
     if (dice.nextInt(4) == 0) {
       pair.update(Map.of("a", mark, "b", mark));
       return;
     }
-    life.note(Kind.UPDATING, COUNT, 0, 0, mark);
+    context.note(Kind.UPDATING, COUNT, 0, 0, mark);
     try {
       Count now = count.update(before -> new Count(before.number() + 1, mark));
-      life.note(Kind.UPDATED, COUNT, 0, now.number(), mark);
+      context.note(Kind.UPDATED, COUNT, 0, now.number(), mark);
     } catch (RuntimeException e) { // noted, and thrown on
-      if (!ClientLife.isUnknown(e)) {
-        life.note(Kind.UPDATE_REFUSED, COUNT, 0, 0, mark);
+      if (!ClientContext.isUnknown(e)) {
+        context.note(Kind.UPDATE_REFUSED, COUNT, 0, 0, mark);
       }
       throw e;
     }
@@ -88,6 +89,6 @@ final class ConfigJob implements Job {
 
   @Override
   public List<Entry> report() {
-    return List.of(life.entry(Kind.SETTLED, COUNT, count.value().number(), ""));
+    return List.of(context.entry(Kind.SETTLED, COUNT, count.value().number(), ""));
   }
 }

@@ -30,7 +30,7 @@ final class CounterJob implements Job {
   /** Any number may keep it closed. */
   private static final Share ANY = new Share(1, 1_000);
 
-  private final ClientLife life;
+  private final ClientContext context;
   private final SplittableRandom dice;
   private final DistributedLong sum;
   private final IdAllocator ids;
@@ -40,39 +40,39 @@ final class CounterJob implements Job {
   private final Loop loop;
   private boolean counted;
 
-  CounterJob(ClientLife life) {
-    this.life = life;
-    this.dice = life.dice("counter");
-    this.sum = life.recipes().atomicLong(SUM);
-    this.ids = life.recipes().ids(IDS, 3);
-    this.barrier = life.recipes().barrier(BARRIER);
-    this.begun = life.recipes().countDownLatch("/latches/begun", 2);
-    this.config = life.recipes().treeCache(CONFIG).start();
-    var unused = life.recipes().reaper("/barriers").emptyFor(Duration.ofSeconds(1)).start();
-    this.loop = new Loop(life, "counter", this::step);
+  CounterJob(ClientContext context) {
+    this.context = context;
+    this.dice = context.dice("counter");
+    this.sum = context.recipes().atomicLong(SUM);
+    this.ids = context.recipes().ids(IDS, 3);
+    this.barrier = context.recipes().barrier(BARRIER);
+    this.begun = context.recipes().countDownLatch("/latches/begun", 2);
+    this.config = context.recipes().treeCache(CONFIG).start();
+    var unused = context.recipes().reaper("/barriers").emptyFor(Duration.ofSeconds(1)).start();
+    this.loop = new Loop(context, "counter", this::step);
   }
 
   private void step() throws InterruptedException {
-    life.spend(dice.nextInt(500));
+    context.spend(dice.nextInt(500));
     if (!counted) {
-      begun.countDown(life.id());
+      begun.countDown(context.id());
       counted = true;
     }
     switch (dice.nextInt(6)) {
       case 0 -> keepClosed();
       case 1 -> pass();
-      case 2 -> life.note(Kind.ID_TAKEN, IDS, 0, ids.next(), "");
+      case 2 -> context.note(Kind.ID_TAKEN, IDS, 0, ids.next(), "");
       default -> count();
     }
   }
 
   private void count() throws InterruptedException {
-    life.note(Kind.COUNTING, SUM, 0, 0, "");
+    context.note(Kind.COUNTING, SUM, 0, 0, "");
     try {
-      life.note(Kind.COUNTED, SUM, 0, sum.incrementAndGet(), "");
+      context.note(Kind.COUNTED, SUM, 0, sum.incrementAndGet(), "");
     } catch (RuntimeException e) { // noted, and thrown on
-      if (!ClientLife.isUnknown(e)) {
-        life.note(Kind.COUNT_REFUSED, SUM, 0, 0, "");
+      if (!ClientContext.isUnknown(e)) {
+        context.note(Kind.COUNT_REFUSED, SUM, 0, 0, "");
       }
       throw e;
     }
@@ -81,8 +81,8 @@ final class CounterJob implements Job {
   private void keepClosed() throws InterruptedException {
     long wishedNanos = System.nanoTime();
     try (Grant grant = barrier.acquire()) {
-      Held held = new Held(life, BARRIER, ANY, grant, wishedNanos);
-      life.spend(dice.nextInt(300));
+      Held held = new Held(context, BARRIER, ANY, grant, wishedNanos);
+      context.spend(dice.nextInt(300));
       held.promised();
       held.releasing();
     } catch (WaitTimeoutException | UnavailableException e) {
@@ -94,7 +94,7 @@ final class CounterJob implements Job {
     long beganNanos = System.nanoTime();
     try {
       barrier.await(Duration.ofSeconds(1));
-      life.note(Kind.PASSED, BARRIER, 0, beganNanos, "");
+      context.note(Kind.PASSED, BARRIER, 0, beganNanos, "");
     } catch (WaitTimeoutException e) {
       // It was closed, or no server told.
     }
@@ -106,13 +106,13 @@ final class CounterJob implements Job {
     try {
       begun.await(PATIENCE);
     } catch (RuntimeException e) { // noted
-      life.failed("latch", e);
+      context.failed("latch", e);
     }
   }
 
   @Override
   public List<Entry> report() {
-    return List.of(life.entry(Kind.SETTLED, ConfigJob.COUNT, copied(), "tree cache"));
+    return List.of(context.entry(Kind.SETTLED, ConfigJob.COUNT, copied(), "tree cache"));
   }
 
   /** The configuration's count as the tree cache has it; -1 before it has any. */

@@ -14,24 +14,24 @@ import java.util.stream.Collectors;
 final class DiscoveryJob implements Job {
   static final String SERVICE = "torture";
 
-  private final ClientLife life;
+  private final ClientContext context;
   private final SplittableRandom dice;
   private final Registration registration;
   private final Discovery discovery;
   private final Loop loop;
 
-  DiscoveryJob(ClientLife life) {
-    this.life = life;
-    this.dice = life.dice("discovery");
-    Instance self = Instance.at("127.0.0.1", port(life.life())).id(life.id());
-    this.registration = life.recipes().register(SERVICE, self).start();
-    this.discovery = life.recipes().discover(SERVICE).strategy(Strategy.roundRobin()).start();
-    this.loop = new Loop(life, "discovery", this::step);
+  DiscoveryJob(ClientContext context) {
+    this.context = context;
+    this.dice = context.dice("discovery");
+    Instance self = Instance.at("127.0.0.1", port(context.incarnation())).id(context.id());
+    this.registration = context.recipes().register(SERVICE, self).start();
+    this.discovery = context.recipes().discover(SERVICE).strategy(Strategy.roundRobin()).start();
+    this.loop = new Loop(context, "discovery", this::step);
   }
 
-  /** Tells the lives of a client apart, which all have one id. */
-  static int port(int life) {
-    return 1000 + life;
+  /** Tells the incarnations of a client apart, which all have one id. */
+  static int port(int incarnation) {
+    return 1000 + incarnation;
   }
 
   static String text(String id, int port) {
@@ -39,9 +39,9 @@ final class DiscoveryJob implements Job {
   }
 
   private void step() throws InterruptedException {
-    life.spend(dice.nextInt(1000));
+    context.spend(dice.nextInt(1000));
     int weight = 1 + dice.nextInt(9);
-    life.client().join(registration.updateAsync(instance -> instance.weight(weight)));
+    context.client().join(registration.updateAsync(instance -> instance.weight(weight)));
   }
 
   @Override
@@ -56,6 +56,6 @@ final class DiscoveryJob implements Job {
             .map(instance -> text(instance.id(), instance.port()))
             .sorted()
             .collect(Collectors.joining(" "));
-    return List.of(life.entry(Kind.FOUND, SERVICE, 0, known));
+    return List.of(context.entry(Kind.FOUND, SERVICE, 0, known));
   }
 }

@@ -12,7 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/** Breaks things and mends them, as a seed says. Confined to the run. */
+/** Breaks things and repairs them, as a seed says. Confined to the run. */
 final class Faults {
   /** A fault that has begun. */
   record Begun(FaultKind kind, Broken broken) {}

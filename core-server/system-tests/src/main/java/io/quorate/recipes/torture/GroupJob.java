@@ -29,7 +29,7 @@ final class GroupJob implements Job {
   static final String ITEMS =
       IntStream.range(10, 22).mapToObj(item -> "s" + item).collect(Collectors.joining(" "));
 
-  private final ClientLife life;
+  private final ClientContext context;
   private final SplittableRandom dice;
   private final Map<Long, Held> held = new ConcurrentHashMap<>();
 
@@ -41,20 +41,21 @@ final class GroupJob implements Job {
   private final Loop loop;
   private volatile SetPartitioner member;
 
-  GroupJob(ClientLife life) {
-    this.life = life;
-    this.dice = life.dice("partition");
+  GroupJob(ClientContext context) {
+    this.context = context;
+    this.dice = context.dice("partition");
     this.member = join();
-    // What it says tells its lives apart, as that of an instance does.
-    String value = Integer.toString(DiscoveryJob.port(life.life()));
-    this.group = life.recipes().group(MEMBERS, Codec.TEXT).join(life.id(), value).start();
-    this.loop = new Loop(life, "partition", this::step);
+    // What it says tells its incarnations apart, as that of an instance does.
+    String value = Integer.toString(DiscoveryJob.port(context.incarnation()));
+    this.group = context.recipes().group(MEMBERS, Codec.TEXT).join(context.id(), value).start();
+    this.loop = new Loop(context, "partition", this::step);
   }
 
   private SetPartitioner join() {
-    life.note(Kind.JOINING, PATH, 0, 0, "");
-    return life.recipes()
-        .partitioner(PATH, life.id(), List.of(ITEMS.split(" ")))
+    context.note(Kind.JOINING, PATH, 0, 0, "");
+    return context
+        .recipes()
+        .partitioner(PATH, context.id(), List.of(ITEMS.split(" ")))
         .rebalanceAfter(Duration.ofMillis(100))
         .onTaken(this::taken)
         .onGivenUp(this::givenUp)
@@ -64,7 +65,7 @@ final class GroupJob implements Job {
   private void taken(OwnedItem item) {
     long wished = wishedNanos.getOrDefault(item.name(), begunNanos);
     String subject = PATH + "/" + item.name();
-    held.put(item.fencingToken(), new Held(life, subject, Share.ALL, item, wished));
+    held.put(item.fencingToken(), new Held(context, subject, Share.ALL, item, wished));
   }
 
   private void givenUp(OwnedItem item) {
@@ -76,13 +77,13 @@ final class GroupJob implements Job {
   }
 
   private void step() throws InterruptedException {
-    life.spend(100 + dice.nextInt(900));
+    context.spend(100 + dice.nextInt(900));
     for (Held each : held.values()) {
       each.promised();
       each.store();
     }
     if (dice.nextInt(20) == 0) {
-      life.note(Kind.LEAVING, PATH, 0, 0, "");
+      context.note(Kind.LEAVING, PATH, 0, 0, "");
       member.close();
       member = join();
     }
@@ -102,7 +103,7 @@ final class GroupJob implements Job {
             .sorted()
             .collect(Collectors.joining(" "));
     return List.of(
-        life.entry(Kind.OWNING, PATH, 0, owned), life.entry(Kind.FOUND, MEMBERS, 0, known));
+        context.entry(Kind.OWNING, PATH, 0, owned), context.entry(Kind.FOUND, MEMBERS, 0, known));
   }
 
   /** Whether all clients together have each item once, and none two more than another. */

@@ -25,7 +25,7 @@ final class Held {
   /** Before the names of items, which share one znode. */
   static final String ITEMS = "/items/";
 
-  private final ClientLife life;
+  private final ClientContext context;
   private final String subject;
   private final Share share;
   private final Grant grant;
@@ -34,8 +34,8 @@ final class Held {
   /**
    * @param wishedNanos not before it was asked for; 0 if that is not known
    */
-  Held(ClientLife life, String subject, Share share, Grant grant, long wishedNanos) {
-    this.life = life;
+  Held(ClientContext context, String subject, Share share, Grant grant, long wishedNanos) {
+    this.context = context;
     this.subject = subject;
     this.share = share;
     this.grant = grant;
@@ -47,7 +47,7 @@ final class Held {
           note(Kind.LOST, 0);
           writeLate();
           // By then the ensemble has ended the session, too, and others had their turn.
-          life.client().scheduler().schedule(life.client().sessionTimeout(), this::writeLate);
+          context.client().scheduler().schedule(context.client().sessionTimeout(), this::writeLate);
         });
   }
 
@@ -59,7 +59,7 @@ final class Held {
   }
 
   private void note(Kind kind, long value) {
-    life.note(kind, subject, grant.fencingToken(), value, share.toString());
+    context.note(kind, subject, grant.fencingToken(), value, share.toString());
   }
 
   /** Notes until when nobody else can have it. */
@@ -86,33 +86,34 @@ final class Held {
     long sentNanos = System.nanoTime();
     boolean taken;
     try {
-      taken = life.store().write(subject, grant.fencingToken(), records);
+      taken = context.store().write(subject, grant.fencingToken(), records);
     } catch (IOException e) {
       throw new UncheckedIOException("the store is gone: the run is over", e);
     }
     Kind kind = taken ? (records ? Kind.STORED : Kind.COMPARED) : Kind.STORE_REFUSED;
-    life.note(kind, subject, grant.fencingToken(), sentNanos, late);
+    context.note(kind, subject, grant.fencingToken(), sentNanos, late);
     return taken;
   }
 
   /** Writes to a znode with a guard; the future never fails. */
   CompletableFuture<Boolean> guard() {
     String late = late();
-    byte[] data = life.name().getBytes(StandardCharsets.UTF_8);
-    return life.client()
+    byte[] data = context.name().getBytes(StandardCharsets.UTF_8);
+    return context
+        .client()
         .multiAsync(grant.guard(), Op.set(guarded(subject), data))
         .handle(
             (done, failure) -> {
               if (failure == null) {
-                life.note(Kind.GUARDED, subject, grant.fencingToken(), done.zxid(), late);
+                context.note(Kind.GUARDED, subject, grant.fencingToken(), done.zxid(), late);
                 return true;
               }
               if (failure instanceof GrantLostException
                   || (failure instanceof CompletionException
                       && failure.getCause() instanceof GrantLostException)) {
-                life.note(Kind.GUARD_REFUSED, subject, grant.fencingToken(), 0, late);
+                context.note(Kind.GUARD_REFUSED, subject, grant.fencingToken(), 0, late);
               } else {
-                life.failed("guarded write", failure);
+                context.failed("guarded write", failure);
               }
               return false;
             });

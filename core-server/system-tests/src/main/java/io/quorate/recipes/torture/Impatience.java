@@ -25,12 +25,12 @@ final class Impatience {
     G acquire() throws InterruptedException;
   }
 
-  private final ClientLife life;
+  private final ClientContext context;
   private final SplittableRandom dice;
 
-  Impatience(ClientLife life) {
-    this.life = life;
-    this.dice = life.dice("impatience");
+  Impatience(ClientContext context) {
+    this.context = context;
+    this.dice = context.dice("impatience");
   }
 
   private int micros() {
@@ -81,7 +81,7 @@ final class Impatience {
   }
 
   private WaitTimeoutException givenUp(String what) {
-    life.note(Kind.GIVEN_UP, what, 0, 0, "");
+    context.note(Kind.GIVEN_UP, what, 0, 0, "");
     return new WaitTimeoutException("the caller lost patience with " + what);
   }
 }

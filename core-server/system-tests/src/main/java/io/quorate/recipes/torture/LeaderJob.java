@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaderJob implements Job {
   static final String PATH = "/leaders/torture";
 
-  private final ClientLife life;
+  private final ClientContext context;
   private final SplittableRandom dice;
   private final LeaderLatch latch;
   private final Loop loop;
@@ -20,21 +20,22 @@ final class LeaderJob implements Job {
   /** When it queued at the earliest. */
   private volatile long queuedNanos = System.nanoTime();
 
-  LeaderJob(ClientLife life) {
-    this.life = life;
-    this.dice = life.dice("leader");
+  LeaderJob(ClientContext context) {
+    this.context = context;
+    this.dice = context.dice("leader");
     this.latch =
-        life.recipes()
-            .leader(PATH, life.name())
+        context
+            .recipes()
+            .leader(PATH, context.name())
             .onElected(this::elected)
             .onDeposed(this::deposed)
             .start();
-    this.loop = new Loop(life, "leader", this::step);
+    this.loop = new Loop(context, "leader", this::step);
   }
 
   private void elected(Term term) {
-    life.note(Kind.ELECTED, PATH, term.fencingToken(), 0, "");
-    held = new Held(life, PATH, Share.ALL, term, queuedNanos);
+    context.note(Kind.ELECTED, PATH, term.fencingToken(), 0, "");
+    held = new Held(context, PATH, Share.ALL, term, queuedNanos);
   }
 
   private void deposed(Term term) {
@@ -43,23 +44,23 @@ final class LeaderJob implements Job {
     if (was != null) {
       was.releasing();
     }
-    life.note(Kind.DEPOSED, PATH, term.fencingToken(), 0, "");
+    context.note(Kind.DEPOSED, PATH, term.fencingToken(), 0, "");
     queuedNanos = System.nanoTime();
   }
 
   private void step() throws InterruptedException {
-    life.spend(20 + dice.nextInt(80));
+    context.spend(20 + dice.nextInt(80));
     Held leading = held;
     if (leading == null) {
       return;
     }
     leading.promised();
     leading.store();
-    life.client().join(leading.guard());
+    context.client().join(leading.guard());
     if (dice.nextInt(20) == 0) {
       latch.term().ifPresent(Term::close);
     } else if (dice.nextInt(20) == 0) {
-      life.client().join(latch.deposeAsync());
+      context.client().join(latch.deposeAsync());
     }
   }
 

@@ -36,21 +36,21 @@ final class LockJob implements Job {
   private static final int PERMITS = 3;
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-  private final ClientLife life;
+  private final ClientContext context;
   private final SplittableRandom dice;
   private final DistributedReadWriteLock catalog;
   private final DistributedSemaphore pool;
   private final Impatience impatience;
   private final Loop loop;
 
-  LockJob(ClientLife life) {
-    this.life = life;
-    this.dice = life.dice("lock");
-    Quorate quorate = life.recipes();
+  LockJob(ClientContext context) {
+    this.context = context;
+    this.dice = context.dice("lock");
+    Quorate quorate = context.recipes();
     this.catalog = quorate.readWriteLock(CATALOG);
     this.pool = quorate.semaphore(POOL, PERMITS);
-    this.impatience = new Impatience(life);
-    this.loop = new Loop(life, "locks", this::step);
+    this.impatience = new Impatience(context);
+    this.loop = new Loop(context, "locks", this::step);
   }
 
   private void step() throws InterruptedException {
@@ -85,11 +85,11 @@ final class LockJob implements Job {
     } catch (WaitTimeoutException | UnavailableException e) {
       return;
     }
-    life.spend(dice.nextInt(100));
+    context.spend(dice.nextInt(100));
   }
 
   private DistributedLock lock(String path) {
-    DistributedLock lock = life.recipes().lock(path);
+    DistributedLock lock = context.recipes().lock(path);
     return switch (path) {
       case SHORT -> lock.maxHold(Duration.ofMillis(300));
       case DELAYED -> lock.lockDelay(Duration.ofMillis(300));
@@ -104,15 +104,15 @@ final class LockJob implements Job {
 
   private void work(String subject, Share share, Grant grant, long wished)
       throws InterruptedException {
-    Held held = new Held(life, subject, share, grant, wished);
+    Held held = new Held(context, subject, share, grant, wished);
     boolean exclusive = share.equals(Share.ALL);
     for (int left = dice.nextInt(4); left >= 0; left--) {
       // Now and then for longer than a lock with an end can be held.
-      life.spend(dice.nextInt(40) == 0 ? 300 : dice.nextInt(10));
+      context.spend(dice.nextInt(40) == 0 ? 300 : dice.nextInt(10));
       // Without a look whether it is still held: a process can be stopped behind the look as well.
       held.store();
       if (exclusive && dice.nextBoolean()) {
-        life.client().join(held.guard());
+        context.client().join(held.guard());
       }
       held.promised();
     }
@@ -121,12 +121,12 @@ final class LockJob implements Job {
   }
 
   private void two(long wished) throws InterruptedException {
-    MultiLock locks = life.recipes().lockAll("/locks/b", "/locks/a");
+    MultiLock locks = context.recipes().lockAll("/locks/b", "/locks/a");
     MultiGrant both = acquire("/locks/a", () -> locks.acquire(PATIENCE));
     List<Held> held = new ArrayList<>();
-    held.add(new Held(life, "/locks/a", Share.ALL, both.grants().get(0), wished));
-    held.add(new Held(life, "/locks/b", Share.ALL, both.grants().get(1), wished));
-    life.spend(dice.nextInt(20));
+    held.add(new Held(context, "/locks/a", Share.ALL, both.grants().get(0), wished));
+    held.add(new Held(context, "/locks/b", Share.ALL, both.grants().get(1), wished));
+    context.spend(dice.nextInt(20));
     held.forEach(Held::store);
     held.forEach(Held::promised);
     held.forEach(Held::releasing);
@@ -140,10 +140,10 @@ final class LockJob implements Job {
   private void overstay(long wished) throws InterruptedException {
     DistributedLock lock = lock(SHORT);
     try (Grant first = lock.acquire(PATIENCE)) {
-      Held overstayed = new Held(life, SHORT, Share.ALL, first, wished);
+      Held overstayed = new Held(context, SHORT, Share.ALL, first, wished);
       work(SHORT, Share.ALL, lock.acquire(PATIENCE), System.nanoTime());
       overstayed.store();
-      life.client().join(overstayed.guard());
+      context.client().join(overstayed.guard());
     }
   }
 
@@ -153,7 +153,7 @@ final class LockJob implements Job {
       work(CATALOG, Share.WRITER, writer, wished);
       return;
     }
-    Held held = new Held(life, CATALOG, Share.WRITER, writer, wished);
+    Held held = new Held(context, CATALOG, Share.WRITER, writer, wished);
     held.store();
     held.releasing();
     work(CATALOG, Share.READER, writer.downgrade(), wished);

@@ -11,20 +11,20 @@ final class Loop {
   private final Thread thread;
   private volatile boolean stopping;
 
-  Loop(ClientLife life, String name, Step step) {
-    thread = new Thread(() -> run(life, name, step), life.name() + " " + name);
+  Loop(ClientContext context, String name, Step step) {
+    thread = new Thread(() -> run(context, name, step), context.name() + " " + name);
     thread.setDaemon(true);
     thread.start();
   }
 
-  private void run(ClientLife life, String name, Step step) {
+  private void run(ClientContext context, String name, Step step) {
     while (!stopping) {
       try {
         step.run();
       } catch (InterruptedException e) {
         return;
       } catch (RuntimeException e) { // noted, and it goes on
-        life.failed(name, e);
+        context.failed(name, e);
       }
     }
   }

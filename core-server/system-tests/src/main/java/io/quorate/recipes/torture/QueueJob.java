@@ -26,17 +26,17 @@ final class QueueJob implements Job {
   private static final Duration VISIBILITY = Duration.ofSeconds(2);
   private static final int WORKERS = 2;
 
-  private final ClientLife life;
+  private final ClientContext context;
   private final SplittableRandom dice;
   private final WorkQueue<String> queue;
   private final Loop loop;
   private int number;
 
-  QueueJob(ClientLife life) {
-    this.life = life;
-    this.dice = life.dice("queue");
-    this.queue = open(life.recipes());
-    SplittableRandom handling = life.dice("handler");
+  QueueJob(ClientContext context) {
+    this.context = context;
+    this.dice = context.dice("queue");
+    this.queue = open(context.recipes());
+    SplittableRandom handling = context.dice("handler");
     queue
         .consumer(
             Executors.newFixedThreadPool(WORKERS),
@@ -49,7 +49,7 @@ final class QueueJob implements Job {
             })
         .concurrency(WORKERS)
         .start();
-    this.loop = new Loop(life, "producer", this::put);
+    this.loop = new Loop(context, "producer", this::put);
   }
 
   static WorkQueue<String> open(Quorate quorate) {
@@ -63,10 +63,10 @@ final class QueueJob implements Job {
   // ---- producer
 
   private void put() throws InterruptedException {
-    life.spend(dice.nextInt(1000));
+    context.spend(dice.nextInt(1000));
     List<String> items = new ArrayList<>();
     for (int left = dice.nextInt(5) == 0 ? 3 : 1; left > 0; left--) {
-      items.add(life.name() + "-" + number++);
+      items.add(context.name() + "-" + number++);
     }
     WorkQueue<String> target = queue;
     if (dice.nextInt(10) == 0) {
@@ -79,7 +79,7 @@ final class QueueJob implements Job {
       target.putAll(items);
       note(Kind.PUT, items);
     } catch (RuntimeException e) { // noted, and thrown on
-      if (!ClientLife.isUnknown(e)) {
+      if (!ClientContext.isUnknown(e)) {
         note(Kind.PUT_REFUSED, items);
       }
       throw e;
@@ -87,30 +87,30 @@ final class QueueJob implements Job {
   }
 
   private void note(Kind kind, List<String> items) {
-    items.forEach(item -> life.note(kind, item, 0, 0, ""));
+    items.forEach(item -> context.note(kind, item, 0, 0, ""));
   }
 
   // ---- consumer
 
   private void handle(Item<String> item, int luck) throws InterruptedException {
     String name = item.value();
-    life.note(Kind.TAKEN, name, item.fencingToken(), item.attempt(), "");
-    Held held = new Held(life, Held.ITEMS + name, Share.ALL, item, 0);
-    life.spend(luck == 0 ? VISIBILITY.toMillis() + 500 : luck % 20);
+    context.note(Kind.TAKEN, name, item.fencingToken(), item.attempt(), "");
+    Held held = new Held(context, Held.ITEMS + name, Share.ALL, item, 0);
+    context.spend(luck == 0 ? VISIBILITY.toMillis() + 500 : luck % 20);
     held.store();
     held.promised();
     held.releasing();
     if (luck > 95) {
       throw new IllegalStateException("this attempt fails");
     }
-    life.note(Kind.ACKING, name, item.fencingToken(), 0, "");
+    context.note(Kind.ACKING, name, item.fencingToken(), 0, "");
     try {
       item.ack();
-      life.note(Kind.ACKED, name, item.fencingToken(), 0, "");
+      context.note(Kind.ACKED, name, item.fencingToken(), 0, "");
     } catch (GrantLostException e) {
-      life.note(Kind.ACK_REFUSED, name, item.fencingToken(), 0, "");
+      context.note(Kind.ACK_REFUSED, name, item.fencingToken(), 0, "");
     } catch (QuorateException e) {
-      life.failed("ack", e);
+      context.failed("ack", e);
     }
   }
 

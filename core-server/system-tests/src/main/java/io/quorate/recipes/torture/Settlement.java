@@ -162,7 +162,7 @@ final class Settlement {
     List<String> live = new ArrayList<>();
     for (ClientGroup group : groups) {
       for (int client = 1; client <= group.orders().clients(); client++) {
-        int port = DiscoveryJob.port(group.orders().life());
+        int port = DiscoveryJob.port(group.orders().incarnation());
         live.add(DiscoveryJob.text(group.orders().clientId(client), port));
       }
     }

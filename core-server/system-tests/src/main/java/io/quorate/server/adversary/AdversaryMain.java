@@ -162,7 +162,7 @@ public final class AdversaryMain implements Callable<Integer> {
     present = name;
     try {
       step.run();
-    } catch (AssertionError | RuntimeException e) { // thread top: the report names the cause
+    } catch (AssertionError | RuntimeException e) {
       problems.add("%s has failed: %.300s".formatted(name, e));
     }
   }

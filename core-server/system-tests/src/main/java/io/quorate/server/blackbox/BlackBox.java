@@ -252,7 +252,7 @@ final class BlackBox {
   private static void moveSessions(Links network) {
     for (int group = 1; group <= GROUPS && network.canReset(); group++) {
       for (int server = 1; server <= ServerProcesses.SERVERS; server++) {
-        network.betweenClientsAndServer(group, server).mend(true);
+        network.betweenClientsAndServer(group, server).heal(true);
       }
     }
   }

@@ -86,7 +86,7 @@ public final class Breakage {
     return new Broken(
         what + (bothWays ? "" : " " + direction) + (resets ? ", then reset" : ""),
         lasts(0.1, 1.5),
-        () -> links.forEach(link -> link.mend(resets)));
+        () -> links.forEach(link -> link.heal(resets)));
   }
 
   /** A server reaches no other, but clients. */

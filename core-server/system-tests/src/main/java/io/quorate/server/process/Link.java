@@ -18,5 +18,5 @@ public interface Link {
    * @param resets whether the connections that there are end instead of going on with what was held
    *     back; only where {@link Links#canReset} says so
    */
-  void mend(boolean resets);
+  void heal(boolean resets);
 }

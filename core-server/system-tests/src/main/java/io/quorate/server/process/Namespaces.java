@@ -127,7 +127,7 @@ public final class Namespaces implements Links, ServerProcesses.Hosts {
       neighbour("replace " + to + " lladdr " + NO_CARD + " nud permanent dev " + card);
     }
 
-    void mend() {
+    void heal() {
       neighbour("replace " + to + " lladdr " + NO_CARD + " nud failed dev " + card);
     }
 
@@ -147,9 +147,9 @@ public final class Namespaces implements Links, ServerProcesses.Hosts {
     }
 
     @Override
-    public void mend(boolean resets) {
-      forth.mend();
-      back.mend();
+    public void heal(boolean resets) {
+      forth.heal();
+      back.heal();
     }
   }
 

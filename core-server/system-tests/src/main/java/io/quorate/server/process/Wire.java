@@ -38,7 +38,7 @@ public final class Wire implements Link {
   }
 
   @Override
-  public synchronized void mend(boolean resets) {
+  public synchronized void heal(boolean resets) {
     if (resets) {
       reset();
     }
@@ -66,12 +66,12 @@ public final class Wire implements Link {
   }
 
   private void connectWhenWhole(Socket dialler, byte[] begin, int port) throws IOException {
-    int life;
+    int generation;
     synchronized (this) {
-      life = resets;
+      generation = resets;
       open.add(dialler);
     }
-    if (!awaitWhole(Direction.FORTH, life) || !awaitWhole(Direction.BACK, life)) {
+    if (!awaitWhole(Direction.FORTH, generation) || !awaitWhole(Direction.BACK, generation)) {
       return;
     }
     Socket acceptor;
@@ -83,30 +83,31 @@ public final class Wire implements Link {
       throw refused;
     }
     synchronized (this) {
-      if (life != resets) {
+      if (generation != resets) {
         end(acceptor);
         return;
       }
       open.add(acceptor);
     }
     acceptor.getOutputStream().write(begin);
-    SocketThread.start(name + " forth", () -> pump(dialler, acceptor, Direction.FORTH, life));
-    SocketThread.start(name + " back", () -> pump(acceptor, dialler, Direction.BACK, life));
+    SocketThread.start(name + " forth", () -> pump(dialler, acceptor, Direction.FORTH, generation));
+    SocketThread.start(name + " back", () -> pump(acceptor, dialler, Direction.BACK, generation));
   }
 
-  private void pump(Socket from, Socket to, Direction direction, int life) throws IOException {
+  private void pump(Socket from, Socket to, Direction direction, int generation)
+      throws IOException {
     byte[] chunk = new byte[CHUNK_BYTES];
     try {
       InputStream in = from.getInputStream();
       OutputStream out = to.getOutputStream();
       for (int read = in.read(chunk); read >= 0; read = in.read(chunk)) {
-        if (!awaitWhole(direction, life)) {
+        if (!awaitWhole(direction, generation)) {
           return;
         }
         out.write(chunk, 0, read);
       }
     } finally {
-      if (awaitWhole(direction, life)) {
+      if (awaitWhole(direction, generation)) {
         forget(from);
         forget(to);
       }
@@ -119,12 +120,12 @@ public final class Wire implements Link {
   }
 
   /** Waits until nothing is cut in that direction; false if the connection was ended meanwhile. */
-  private synchronized boolean awaitWhole(Direction direction, int life) {
+  private synchronized boolean awaitWhole(Direction direction, int generation) {
     try {
-      while (life == resets && (direction == Direction.FORTH ? forthCut : backCut)) {
+      while (generation == resets && (direction == Direction.FORTH ? forthCut : backCut)) {
         wait();
       }
-      return life == resets;
+      return generation == resets;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

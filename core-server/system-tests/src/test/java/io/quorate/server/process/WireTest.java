@@ -66,7 +66,7 @@ class WireTest {
   }
 
   @Test
-  void cutWire_isSilentInThatDirectionOnly_andGoesOnWhenMended() throws IOException {
+  void cutWire_isSilentInThatDirectionOnly_andGoesOnWhenHealed() throws IOException {
     wire.cut(Direction.FORTH);
     dialler.getOutputStream().write(7);
     acceptor.getOutputStream().write(8);
@@ -74,7 +74,7 @@ class WireTest {
     assertThat(dialler.getInputStream().read()).isEqualTo(8);
     assertSilent(acceptor);
 
-    wire.mend(false);
+    wire.heal(false);
     assertThat(acceptor.getInputStream().read()).isEqualTo(7);
   }
 
@@ -84,15 +84,15 @@ class WireTest {
     dialler.close();
     assertSilent(acceptor);
 
-    wire.mend(false);
+    wire.heal(false);
     assertThat(acceptor.getInputStream().read()).isEqualTo(-1);
   }
 
   @Test
-  void mendedWithAReset_endsWhatThereWas() throws IOException {
+  void healedWithAReset_endsWhatThereWas() throws IOException {
     wire.cut(Direction.BACK);
     acceptor.getOutputStream().write(8);
-    wire.mend(true);
+    wire.heal(true);
 
     assertThat(acceptor.getInputStream().read()).isEqualTo(-1);
   }
@@ -105,7 +105,7 @@ class WireTest {
       target.setSoTimeout(SILENCE_MILLIS);
       assertThatThrownBy(target::accept).isInstanceOf(SocketTimeoutException.class);
 
-      wire.mend(false);
+      wire.heal(false);
       target.setSoTimeout(0);
       try (Socket accepted = target.accept()) {
         assertThat(accepted.getInputStream().read()).isEqualTo(2);

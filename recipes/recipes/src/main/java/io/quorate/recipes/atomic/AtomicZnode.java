@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * what it wrote. So its next update needs no read, unless somebody else has written since.
  */
 final class AtomicZnode {
-  private static final Duration RECEIPT_LIFE_MIN = Duration.ofMinutes(10);
+  private static final Duration RECEIPT_TTL_MIN = Duration.ofMinutes(10);
 
   /** A receipt cannot live much longer. */
   private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
@@ -187,7 +187,7 @@ final class AtomicZnode {
       try {
         Step<R> step = change.apply(remembered);
         return step.data() == null ? null : step;
-      } catch (RuntimeException | Error e) { // thread top: code of the user
+      } catch (RuntimeException | Error e) {
         return null;
       }
     }
@@ -264,7 +264,7 @@ final class AtomicZnode {
         return Op.set(receiptPath(session), receipt.bytes());
       }
       Duration timeout = Collections.min(List.of(client.requestTimeout(), TIMEOUT_MAX));
-      CreateOptions options = CreateOptions.timeToLive(RECEIPT_LIFE_MIN.plus(timeout));
+      CreateOptions options = CreateOptions.timeToLive(RECEIPT_TTL_MIN.plus(timeout));
       return Op.create(receiptPath(session), receipt.bytes(), options);
     }
 

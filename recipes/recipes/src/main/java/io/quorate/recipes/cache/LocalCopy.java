@@ -233,7 +233,7 @@ public abstract class LocalCopy<C> implements AutoCloseable {
       T value = decoder.apply(znode);
       checked(where, null);
       return value;
-    } catch (RuntimeException | Error e) { // thread top: code of the user
+    } catch (RuntimeException | Error e) {
       String reason = String.valueOf(e.getMessage());
       checked(where, new InvalidValueException(where, znode.stat().mzxid(), reason, e));
       return null;

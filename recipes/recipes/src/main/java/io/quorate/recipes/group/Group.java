@@ -197,7 +197,7 @@ public final class Group<T> extends LocalCopy<MembersChange<T>> {
       value = decode(codec, znode);
     } catch (CodecException e) {
       problem = e;
-    } catch (RuntimeException | Error e) { // thread top: code of the user
+    } catch (RuntimeException | Error e) {
       problem = new CodecException(e.toString(), e);
     }
     return new Member<>(

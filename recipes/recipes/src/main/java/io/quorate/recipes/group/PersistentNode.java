@@ -478,15 +478,16 @@ public class PersistentNode<T> implements AutoCloseable {
   }
 
   /** Its deletion may have been missed. */
-  private void verify(long life) {
-    if (life == 0) {
+  private void verify(long expectedCzxid) {
+    if (expectedCzxid == 0) {
       return;
     }
     Settled.then(
         client.existsAsync(path),
         lane,
         stat -> {
-          if (czxid == life && stat.filter(found -> found.czxid() == life).isEmpty()) {
+          if (czxid == expectedCzxid
+              && stat.filter(found -> found.czxid() == expectedCzxid).isEmpty()) {
             onGone();
             step();
           }

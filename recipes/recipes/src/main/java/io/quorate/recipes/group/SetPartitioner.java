@@ -387,10 +387,10 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
   }
 
   private void keepToShare(Division now) {
-    long life = membership.czxid();
+    long ownCzxid = membership.czxid();
     if (membership.problem().isPresent() || !agrees) {
       share = 0;
-    } else if (seats.stream().anyMatch(seat -> seat.id().equals(id) && seat.czxid() == life)) {
+    } else if (seats.stream().anyMatch(seat -> seat.id().equals(id) && seat.czxid() == ownCzxid)) {
       share = now.share(id);
     } else {
       // It has joined, or is about to, and this view does not show it yet.

@@ -21,7 +21,7 @@ final class TaskRun {
     TaskRun run = new TaskRun(task, term);
     try {
       executor.execute(run::run);
-    } catch (RuntimeException | Error e) { // thread top: an executor of the application
+    } catch (RuntimeException | Error e) {
       run.cancel().completeExceptionally(e); // it may run the task all the same
       var unused = term.releaseAsync();
     }
@@ -36,7 +36,7 @@ final class TaskRun {
       }
     } catch (InterruptedException e) {
       failure = isCancelled() || !term.isHeld() ? null : e;
-    } catch (Throwable e) { // thread top: code of the application
+    } catch (Throwable e) {
       failure = e;
     }
     synchronized (this) {

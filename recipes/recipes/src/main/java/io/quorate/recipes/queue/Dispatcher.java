@@ -291,7 +291,7 @@ final class Dispatcher {
     try {
       item = Envelope.decode(bytes);
       value = codec.decode(item.payload());
-    } catch (RuntimeException | Error e) { // thread top: code of the user
+    } catch (RuntimeException | Error e) {
       bury(candidate, znode, item.because(String.valueOf(e.getMessage())), e);
       return;
     }

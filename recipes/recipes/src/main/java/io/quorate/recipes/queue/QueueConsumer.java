@@ -135,7 +135,7 @@ public final class QueueConsumer implements AutoCloseable {
               handle(item);
             }
           });
-    } catch (RuntimeException | Error e) { // thread top: an executor of the application
+    } catch (RuntimeException | Error e) {
       if (begun.compareAndSet(false, true)) {
         core.applicationFailed("the executor of a consumer refuses work", e);
         var unused = item.releaseAsync();
@@ -155,7 +155,7 @@ public final class QueueConsumer implements AutoCloseable {
     try {
       handler.handle((Item<Object>) item);
       settled = item.ackAsync();
-    } catch (Throwable e) { // thread top: code of the user, whose failure is about one item
+    } catch (Throwable e) {
       if (e instanceof InterruptedException) {
         Thread.currentThread().interrupt();
       }

@@ -397,7 +397,7 @@ public final class WorkQueue<T> {
     Optional<T> value;
     try {
       value = Optional.of(codec.decode(item.payload()));
-    } catch (RuntimeException | Error e) { // thread top: code of the user
+    } catch (RuntimeException | Error e) {
       value = Optional.empty();
     }
     return new DeadLetter<>(

@@ -48,7 +48,7 @@ class AtomicTrapsTest extends EnsembleFixture {
   @AfterEach
   void endProxies() throws IOException {
     for (FaultProxy proxy : proxies) {
-      proxy.mend();
+      proxy.heal();
     }
     closeClients();
     for (FaultProxy proxy : proxies) {
@@ -98,7 +98,7 @@ class AtomicTrapsTest extends EnsembleFixture {
         CompletableFuture<Long> sum = addWhileTheSessionEnds(proxy, client, counter, verb);
         // The same version is there, or somebody has written over it.
         others.addAndGet(1000L * later);
-        proxy.mend();
+        proxy.heal();
 
         boolean applied = verb == Verb.DROP_REPLY;
         expected += 1 + 1000L * later;
@@ -133,7 +133,7 @@ class AtomicTrapsTest extends EnsembleFixture {
 
     await("the request to be gone", fault::hasHappened);
     assertThatThrownBy(() -> get(sum)).isInstanceOf(OutcomeUnknownException.class);
-    proxy.mend();
+    proxy.heal();
     // Its session settles it, before what comes later.
     assertThat(get(Quorate.on(client).atomicLong(path).addAndGetAsync(1))).isEqualTo(3);
   }
@@ -323,7 +323,7 @@ class AtomicTrapsTest extends EnsembleFixture {
     await("the answer to be gone", fault::hasHappened);
     proxy.refuse();
     ensemble.expireSession(session);
-    proxy.mend();
+    proxy.heal();
 
     assertThat(get(next)).isEqualTo(41);
   }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Goal: a write that was never answered is judged by what it would have left. Pure. */
 class ReceiptTest {
-  private static final long LIFE = 7;
+  private static final long CZXID = 7;
   private static final Receipt SENT = new Receipt(4, 0xABCDL);
 
   private static Znode value(long czxid, int version) {
@@ -20,39 +20,40 @@ class ReceiptTest {
 
   @Test
   void ownReceipt_isProof_alsoAfterLaterWritesOfOthers() {
-    assertThat(SENT.fate(LIFE, value(LIFE, 5), SENT)).isEqualTo(Fate.APPLIED);
-    assertThat(SENT.fate(LIFE, value(LIFE, 90), SENT)).isEqualTo(Fate.APPLIED);
+    assertThat(SENT.fate(CZXID, value(CZXID, 5), SENT)).isEqualTo(Fate.APPLIED);
+    assertThat(SENT.fate(CZXID, value(CZXID, 90), SENT)).isEqualTo(Fate.APPLIED);
   }
 
   @Test
   void noReceipt_orAnOlderOne_orThatOfWhoWasFaster_meansNotApplied() {
-    Znode now = value(LIFE, 5);
-    assertThat(SENT.fate(LIFE, now, null)).isEqualTo(Fate.NOT_APPLIED);
-    assertThat(SENT.fate(LIFE, now, new Receipt(3, 1))).isEqualTo(Fate.NOT_APPLIED);
-    assertThat(SENT.fate(LIFE, now, new Receipt(4, 1))).isEqualTo(Fate.NOT_APPLIED);
+    Znode now = value(CZXID, 5);
+    assertThat(SENT.fate(CZXID, now, null)).isEqualTo(Fate.NOT_APPLIED);
+    assertThat(SENT.fate(CZXID, now, new Receipt(3, 1))).isEqualTo(Fate.NOT_APPLIED);
+    assertThat(SENT.fate(CZXID, now, new Receipt(4, 1))).isEqualTo(Fate.NOT_APPLIED);
   }
 
   @Test
   void laterReceiptOfTheSameSession_hidesTheEarlierOne() {
-    assertThat(SENT.fate(LIFE, value(LIFE, 9), new Receipt(5, 1))).isEqualTo(Fate.UNKNOWN);
+    assertThat(SENT.fate(CZXID, value(CZXID, 9), new Receipt(5, 1))).isEqualTo(Fate.UNKNOWN);
     Receipt beforeTheWrap = new Receipt(Integer.MAX_VALUE, 1);
     Receipt afterTheWrap = new Receipt(Integer.MIN_VALUE, 2);
-    assertThat(beforeTheWrap.fate(LIFE, value(LIFE, 9), afterTheWrap)).isEqualTo(Fate.UNKNOWN);
-    assertThat(afterTheWrap.fate(LIFE, value(LIFE, 9), beforeTheWrap)).isEqualTo(Fate.NOT_APPLIED);
+    assertThat(beforeTheWrap.fate(CZXID, value(CZXID, 9), afterTheWrap)).isEqualTo(Fate.UNKNOWN);
+    assertThat(afterTheWrap.fate(CZXID, value(CZXID, 9), beforeTheWrap))
+        .isEqualTo(Fate.NOT_APPLIED);
   }
 
   @Test
   void znodeThatIsGoneOrAnotherOne_tellsNothing() {
-    assertThat(SENT.fate(LIFE, null, null)).isEqualTo(Fate.UNKNOWN);
-    assertThat(SENT.fate(LIFE, value(LIFE + 1, 5), null)).isEqualTo(Fate.UNKNOWN);
+    assertThat(SENT.fate(CZXID, null, null)).isEqualTo(Fate.UNKNOWN);
+    assertThat(SENT.fate(CZXID, value(CZXID + 1, 5), null)).isEqualTo(Fate.UNKNOWN);
   }
 
   @Test
   void creation_isJudgedByWhatIsThere() {
     Receipt creation = new Receipt(Receipt.CREATED, 3);
     assertThat(creation.fate(0, null, null)).isEqualTo(Fate.NOT_APPLIED);
-    assertThat(creation.fate(0, value(LIFE, 0), null)).isEqualTo(Fate.NOT_APPLIED);
-    assertThat(creation.fate(0, value(LIFE, 2), creation)).isEqualTo(Fate.APPLIED);
+    assertThat(creation.fate(0, value(CZXID, 0), null)).isEqualTo(Fate.NOT_APPLIED);
+    assertThat(creation.fate(0, value(CZXID, 2), creation)).isEqualTo(Fate.APPLIED);
   }
 
   @Test

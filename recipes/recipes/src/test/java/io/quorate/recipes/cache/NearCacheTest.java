@@ -124,7 +124,7 @@ class NearCacheTest extends EnsembleFixture {
         writer.delete(path + "/0");
         writer.create(path + "/0", bytes("anew"));
       }
-      await("the new life", () -> cache.get("0").orElseThrow().equals("anew"));
+      await("the new incarnation", () -> cache.get("0").orElseThrow().equals("anew"));
 
       ensemble.expireSession(reader);
       writer.set(path + "/0", bytes("late"));

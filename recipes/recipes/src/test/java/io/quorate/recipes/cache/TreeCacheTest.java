@@ -218,7 +218,7 @@ class TreeCacheTest extends EnsembleFixture {
   }
 
   @Test
-  void w3_w8_createdAnewWhileCutOff_isToldWithAnotherLife_andTheAgeGrowsMeanwhile()
+  void w3_w8_createdAnewWhileCutOff_isToldWithAnotherIncarnation_andTheAgeGrowsMeanwhile()
       throws InterruptedException {
     QuorateClient reader = client("reader");
     try (TreeCache cache = cache(reader).start()) {
@@ -236,7 +236,7 @@ class TreeCacheTest extends EnsembleFixture {
       }
 
       await(
-          "the new life",
+          "the new incarnation",
           () -> cache.get(path + "/a").filter(it -> it.stat().czxid() != before).isPresent());
       TreeChange change = take(told);
       assertThat(change.changes()).extracting(ZnodeChange::path).containsExactly(path + "/a");

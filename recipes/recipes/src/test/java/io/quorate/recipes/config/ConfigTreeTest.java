@@ -192,7 +192,8 @@ class ConfigTreeTest extends EnsembleFixture {
         writing.update(Map.of("a", "1", "c", "3"));
       }
 
-      await("the new life", () -> tree.snapshot().values().keySet().equals(Set.of("a", "c")));
+      await(
+          "the new incarnation", () -> tree.snapshot().values().keySet().equals(Set.of("a", "c")));
     }
   }
 

@@ -95,7 +95,7 @@ final class DiscoveryFixture implements AutoCloseable {
     return taken;
   }
 
-  /** Ends what a test used, and mends what it broke. */
+  /** Ends what a test used, and repairs what it broke. */
   void clean() throws Exception {
     for (int id : ensemble.ids()) {
       if (!ensemble.isRunning(id)) {

@@ -270,7 +270,7 @@ class DiscoveryTrapsTest {
     operator.delete(path("a"));
 
     fixture.ensemble.await(
-        "another life of the znode",
+        "another incarnation of the znode",
         () -> stat(operator, path("a")).filter(it -> it.czxid() != before).isPresent());
     assertThat(data(operator, path("a"))).contains("\"draining\":true");
     fixture.awaitPresent(me);
@@ -368,7 +368,7 @@ class DiscoveryTrapsTest {
     assertThat(stat(operator, path("a"))).isEmpty();
     assertThat(stat(operator, path("a0000000001"))).isPresent();
 
-    // Another life of the znode, which is somebody else's, survives.
+    // Another incarnation of the znode, which is somebody else's, survives.
     QuorateClient other = fixture.client("other");
     QuorateClient frozen = registrant;
     Subscription thaw = fixture.ensemble.freeze(frozen);

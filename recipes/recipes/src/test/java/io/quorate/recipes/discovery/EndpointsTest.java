@@ -275,7 +275,7 @@ class EndpointsTest {
   }
 
   @Test
-  void newLifeOfAnInstance_beginsWithoutFailures_andKeepsItsOpenPicks() {
+  void newIncarnationOfAnInstance_beginsWithoutFailures_andKeepsItsOpenPicks() {
     Endpoints endpoints = endpoints(Strategy.random(), instance("a"));
     Pick open = endpoints.pick("s");
     fail(endpoints);

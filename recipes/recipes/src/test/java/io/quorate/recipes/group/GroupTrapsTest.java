@@ -68,7 +68,7 @@ class GroupTrapsTest extends EnsembleFixture {
       // What it still shows of others is as old as it is.
       assertThat(group.age()).isGreaterThan(SESSION.dividedBy(2));
 
-      proxy.mend();
+      proxy.heal();
       await("it to be back", () -> group.members().ids().equals(List.of("other", "self")));
       await("others to see it", () -> others.members().ids().equals(List.of("other", "self")));
       group.close();

@@ -72,7 +72,7 @@ class PersistentNodeTest extends EnsembleFixture {
     long first = znode(operator).stat().czxid();
 
     operator.delete(path);
-    await("another life", () -> isThere(operator, first));
+    await("another incarnation", () -> isThere(operator, first));
     assertThat(text(znode(operator))).isEqualTo("2");
 
     long second = znode(operator).stat().czxid();
@@ -126,7 +126,7 @@ class PersistentNodeTest extends EnsembleFixture {
       PersistentNode<String> node = keep(client, "1");
       long before = client.sessionId();
       // The client knows a tenth of the timeout before the ensemble does.
-      Subscription losses = client.onSessionLost(loss -> proxy.mend());
+      Subscription losses = client.onSessionLost(loss -> proxy.heal());
 
       proxy.blackhole();
 

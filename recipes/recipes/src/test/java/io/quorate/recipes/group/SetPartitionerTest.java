@@ -308,15 +308,15 @@ class SetPartitionerTest extends EnsembleFixture {
     a.await(LONG);
     Map<String, Long> before = tokens(a);
     operator.sync(); // the two clients may use different servers
-    long life = get(operator.getAsync(path + "/member-a")).stat().czxid();
+    long oldCzxid = get(operator.getAsync(path + "/member-a")).stat().czxid();
 
     operator.delete(path + "/member-a");
 
     await(
-        "another life",
+        "another incarnation",
         () ->
             get(operator.existsAsync(path + "/member-a"))
-                .filter(it -> it.czxid() > life)
+                .filter(it -> it.czxid() > oldCzxid)
                 .isPresent());
     a.await(LONG);
     assertThat(tokens(a)).isEqualTo(before);

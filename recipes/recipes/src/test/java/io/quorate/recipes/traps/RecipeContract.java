@@ -118,7 +118,7 @@ abstract class RecipeContract extends EnsembleFixture {
   @AfterEach
   void endUses() throws IOException {
     for (FaultProxy proxy : proxies) {
-      proxy.mend();
+      proxy.heal();
     }
     for (Use use : uses) {
       use.close();
@@ -321,7 +321,7 @@ abstract class RecipeContract extends EnsembleFixture {
     await("the ack to be gone", fault::hasHappened);
     ensemble.expireSession(before);
     fault.release();
-    proxy.mend();
+    proxy.heal();
 
     await("a new session", () -> client.sessionId() != before && client.sessionId() != 0);
     await("it to come to an end", () -> use.begun().isDone());
@@ -397,7 +397,7 @@ abstract class RecipeContract extends EnsembleFixture {
     await("the ack to be gone", fault::hasHappened);
 
     use.close();
-    proxy.mend();
+    proxy.heal();
 
     await("a connection", () -> client.state() == ConnectionState.CONNECTED);
     await("nothing more of it", () -> znodes(admin, where).size() <= znodesLeft());
@@ -468,7 +468,7 @@ abstract class RecipeContract extends EnsembleFixture {
     Use use = begin(client, path);
     ensemble.expireSession(before);
 
-    proxy.mend();
+    proxy.heal();
 
     await("it to come to an end", () -> use.begun().isDone());
     if (use.begun().isCompletedExceptionally()) {
@@ -565,7 +565,7 @@ abstract class RecipeContract extends EnsembleFixture {
               try {
                 block(lonely, path, LONG);
                 thrown.add(new AssertionError("came back"));
-              } catch (Throwable e) { // thread top: whatever it is, the test is to see it
+              } catch (Throwable e) {
                 thrown.add(e);
               }
             });

@@ -63,7 +63,7 @@ public final class ConfigSample {
       out.accept("still     " + limits.value());
 
       long good = mine.set(limits.value().withMax(60));
-      await("mended", 60);
+      await("repaired", 60);
       mine.set(limits.value().withMax(7));
       await("max 7", 7);
       mine.rollBackTo(good);

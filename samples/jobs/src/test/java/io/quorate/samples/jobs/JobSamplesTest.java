@@ -105,7 +105,7 @@ class JobSamplesTest {
             "changed   max 50: Limits[max=50, plan=small]",
             "problem   InvalidValueException",
             "still     Limits[max=50, plan=small]",
-            "changed   mended: Limits[max=60, plan=small]",
+            "changed   repaired: Limits[max=60, plan=small]",
             "changed   max 7: Limits[max=7, plan=small]",
             "changed   rolled back: Limits[max=60, plan=small]");
   }

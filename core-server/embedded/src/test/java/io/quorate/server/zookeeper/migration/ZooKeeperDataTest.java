@@ -53,8 +53,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Goal: an ensemble goes on with what a real ZooKeeper left, znode by znode, and damage is told.
- * Method: a server writes all that there is, over two lives, with snapshots in between; each test
- * takes a copy of its files, as they are while it still runs.
+ * Method: a server writes all that there is, over two incarnations, with snapshots in between; each
+ * test takes a copy of its files, as they are while it still runs.
  */
 class ZooKeeperDataTest {
   private static final long NOW = 1_900_000_000_000L;
@@ -82,11 +82,11 @@ class ZooKeeperDataTest {
     }
     try (SourceServer server = new SourceServer(written)) {
       firstSnapshot = server.lastZxid(); // before any session
-      writeInSecondLife(server);
+      writeInSecondIncarnation(server);
     }
   }
 
-  private static void writeInSecondLife(SourceServer server) throws Exception {
+  private static void writeInSecondIncarnation(SourceServer server) throws Exception {
     try (ZooKeeper zk = server.client();
         ZooKeeper owner = server.client()) {
       zk.addAuthInfo("digest", USER);
@@ -116,7 +116,7 @@ class ZooKeeperDataTest {
     zk.create("/container", null, OPEN, CreateMode.CONTAINER);
     zk.create("/container/child", null, OPEN, CreateMode.PERSISTENT);
     zk.create("/ttl", null, OPEN, CreateMode.PERSISTENT_WITH_TTL, new Stat(), 1L << 39);
-    zk.create("/again", "first life".getBytes(UTF_8), OPEN, CreateMode.PERSISTENT);
+    zk.create("/again", "first incarnation".getBytes(UTF_8), OPEN, CreateMode.PERSISTENT);
   }
 
   /** All that a snapshot may hold already when these transactions are read after it. */
@@ -126,7 +126,7 @@ class ZooKeeperDataTest {
       guest.create("/seq/guest-", null, OPEN, CreateMode.EPHEMERAL_SEQUENTIAL);
     }
     zk.delete("/again", 0);
-    zk.create("/again", "second life".getBytes(UTF_8), OPEN, CreateMode.PERSISTENT);
+    zk.create("/again", "second incarnation".getBytes(UTF_8), OPEN, CreateMode.PERSISTENT);
     zk.create("/again/child", null, OPEN, CreateMode.PERSISTENT);
     zk.setData("/a", "y".getBytes(UTF_8), 0);
     zk.setACL("/a/null", ZooDefs.Ids.READ_ACL_UNSAFE, 0);

@@ -128,8 +128,8 @@ public final class FileStorage implements Storage {
   }
 
   @Override
-  public void mend(List<LogEntry> entries) {
-    latch.run("mending", () -> history().log().mend(entries));
+  public void repair(List<LogEntry> entries) {
+    latch.run("repairing", () -> history().log().repair(entries));
   }
 
   @Override

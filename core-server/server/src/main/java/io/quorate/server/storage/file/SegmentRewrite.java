@@ -24,10 +24,10 @@ final class SegmentRewrite {
    *
    * @param predecessor the position before the segment
    * @param kept number of entries to keep
-   * @param mended intact copies of damaged entries; other damaged entries stay as they are
+   * @param repaired intact copies of damaged entries; other damaged entries stay as they are
    */
   static LogSegment run(
-      Disk disk, String directory, long predecessor, int kept, List<LogEntry> mended)
+      Disk disk, String directory, long predecessor, int kept, List<LogEntry> repaired)
       throws IOException {
     String name = Layout.path(directory, Layout.segment(predecessor));
     String temporary = name + Layout.TEMPORARY;
@@ -39,14 +39,14 @@ final class SegmentRewrite {
       int[] offsets = scan.offsets();
       scan.header().writeTo(fresh);
       copy(old, fresh, offsets[0], offsets[kept]);
-      for (LogEntry entry : mended) {
-        mend(fresh, scan, entry);
+      for (LogEntry entry : repaired) {
+        repair(fresh, scan, entry);
       }
       Identifier.write(fresh, scan.header(), scan.entries(), offsets, 0, kept);
       EndMark.write(fresh, SegmentHeader.MARK_OFFSET, kept);
       fresh.sync();
       written = SegmentScan.of(temporary, fresh, predecessor, null);
-      verify(scan.entries(), written, kept, mended);
+      verify(scan.entries(), written, kept, repaired);
     } catch (IllegalArgumentException e) {
       throw new StorageException(name + " can't be written anew: " + e.getMessage(), e);
     }
@@ -69,7 +69,7 @@ final class SegmentRewrite {
     }
   }
 
-  private static void mend(Disk.File fresh, SegmentScan scan, LogEntry entry) throws IOException {
+  private static void repair(Disk.File fresh, SegmentScan scan, LogEntry entry) throws IOException {
     int[] offsets = scan.offsets();
     int slot = scan.entries().indexOf(entry.zxid());
     int length = EntryRecord.recordLength(entry.bodyLength());
@@ -84,7 +84,7 @@ final class SegmentRewrite {
   }
 
   private static void verify(
-      LogIdentifiers expected, SegmentScan written, int kept, List<LogEntry> mended) {
+      LogIdentifiers expected, SegmentScan written, int kept, List<LogEntry> repaired) {
     LogIdentifiers found = written.entries();
     // The last hash covers all entries before it.
     Expect.that(
@@ -96,7 +96,7 @@ final class SegmentRewrite {
     for (CheckReport.Finding finding : written.findings()) {
       Expect.that(
           finding.consequence() != Consequence.HOLE
-              || mended.stream().noneMatch(entry -> entry.zxid() == finding.zxid()),
+              || repaired.stream().noneMatch(entry -> entry.zxid() == finding.zxid()),
           "damaged again after it was written: %s",
           finding);
     }

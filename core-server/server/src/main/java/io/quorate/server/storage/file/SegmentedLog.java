@@ -207,15 +207,15 @@ final class SegmentedLog {
     rewrite(cut, identifiers.size() - firstIndex(last()), List.of());
   }
 
-  private void rewrite(int index, int kept, List<LogEntry> mended) throws IOException {
+  private void rewrite(int index, int kept, List<LogEntry> repaired) throws IOException {
     LogSegment old = segments.get(index);
     old.close();
     long predecessor = old.header().predecessorZxid();
-    segments.set(index, SegmentRewrite.run(disk, directory, predecessor, kept, mended));
+    segments.set(index, SegmentRewrite.run(disk, directory, predecessor, kept, repaired));
   }
 
-  /** See {@link io.quorate.server.storage.Storage#mend}. */
-  void mend(List<LogEntry> entries) throws IOException {
+  /** See {@link io.quorate.server.storage.Storage#repair}. */
+  void repair(List<LogEntry> entries) throws IOException {
     Map<Integer, List<LogEntry>> bySegment = new TreeMap<>();
     for (LogEntry entry : entries) {
       if (entry.zxid() > identifiers.baseZxid()
@@ -224,9 +224,9 @@ final class SegmentedLog {
         bySegment.computeIfAbsent(segment, key -> new ArrayList<>()).add(entry);
       }
     }
-    for (Map.Entry<Integer, List<LogEntry>> mended : bySegment.entrySet()) {
-      int segment = mended.getKey();
-      rewrite(segment, segments.get(segment).count(), mended.getValue());
+    for (Map.Entry<Integer, List<LogEntry>> repaired : bySegment.entrySet()) {
+      int segment = repaired.getKey();
+      rewrite(segment, segments.get(segment).count(), repaired.getValue());
     }
   }
 

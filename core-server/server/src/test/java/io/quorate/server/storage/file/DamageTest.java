@@ -269,7 +269,7 @@ class DamageTest {
   }
 
   @Test
-  void damagedEntries_areMendedAnywhereInTheLog() {
+  void damagedEntries_areRepairedAnywhereInTheLog() {
     damageFour();
     FileStorage storage = bench.storage();
     Recovered recovered = storage.recover();
@@ -278,8 +278,8 @@ class DamageTest {
     List<LogEntry> later = bench.entries(3, 90);
     storage.append(later);
     storage.sync();
-    storage.mend(List.of(entries.get(7), entries.get(31)));
-    storage.mend(List.of(entries.get(0), entries.get(44)));
+    storage.repair(List.of(entries.get(7), entries.get(31)));
+    storage.repair(List.of(entries.get(0), entries.get(44)));
     assertThat(Bench.readAll(storage, Zxid.NONE))
         .extracting(LogEntry::chainHash)
         .startsWith(Bench.hashes(entries).toArray(new Long[0]))
@@ -293,7 +293,7 @@ class DamageTest {
   }
 
   @Test
-  void crashAtAnyOperationOfMending_leavesEachEntryDamagedOrWhole() {
+  void crashAtAnyOperationOfRepairing_leavesEachEntryDamagedOrWhole() {
     damageFour();
     List<LogEntry> missing =
         List.of(entries.get(0), entries.get(7), entries.get(31), entries.get(44));
@@ -305,7 +305,7 @@ class DamageTest {
       storage.recover();
       disk.crashBefore(at);
       try {
-        storage.mend(missing);
+        storage.repair(missing);
       } catch (CrashError e) {
         crashed = true;
         crashes++;
@@ -320,13 +320,13 @@ class DamageTest {
   }
 
   @Test
-  void entriesThatTheLogDoesNotHave_areNotMended() {
+  void entriesThatTheLogDoesNotHave_areNotRepaired() {
     damageFour();
     FileStorage storage = bench.storage();
     Recovered recovered = storage.recover();
     LogEntry stranger =
         LogEntry.following(7, entries.get(7).zxid(), 1, EntryKind.COMMANDS, new byte[90]);
-    storage.mend(List.of(stranger));
+    storage.repair(List.of(stranger));
     storage.close();
     assertThat(recover().holes()).isEqualTo(recovered.holes());
   }

@@ -84,7 +84,7 @@ public final class SimDisk implements Disk {
   private Hook hook = (operation, name) -> {};
   private boolean tornSectors;
   private boolean down;
-  private int life;
+  private int incarnation;
   private long operations;
   private long capacityBytes = Long.MAX_VALUE;
   private long refusedWrites;
@@ -173,7 +173,7 @@ public final class SimDisk implements Disk {
   private void restart() {
     openFiles = 0;
     down = false;
-    life++;
+    incarnation++;
     setHook((operation, name) -> {});
   }
 
@@ -282,7 +282,7 @@ public final class SimDisk implements Disk {
     if (!(node(name) instanceof SimFile file)) {
       throw new NoSuchFileException(name);
     }
-    return new Handle(name, file, life);
+    return new Handle(name, file, incarnation);
   }
 
   @Override
@@ -293,7 +293,7 @@ public final class SimDisk implements Disk {
     }
     SimFile file = new SimFile();
     change(directory(parent(name)), null, leaf(name), file);
-    return new Handle(name, file, life);
+    return new Handle(name, file, incarnation);
   }
 
   @Override
@@ -432,7 +432,7 @@ public final class SimDisk implements Disk {
     }
 
     private void enter(Operation operation) throws IOException {
-      if (openedIn != life) {
+      if (openedIn != incarnation) {
         throw new CrashError("file of a dead process: " + operation + " of " + name);
       }
       if (closed) {
@@ -491,7 +491,7 @@ public final class SimDisk implements Disk {
 
     @Override
     public void close() {
-      openFiles -= !closed && openedIn == life ? 1 : 0;
+      openFiles -= !closed && openedIn == incarnation ? 1 : 0;
       closed = true;
     }
   }

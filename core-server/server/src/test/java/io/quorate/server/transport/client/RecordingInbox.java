@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node would get. Checks the life of each connection: opened, received, closed once. The
- * test plays the node: its calls of a connection run on the connection's event loop.
+ * What a node would get. Checks the incarnation of each connection: opened, received, closed once.
+ * The test plays the node: its calls of a connection run on the connection's event loop.
  */
 final class RecordingInbox implements ClientInbox {
   /** One call; the message is null for opened and closed. */

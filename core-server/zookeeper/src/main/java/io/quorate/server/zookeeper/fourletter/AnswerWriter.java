@@ -59,8 +59,7 @@ final class AnswerWriter {
       if (channel.isActive()) {
         step.run();
       }
-    } catch (
-        RuntimeException e) { // thread top: this closes one connection, and must not stop the node
+    } catch (RuntimeException e) {
       LOG.error("client {}: closed, because answering it failed", channel.remoteAddress(), e);
       Unwatched.close(channel);
     }

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** One process from its start to its end: its client, and what it does with the recipes. */
-final class Life {
+final class ClientContext {
   private final Stage stage;
   private final Judge judge;
   private final int program;
@@ -38,20 +38,20 @@ final class Life {
   private boolean closing;
 
   /**
-   * @param program from 0, the same in each life
-   * @param life from 1
+   * @param program from 0, the same in each incarnation
+   * @param incarnation from 1
    */
-  Life(
+  ClientContext(
       Stage stage,
       Judge judge,
       int program,
-      int life,
+      int incarnation,
       Stage.Clock clock,
-      List<Function<Life, Job>> jobs) {
+      List<Function<ClientContext, Job>> jobs) {
     this.stage = stage;
     this.judge = judge;
     this.program = program;
-    this.name = "p" + program + "/" + life;
+    this.name = "p" + program + "/" + incarnation;
     this.process = new SimProcess(stage, program, clock, dice("process"), judge::throwIfAccused);
     this.network = dice("network");
     long origin = clock.nanos();

@@ -15,14 +15,14 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * One client from the start of its process to its end, with what its jobs need. Any thread.
  *
- * @param name of the client and its life, {@code c2.1/3}
- * @param id of the client, the same in each life
- * @param life from 1
+ * @param name of the client and its incarnation, {@code c2.1/3}
+ * @param id of the client, the same in each incarnation
+ * @param incarnation from 1
  */
-record ClientLife(
+record ClientContext(
     String name,
     String id,
-    int life,
+    int incarnation,
     QuorateClient client,
     HistoryFile history,
     FencedStore.Access store) {
