@@ -78,7 +78,7 @@ final class WatchTarget implements Watch {
       end = why;
       action = endAction;
     }
-    LOG.warn("A watch of {} has ended, because no server accepts it.", path, why);
+    LOG.warn("The watch on {} has ended, because no server accepts it.", path, why);
     action.accept(why);
   }
 

@@ -95,7 +95,7 @@ public final class Reloadable<T> {
       } catch (IllegalArgumentException e) {
         value = fallback.apply(value);
         problem = String.valueOf(e.getMessage());
-        LOG.warn("A changed file is invalid; correct it. {}", problem);
+        LOG.warn("A changed file is invalid. Correct it. {}", problem);
       }
       versions = now;
     }

@@ -82,13 +82,13 @@ final class NodeLog implements NodeObserver {
 
   @Override
   public void stateLoaded(long zxid, long digest) {
-    LOG.info("state loaded from a snapshot; server={} zxid={}", id, Zxid.format(zxid));
+    LOG.info("Loaded the state from a snapshot; server={} zxid={}", id, Zxid.format(zxid));
   }
 
   @Override
   public void synced(int peer, SyncPlan plan) {
     LOG.info(
-        "synchronizes server {} by {}; server={} peer={} from={}",
+        "Synchronizing server {} by {}; server={} peer={} from={}",
         peer,
         plan.kind(),
         id,
@@ -145,7 +145,8 @@ final class NodeLog implements NodeObserver {
     toldNanos = now;
     if (expiries > 0) {
       LOG.info(
-          "sessions expired: they were silent for their timeout; server={} count={} sessions={}",
+          "Sessions expired, because their clients sent nothing within the timeout; server={}"
+              + " count={} sessions={}",
           id,
           expiries,
           expired);
@@ -153,13 +154,17 @@ final class NodeLog implements NodeObserver {
       expired.clear();
     }
     if (!refusals.isEmpty()) {
-      LOG.info("clients refused, such as: {}; server={} counts={}", refusalExample, id, refusals);
+      LOG.info(
+          "Clients were refused. One example: {}; server={} counts={}",
+          refusalExample,
+          id,
+          refusals);
       refusals.clear();
     }
     if (slowestTurnNanos > 0 && now - slowTurnToldNanos >= SLOW_TURN_REPEAT_NANOS) {
       slowTurnToldNanos = now;
       LOG.warn(
-          "the node thread was held up for {} ms by a pause of the JVM or too much work; server={}",
+          "The node thread was blocked for {} ms by a pause of the JVM or too much work; server={}",
           TimeUnit.NANOSECONDS.toMillis(slowestTurnNanos),
           id);
       slowestTurnNanos = 0;
@@ -171,7 +176,7 @@ final class NodeLog implements NodeObserver {
     if (status.serving()) {
       if (unservedTold) {
         LOG.info(
-            "serves again after {} ms; server={} epoch={} leader={}",
+            "The server is serving again after {} ms; server={} epoch={} leader={}",
             TimeUnit.NANOSECONDS.toMillis(now - servedNanos),
             id,
             status.replica().epoch(),
@@ -184,7 +189,7 @@ final class NodeLog implements NodeObserver {
       unservedTold = true;
       unservedToldNanos = now;
       LOG.warn(
-          "not serving for {} ms: {}; server={} role={} epoch={} durable={}",
+          "The server has not been serving for {} ms: {}; server={} role={} epoch={} durable={}",
           TimeUnit.NANOSECONDS.toMillis(now - servedNanos),
           status.more().reason(),
           id,
@@ -197,7 +202,8 @@ final class NodeLog implements NodeObserver {
   @Override
   public void diverged(Divergence divergence) {
     LOG.error(
-        "diverged: {}; rebuilds it from snapshots up to {} and the log; server={}",
+        "This server has diverged: {}. It rebuilds its state from the snapshots up to {} and the"
+            + " log; server={}",
         divergence.describe(),
         Zxid.format(divergence.trustedZxid()),
         id);

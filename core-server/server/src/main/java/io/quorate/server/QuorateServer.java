@@ -208,7 +208,7 @@ public final class QuorateServer implements AutoCloseable {
         throw e;
       }
       LOG.warn(
-          "starts without the admin endpoints; server={}: {}", config.serverId(), e.getMessage());
+          "Starting without the admin endpoints; server={}: {}", config.serverId(), e.getMessage());
       return null;
     }
   }
@@ -504,8 +504,8 @@ public final class QuorateServer implements AutoCloseable {
     try {
       if (!running.node().depart(DEPARTURE_MAX)) {
         LOG.warn(
-            "closes before the handover is complete: a server or a disk has not answered for {} s;"
-                + " server={}",
+            "Shutting down before the handover is complete, because a server or a disk has not"
+                + " answered for {} s; server={}",
             DEPARTURE_MAX.toSeconds(),
             config.serverId());
       }
@@ -520,7 +520,7 @@ public final class QuorateServer implements AutoCloseable {
   public void close() {
     end(
         ending -> {
-          LOG.info("closes on request; server={}", config.serverId());
+          LOG.info("Shutting down on request; server={}", config.serverId());
           ending.close();
         });
   }

@@ -49,7 +49,7 @@ final class StorageLog implements NodeObserver {
     }
     slowTold = slowNanos;
     LOG.warn(
-        "slow disk: a sync took {} ms, and writes wait for it; server={} entries={} bytes={}"
+        "The disk is slow: a sync took {} ms, and writes wait for it; server={} entries={} bytes={}"
             + " suppressed={}",
         TimeUnit.NANOSECONDS.toMillis(nanos),
         id,
@@ -62,7 +62,7 @@ final class StorageLog implements NodeObserver {
   @Override
   public void snapshotWritten(long zxid, long bytes, long nanos) {
     LOG.info(
-        "snapshot written and verified; server={} zxid={} bytes={} millis={}",
+        "Wrote and verified a snapshot; server={} zxid={} bytes={} millis={}",
         id,
         Zxid.format(zxid),
         bytes,
@@ -73,7 +73,7 @@ final class StorageLog implements NodeObserver {
   public void stored(Effect.Storage effect, @Nullable Input completion, long nanos) {
     if (completion instanceof Input.LogPurged purged && purged.baseZxid() != purgedZxid) {
       purgedZxid = purged.baseZxid();
-      LOG.info("old log deleted; server={} logBeginsAfter={}", id, Zxid.format(purgedZxid));
+      LOG.info("Deleted old log files; server={} logBeginsAfter={}", id, Zxid.format(purgedZxid));
     }
   }
 }

@@ -21,7 +21,7 @@ public final class TerminatingFaultHandler implements FaultHandler {
       if (cause instanceof NodeHaltedException) {
         LOG.error("{} stops: {}", where, cause.getMessage(), cause.getCause());
       } else {
-        LOG.error("{} can't go on: the process ends", where, cause);
+        LOG.error("The process exits because of a fatal error in {}.", where, cause);
       }
     } finally {
       Runtime.getRuntime().halt(EXIT_CODE);

@@ -101,7 +101,7 @@ class OneEnsembleTest {
     start(1, "copy", List.of(1));
 
     Await.until("the stop of server 1", () -> !faults.isEmpty());
-    assertThat(faults.remove(0)).contains("from the time when server 1 was alone");
+    assertThat(faults.remove(0)).contains("written when server 1 ran as a single server");
     write(2, "/still-served");
   }
 

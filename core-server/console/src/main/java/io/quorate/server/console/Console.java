@@ -93,7 +93,11 @@ public final class Console implements WebConsole {
     } catch (Problem e) {
       problem = e;
     } catch (RuntimeException e) {
-      LOG.warn("The console cannot answer {}. server={}", request.path(), server.id(), e);
+      LOG.warn(
+          "The console failed to answer the request for {}. server={}",
+          request.path(),
+          server.id(),
+          e);
       problem = new Problem(500, "The console has failed. The log of the server says why.");
     }
     long cpuMillis = TimeUnit.NANOSECONDS.toMillis(threads.getCurrentThreadCpuTime() - startNanos);

@@ -64,7 +64,7 @@ class FailingObserversTest extends ServerFixture {
       for (int i = 0; i < 120; i++) {
         client.create("/n" + i, new byte[1]);
       }
-      log.await("snapshot written and verified");
+      log.await("Wrote and verified a snapshot");
       int leader = ensemble.leader();
       ensemble.kill(leader);
       ensemble.restart(leader);

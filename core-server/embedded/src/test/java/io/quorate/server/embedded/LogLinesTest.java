@@ -73,7 +73,7 @@ class LogLinesTest extends ServerFixture {
       assertThat(lines("started; server=" + id + " version=", " clients=")).hasSize(1);
     }
     int leader = ensemble.leader();
-    awaitOne("established: a quorum has the record of epoch ", of(leader));
+    awaitOne("established: a quorum has stored the first entry of epoch ", of(leader));
     lines.clear();
     ensemble.kill(leader);
     int next = ensemble.leader();
@@ -97,6 +97,6 @@ class LogLinesTest extends ServerFixture {
         .as("%s", lines)
         .singleElement()
         .satisfies(line -> assertThat(line.text()).contains("votes ").contains(" granted"));
-    awaitOne("established: a quorum has the record of epoch ", of(next));
+    awaitOne("established: a quorum has stored the first entry of epoch ", of(next));
   }
 }

@@ -97,7 +97,7 @@ class SlowSnapshotTest extends ServerFixture {
         client.set("/n" + i, DATA);
       }
 
-      assertThat(log.text()).contains("WARN gives up a snapshot");
+      assertThat(log.text()).contains("WARN Abandoned a snapshot");
       Await.until(
           "the old data to be freed",
           () -> {

@@ -236,7 +236,7 @@ class StorageFaultsTest extends ServerFixture {
     ensemble.restart(victim);
 
     assertWholeAgain(victim);
-    awaitLogged(victim, "damaged entries of the log (1)", String.valueOf(segment.getFileName()));
+    awaitLogged(victim, "1 damaged log entries", String.valueOf(segment.getFileName()));
     assertThat(Arrays.copyOf(Files.readAllBytes(segment), entriesEnd(bytes)))
         .as("the file is as it was")
         .isEqualTo(Arrays.copyOf(bytes, entriesEnd(bytes)));
@@ -298,7 +298,7 @@ class StorageFaultsTest extends ServerFixture {
 
     ensemble.restart(behind);
     ensemble.restart(victim);
-    awaitLogged(victim, "this data directory is older than what server " + victim);
+    awaitLogged(victim, "this data directory lacks entries that server " + victim);
     assertNobodyLeads();
 
     ensemble.restart(leader);

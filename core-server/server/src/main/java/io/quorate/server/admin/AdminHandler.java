@@ -212,7 +212,10 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   }
 
   private static Page failed(ChannelHandlerContext context, Throwable cause) {
-    LOG.warn("The admin port cannot answer {}.", context.channel().remoteAddress(), cause);
+    LOG.warn(
+        "The admin port failed to answer a request from {}.",
+        context.channel().remoteAddress(),
+        cause);
     return new Page(
         500, AdminPages.TEXT, "This request has failed. The log of the server says why.\n");
   }

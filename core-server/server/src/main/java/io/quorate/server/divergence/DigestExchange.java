@@ -218,7 +218,8 @@ public final class DigestExchange {
         rebuilt = null;
         port.trusted();
         port.notice(
-            "the rebuilt state agrees with the others at " + Zxid.format(own.zxid()), false);
+            "The rebuilt state matches that of the other servers at " + Zxid.format(own.zxid()),
+            false);
       }
       return;
     }
@@ -227,7 +228,7 @@ public final class DigestExchange {
     } else if (!stillDiffers) {
       stillDiffers = true;
       port.notice(
-          "differs from the others after its rebuild too: "
+          "The state still differs from that of the other servers after a rebuild: "
               + new Divergence(own, expected.digest(), Zxid.NONE).describe(),
           true);
     }
@@ -393,7 +394,10 @@ public final class DigestExchange {
           "servers " + round.differing(state) + " still differ after a rebuild");
     } else if (!round.differing(state).isEmpty() && round.tellOnce()) {
       port.notice(
-          "servers " + round.differing(state) + " differ from the majority: digests " + round,
+          "servers "
+              + round.differing(state)
+              + " have a different state than the majority. The digests are "
+              + round,
           true);
       ask(round); // tells them now what the majority has
     }
@@ -452,7 +456,7 @@ public final class DigestExchange {
       alarmZxid = question.alarmZxid();
       port.alarmChanged(
           alarmZxid == Zxid.NONE
-              ? "the leader says that the states agree again, writes continue"
+              ? "The leader reports that the states agree again. Writes continue"
               : "ALARM: the leader says that the states of the servers differ at "
                   + Zxid.format(alarmZxid)
                   + "; writes stop, reads continue");

@@ -167,7 +167,7 @@ public final class Node {
     } catch (IllegalArgumentException e) {
       String reason = "message of " + body.length + " bytes: " + e.getMessage();
       String text =
-          "resets the link with server " + peer + ", which sent an invalid message: " + reason;
+          "Resetting the link with server " + peer + ", which sent an invalid message: " + reason;
       ports.observers().forEach(each -> each.notice(text, true));
       ports.peers().reset(peer, reason);
       return;
@@ -392,7 +392,9 @@ public final class Node {
     if (refusesGrowth != (shortage != null)) {
       refusesGrowth = shortage != null;
       String text =
-          refusesGrowth ? ServerState.shortage(shortage, disk.space()) : "accepts all writes again";
+          refusesGrowth
+              ? ServerState.shortage(shortage, disk.space())
+              : "The server accepts all writes again";
       ports.observers().forEach(each -> each.notice(text, refusesGrowth));
     }
   }

@@ -281,7 +281,7 @@ final class ReplicaDriver {
       return;
     }
     requests.refuseSessions(ErrorCode.NOT_SERVING, "this server loads a snapshot");
-    notice("loads its state from a snapshot of " + zxid, false);
+    notice("Loading the state from the snapshot at " + zxid, false);
     requests.stateLoading();
     applyLoop.clear();
     server.loading(meta.zxid());
@@ -304,9 +304,9 @@ final class ReplicaDriver {
         new NodeHaltedException(
             "version "
                 + version
-                + " of the state machine is in force at "
+                + " of the state machine is in use at "
                 + where
-                + ", this server knows versions up to "
+                + ", but this server supports only versions up to "
                 + stateMachineVersionMax
                 + "; run the release that the other servers run"));
   }
@@ -366,7 +366,9 @@ final class ReplicaDriver {
         return;
       }
       notice(
-          "all servers know version " + version + " of the state machine: it is raised to that",
+          "All servers support version "
+              + version
+              + " of the state machine, so the ensemble switches to it",
           false);
       proposals.add(new Command.RaiseVersion(version));
     }

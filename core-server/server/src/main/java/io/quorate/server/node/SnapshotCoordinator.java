@@ -140,9 +140,9 @@ final class SnapshotCoordinator {
       gaveUp = true;
       gaveUpNanos = nowNanos;
       String text =
-          ("gives up a snapshot: clients replaced more than %d bytes of the state before it was"
-                  + " written. The next attempt follows in 5 s. If this repeats, use a faster disk"
-                  + " or a larger heap")
+          ("Abandoned a snapshot, because clients replaced more than %d bytes of the state before"
+               + " it was written. The next attempt follows in 5 s. If this repeats, use a faster"
+               + " disk or a larger heap")
               .formatted(bytesMax);
       observers.forEach(each -> each.notice(text, true));
     }
@@ -197,7 +197,7 @@ final class SnapshotCoordinator {
     if (!postponed) {
       postponed = true;
       String text =
-          "no snapshot: about %d bytes are needed, %d are usable"
+          "Cannot write a snapshot: it needs about %d bytes, but only %d are usable"
               .formatted(neededBytes, disk.space().usableBytes());
       observers.forEach(each -> each.notice(text, true));
     }

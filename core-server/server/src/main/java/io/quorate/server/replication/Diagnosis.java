@@ -44,16 +44,17 @@ final class Diagnosis {
   private String leading(Leader leader) {
     return leader.isDraining()
         ? node.lastCause
-        : "waits for a quorum to have the record of epoch " + leader.epoch();
+        : "waits for a quorum to store the first entry of epoch " + leader.epoch();
   }
 
   private String synchronizing(Follower follower) {
     String again = follower.whySynchronizedAgain();
-    String why = again == null ? "" : " (synchronizes anew: " + again + ")";
+    String why = again == null ? "" : " (synchronization restarts: " + again + ")";
     String leader = "server " + follower.leaderId();
     return switch (follower.phase()) {
       case SETTLING -> "follows " + leader + ", and waits for its own disk" + why;
-      case POSITION_TOLD -> "follows " + leader + ", which chooses how to synchronize it" + why;
+      case POSITION_TOLD ->
+          "follows " + leader + ", which is choosing how to synchronize this server" + why;
       case STAGING ->
           "receives a snapshot from %s: %d of %d KiB are on disk%s"
               .formatted(
@@ -74,12 +75,14 @@ final class Diagnosis {
     for (int peer : node.peers.up()) {
       Message.Hello hello = node.peers.hello(peer);
       if (hello != null && hello.membership().isDissolved()) {
-        return "waits until server " + peer + ", whose ensemble has stopped for good, is wiped";
+        return "waits until server "
+            + peer
+            + " is wiped, because its ensemble has stopped for good";
       }
       if (hello != null && hello.founded()) {
         return hello.membership().member(node.id()) == null
             ? Unfounded.noMember(peer)
-            : "joins an ensemble that exists; counts after it was synchronized";
+            : "joins an existing ensemble, and may vote after it has been synchronized";
       }
       if (hello != null && !hello.membership().isConfiguredLike(node.config.configured())) {
         return difference(peer, hello);
@@ -139,17 +142,17 @@ final class Diagnosis {
     }
     if (!looking.mayStand()) {
       return node.isVoter()
-          ? "does not vote yet: it lost its data, and votes again once a leader has synchronized it"
-              + " and an entry names its new incarnation; "
+          ? "does not vote yet, because it lost its data. It votes again when a leader has"
+                + " synchronized it and recorded its new incarnation; "
               + present
-          : "observer that waits for a leader; " + present;
+          : "is an observer and waits for a leader; " + present;
     }
     return "waits for a leader: "
         + present
         + (wiped.isEmpty() ? "" : ", of which " + wiped + " lost their data and do not vote yet")
         + (reachable - wiped.size() < electorate.majority()
-            ? "; " + electorate.majority() + " that vote are needed"
-            : "; since: " + node.lastCause);
+            ? "; " + electorate.majority() + " voting servers are needed"
+            : "; last event: " + node.lastCause);
   }
 
   private boolean counts(Membership electorate, int id) {

@@ -128,7 +128,7 @@ final class Follower implements Role {
     if (silentNanos >= patienceNanos) {
       long silentMillis = silentNanos / NANOS_PER_MILLI;
       node.roles.becomeSearching(
-          "leader lost: heard nothing of server " + leader + " for " + silentMillis + " ms");
+          "leader lost: no message from server " + leader + " for " + silentMillis + " ms");
     }
   }
 
@@ -174,14 +174,14 @@ final class Follower implements Role {
   void askedForPosition() {
     lastContactNanos = node.now();
     if (phase != Phase.SETTLING && phase != Phase.POSITION_TOLD) {
-      synchronizeAnew("asked by the leader");
+      synchronizeAnew("the leader requested it");
     }
   }
 
   private void synchronizeAnew(String why) {
     whySynchronizedAgain = why;
     if (served) {
-      node.cause("synchronizes anew: " + why);
+      node.cause("synchronization restarts: " + why);
     }
     settle();
   }
@@ -242,9 +242,15 @@ final class Follower implements Role {
   private void truncate(SyncPlan plan) {
     LogView log = node.log;
     if (plan.zxid() < log.floorZxid()) {
-      haltAt(plan, "was told to cut after", "below what is committed or in a snapshot");
+      haltAt(
+          plan,
+          "this server was told to truncate its log after",
+          "which would remove entries that are committed or in a snapshot");
     } else if (!log.ids().contains(plan.zxid(), plan.hash())) {
-      haltAt(plan, "was told to cut after", "which is not in its log with that hash");
+      haltAt(
+          plan,
+          "this server was told to truncate its log after",
+          "which is not in its log with that hash");
     } else {
       Invariant.check(node.atRest(), "cuts its log while it is being written");
       log.truncateAfter(plan.zxid());
@@ -271,11 +277,14 @@ final class Follower implements Role {
 
   private void stageSnapshot(SyncPlan plan, boolean resumed) {
     if (resumed && !node.staging.isUnderWay()) {
-      synchronizeAnew("the part of the snapshot that the leader would continue is gone");
+      synchronizeAnew("the partial snapshot that the leader wants to resume no longer exists");
       return;
     }
     if (!resumed && plan.zxid() <= node.log.floorZxid() && !node.log.isEmpty()) {
-      haltAt(plan, "was offered a snapshot at", "which is not above what it must keep");
+      haltAt(
+          plan,
+          "this server was offered a snapshot at",
+          "which is not newer than the entries that it must keep");
       return;
     }
     phase = Phase.STAGING;
@@ -288,7 +297,7 @@ final class Follower implements Role {
 
   private void onSnapshotChunk(Message.SnapshotChunk chunk) {
     if (ofThisSync(chunk.syncId()) && (phase != Phase.STAGING || !node.staging.take(chunk))) {
-      synchronizeAnew("a piece of the snapshot does not fit");
+      synchronizeAnew("a chunk of the snapshot does not continue the previous one");
     }
   }
 
@@ -299,7 +308,7 @@ final class Follower implements Role {
       return;
     }
     if (!staging.isUnderWay()) {
-      synchronizeAnew("the snapshot does not verify");
+      synchronizeAnew("the snapshot failed verification");
       return;
     }
     if (staging.storedOffset() != storedTold || staging.isSealed() != sealedTold) {
@@ -399,7 +408,7 @@ final class Follower implements Role {
   @Override
   public void onNotRepaired(int peer) {
     if (peer == leader && phase == Phase.STREAM) {
-      synchronizeAnew("server " + leader + " has purged what is damaged here");
+      synchronizeAnew("server " + leader + " no longer has the entries that are damaged here");
     }
   }
 

@@ -257,7 +257,8 @@ final class Followers {
   void askStalled() {
     for (Progress follower : progress.values()) {
       if (follower.chunkStalled(node.now(), SNAPSHOT_STALL_NANOS)) {
-        node.notice("the snapshot for server " + follower.peer + " makes no progress");
+        node.notice(
+            "the transfer of the snapshot to server " + follower.peer + " makes no progress");
         ask(follower.peer);
       }
     }

@@ -94,7 +94,7 @@ final class HardStateStore {
         && committed.isVoter(node.id())
         && !isNamedIn(committed)) {
       node.notice(
-          "this data directory is older than what server "
+          "this data directory lacks entries that server "
               + node.id()
               + " has acknowledged: it was restored or copied, or lost files. The server does not"
               + " vote until a leader has synchronized it. If nobody restored the directory, look"

@@ -240,7 +240,7 @@ final class Leader implements Role {
     long committed = quorum.durableZxid();
     if (committed >= epochZxid() && node.log.commit(committed) && phase == Phase.SYNCHRONIZING) {
       phase = Phase.ESTABLISHED;
-      node.cause("established: a quorum has the record of epoch " + epoch);
+      node.cause("established: a quorum has stored the first entry of epoch " + epoch);
     }
   }
 
@@ -259,7 +259,8 @@ final class Leader implements Role {
     if (hasRoom()) {
       append(EntryKind.COMMANDS, node.log.lastZxid() + count, commands);
     } else {
-      drain("changes the epoch: the counter of epoch " + epoch + " comes to its end");
+      drain(
+          "changes the epoch, because the zxid counter of epoch " + epoch + " is almost exhausted");
     }
   }
 
@@ -392,7 +393,7 @@ final class Leader implements Role {
       return;
     }
     if (!quorum.heard()) {
-      stepDown("leadership lost: heard of no quorum in epoch " + epoch + silence());
+      stepDown("leadership lost: no contact with a quorum in epoch " + epoch + silence());
       return;
     }
     space.onTick();

@@ -162,7 +162,7 @@ final class LogRepair {
     Recovered.Hole first = holes.values().iterator().next();
     return String.format(
         Locale.ROOT,
-        "damaged entries of the log (%d) have to come from other servers; the first is %s: %s, %s",
+        "%d damaged log entries must be fetched from other servers; the first is %s: %s, %s",
         holes.size(),
         Zxid.format(first.zxid()),
         first.where(),

@@ -153,7 +153,7 @@ final class Looking implements Role {
       return;
     }
     if (!node.founded()) {
-      node.roles.becomeSearching("the founding came to nothing");
+      node.roles.becomeSearching("the attempt to found the ensemble failed");
       return;
     }
     votedFor = NOBODY;

@@ -201,8 +201,8 @@ public final class Replica {
       node.halt(
           "the data directory has a log up to "
               + Zxid.format(recovered.log().lastZxid())
-              + " but no valid identity record, so this server can't know what it promised; wipe"
-              + " the data directory to join anew");
+              + " but no valid identity record, so this server cannot know how it voted. Wipe the"
+              + " data directory to join again");
       return true;
     }
     return false;
@@ -354,7 +354,7 @@ public final class Replica {
     }
     if (hello.clusterId() == own && hasForgottenGrowth(from, hello)) {
       node.halt(
-          "this data directory is from the time when server %d was alone, but the ensemble has grown to %s. Start the server with an empty data directory and with these servers in ensemble.servers"
+          "this data directory was written when server %d ran as a single server, but the ensemble has grown to %s. Start the server with an empty data directory and with these servers in ensemble.servers"
               .formatted(node.id(), hello.membership().describe()));
       return;
     }
@@ -416,7 +416,7 @@ public final class Replica {
       node.peers.reported(from, report.space());
     } else if (message instanceof Message.FoundingOffer) {
       if (node.role() instanceof Looking && !node.founded()) {
-        node.roles.becomeSearching("was offered another founding");
+        node.roles.becomeSearching("another server has offered to found the ensemble");
       }
       node.role().onMessage(from, message);
     } else if (node.sameCluster(from) && !(node.role() instanceof Dissolved)) {

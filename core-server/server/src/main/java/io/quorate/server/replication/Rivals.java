@@ -111,17 +111,17 @@ final class Rivals {
         "server %d shows that this server belongs to the ensemble %x with the members %s"
             .formatted(peer, rival.clusterId(), rival.membership().describe()));
     node.hardState.learn(node.committed().dissolved());
-    node.roles.becomeSearching("met the ensemble of server " + peer);
+    node.roles.becomeSearching("this server has met the ensemble of server " + peer);
   }
 
   /** A leader changes its epoch when a member has promised a higher one. */
   private void continueAbove(long epoch, int peer) {
     if (node.hardState.current().epoch() <= epoch && epoch < EpochClock.FIRST_EPOCH_MAX) {
       node.notice(
-          "server %d has served a second ensemble, which has stopped. This ensemble continues above its epoch %d. See \"Two ensembles\" in docs/operations/runbook.md"
+          "server %d has served a second ensemble, which has stopped. This ensemble moves to an epoch above %d. See \"Two ensembles\" in docs/operations/runbook.md"
               .formatted(peer, epoch));
       node.hardState.vote(epoch + 1, node.id(), () -> {});
-      node.roles.becomeSearching("continues above epoch " + epoch);
+      node.roles.becomeSearching("this ensemble moves to an epoch above " + epoch);
     }
   }
 }

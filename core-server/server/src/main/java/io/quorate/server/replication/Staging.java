@@ -134,7 +134,7 @@ final class Staging {
             && meta.chainHash() == lastHash
             && meta.clusterId() == node.hardState.current().clusterId();
     if (meta == null || !asPlanned) {
-      node.notice("the snapshot that was sent does not verify: " + meta);
+      node.notice("the received snapshot failed verification: " + meta);
       drop();
     } else {
       state = State.SEALED;

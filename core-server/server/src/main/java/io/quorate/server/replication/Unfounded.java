@@ -52,7 +52,7 @@ final class Unfounded implements Role {
   @Override
   public void onTick() {
     if (node.founded()) {
-      node.roles.becomeSearching("heard of the membership of its ensemble");
+      node.roles.becomeSearching("this server has learned the members of its ensemble");
       return;
     }
     if (!grants.isEmpty() && node.now() - nextOfferNanos >= 0) {
@@ -93,7 +93,7 @@ final class Unfounded implements Role {
       exists = true;
       founding = false;
       grants.clear();
-      if (refusesFor(hello.clusterId(), "server " + peer + " belongs to an ensemble that exists")) {
+      if (refusesFor(hello.clusterId(), "server " + peer + " belongs to an existing ensemble")) {
         return;
       }
       if (hello.membership().member(node.id()) != null) {

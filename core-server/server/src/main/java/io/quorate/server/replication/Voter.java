@@ -24,7 +24,7 @@ final class Voter {
     }
     if (node.role() instanceof Follower && node.role().leaderId() == from) {
       // The leader has given up, perhaps because it does not hear the acknowledgements.
-      node.roles.becomeSearching("leader " + from + " looks for a leader itself");
+      node.roles.becomeSearching("leader " + from + " no longer leads");
     }
     if (node.role() instanceof Looking looking) {
       looking.stopWaitingFor(from);

@@ -262,10 +262,10 @@ public final class ServerState {
       return "replays its log: " + left + " entries are left";
     }
     if (!trusted) {
-      return "has rebuilt its state, which must be found to agree with that of the others first";
+      return "has rebuilt its state and waits until it has been compared with the other servers";
     }
     if (!hearsLeader()) {
-      return "suspended: has not heard of leader %d for %d ms"
+      return "suspended: has not heard from leader %d for %d ms"
           .formatted(role.leaderId(), leaderSilentNanos() / NANOS_PER_MILLI);
     }
     return "";
@@ -273,7 +273,7 @@ public final class ServerState {
 
   /** Why no session can be opened or attached here, in one line; empty if one can. */
   public String whyNoSessions() {
-    return serves() && holdsWrites() ? "adds nothing to the log: " + alarm : whyNotServing();
+    return serves() && holdsWrites() ? "accepts no writes: " + alarm : whyNotServing();
   }
 
   /**

@@ -242,7 +242,7 @@ class DivergenceTest {
   private static void assertHeld(TestClient client) {
     client.assertRefused(ErrorCode.NOT_SERVING);
     assertThat(client.only(ServerMessage.Refused.class).reason())
-        .contains("adds nothing to the log: ")
+        .contains("accepts no writes: ")
         .contains("the states of the servers differ at ");
   }
 
@@ -385,8 +385,8 @@ class DivergenceTest {
     assertThat(old.isUp()).isFalse();
     assertThat(old.stops).hasSize(1);
     assertThat(old.stops.get(0))
-        .hasMessageContaining("version " + NEXT + " of the state machine is in force at")
-        .hasMessageContaining("this server knows versions up to " + NOW);
+        .hasMessageContaining("version " + NEXT + " of the state machine is in use at")
+        .hasMessageContaining("this server supports only versions up to " + NOW);
   }
 
   @Test
@@ -411,6 +411,6 @@ class DivergenceTest {
     server.stateMachineVersionMax = NOW;
     server.restart();
     ensemble.run(100);
-    assertThat(server.stops.get(0)).hasMessageContaining("is in force at snapshot");
+    assertThat(server.stops.get(0)).hasMessageContaining("is in use at snapshot");
   }
 }

@@ -153,7 +153,7 @@ class FollowerTest {
     Message.Position again = askedAgain();
     assertThat(again.floorZxid()).isEqualTo(Zxid.of(1, 2));
     List<Effect> effects = synchronize(again, SyncPlan.Kind.TRUNC_DIFF, history.get(1));
-    assertThat(((Effect.Halt) effects.get(0)).reason()).contains("below what is committed");
+    assertThat(((Effect.Halt) effects.get(0)).reason()).contains("entries that are committed");
   }
 
   /** TiKV 1287: an older snapshot took the place of newer state. */
@@ -162,7 +162,8 @@ class FollowerTest {
     Message.Position again = askedAgain();
     List<Effect> effects = synchronize(again, SyncPlan.Kind.SNAP, history.get(1));
     assertThat(effects).hasSize(1);
-    assertThat(((Effect.Halt) effects.get(0)).reason()).contains("not above what it must keep");
+    assertThat(((Effect.Halt) effects.get(0)).reason())
+        .contains("not newer than the entries that it must keep");
   }
 
   @Test

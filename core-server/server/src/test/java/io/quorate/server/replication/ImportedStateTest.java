@@ -87,7 +87,7 @@ class ImportedStateTest {
     ensemble.run(1_000);
 
     assertThat(ensemble.node(3).halted())
-        .contains("belongs to an ensemble that exists")
+        .contains("belongs to an existing ensemble")
         .doesNotContain("empty data directories");
   }
 

@@ -1208,11 +1208,11 @@ final class Machine {
     @Override
     public void notice(String text, boolean urgent) {
       world.note("n" + id + " says: " + text);
-      if (text.startsWith("no snapshot")) {
+      if (text.startsWith("Cannot write a snapshot")) {
         world.marks().hit(Mark.SNAPSHOT_POSTPONED);
       } else if (text.startsWith("ALARM")) {
         alarmed(text);
-      } else if (text.startsWith("resets the link")) {
+      } else if (text.startsWith("Resetting the link")) {
         throw new Violation("Z13 OnlyLegalMessages", id, text);
       }
     }

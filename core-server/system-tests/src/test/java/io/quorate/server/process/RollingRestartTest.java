@@ -47,7 +47,7 @@ class RollingRestartTest {
       Signal.TERM.send(servers.pid(leader));
 
       ServerProcesses.await("the end of the leader", () -> !servers.isAlive(leader));
-      assertThat(servers.log(leader)).contains("closes on request");
+      assertThat(servers.log(leader)).contains("Shutting down on request");
     }
   }
 
@@ -81,7 +81,7 @@ class RollingRestartTest {
           "the new version of the state machine",
           () ->
               Stream.of(first, second, last)
-                  .anyMatch(id -> ensemble.log(id).contains("all servers know version")));
+                  .anyMatch(id -> ensemble.log(id).contains("All servers support version")));
 
       assertThat(ensemble.finishLoad()).matches(RollingRestart.Result::isClean);
       assertThat(run(distribution, ensemble.servers, "get", "/upgraded")).startsWith("kept");
@@ -123,11 +123,11 @@ class RollingRestartTest {
     Files.move(data, Files.createTempDirectory(data.getParent(), "lost").resolve("data"));
     int leader = servers.leader();
     ServerProcesses.await(
-        "a shortened log", () -> ensemble.log(leader).contains("old log deleted"));
+        "a shortened log", () -> ensemble.log(leader).contains("Deleted old log files"));
     int logLength = servers.log(leader).length();
     ensemble.start(id, build);
     assertThat(servers.log(leader).substring(logLength))
-        .contains("synchronizes server " + id + " by SNAP");
+        .contains("Synchronizing server " + id + " by SNAP");
   }
 
   /** Runs the command line, and thus the client, of a distribution. Returns its output. */

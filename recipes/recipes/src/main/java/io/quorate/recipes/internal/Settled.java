@@ -42,7 +42,10 @@ public final class Settled {
                 executor)
             .exceptionally(
                 bug -> {
-                  LOG.error("A reaction to an answer failed; a recipe may not go on.", unwrap(bug));
+                  LOG.error(
+                      "Handling a response failed, so a recipe may be stuck. Please report this"
+                          + " error.",
+                      unwrap(bug));
                   return Boolean.FALSE;
                 });
     assert reported != null;

@@ -58,7 +58,7 @@ public final class Tenure extends ForwardingGrant {
         lane,
         done -> {},
         failure -> {
-          LOG.error("A listener failed at the begin of {}, which is released now.", this, failure);
+          LOG.error("A listener failed when {} began. It is released now.", this, failure);
           failed = true;
           end();
         });
@@ -96,7 +96,7 @@ public final class Tenure extends ForwardingGrant {
         lane,
         done -> onDealtWith(),
         failure -> {
-          LOG.error("A listener failed at the end of {}.", this, failure);
+          LOG.error("A listener failed when {} ended.", this, failure);
           failed = true;
           onDealtWith();
         });
@@ -105,7 +105,7 @@ public final class Tenure extends ForwardingGrant {
   private void onOverdue() {
     if (!dealtWith.isDone()) {
       LOG.warn(
-          "A listener has not returned {} ms after the end of {}, which is released now.",
+          "A listener has not returned within {} ms after {} ended. It is released now.",
           handOver.toMillis(),
           this);
       giveBack();

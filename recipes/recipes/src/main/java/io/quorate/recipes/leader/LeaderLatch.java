@@ -365,7 +365,8 @@ public final class LeaderLatch implements AutoCloseable {
                 .forEach(
                     other ->
                         LOG.warn(
-                            "Participant '{}' of {} has the id of another one, of session {}.",
+                            "The participant id '{}' in {} is also used by session {}. Ids should"
+                                + " be unique.",
                             id,
                             path,
                             Zxid.format(other.sessionId()))),

@@ -221,7 +221,7 @@ final class QueueCore {
 
   void buried(Envelope dead) {
     moved("dead");
-    LOG.warn("Queue {}: item {} is a dead letter: {}", root, dead.id(), dead.reason());
+    LOG.warn("Queue {} moved item {} to the dead letters: {}", root, dead.id(), dead.reason());
   }
 
   /** Reports that the handler, the codec or the executor of the application has failed. */

@@ -360,9 +360,11 @@ class LeaderTrapsTest extends EnsembleFixture {
     awaitParticipants(one, 2);
 
     assertThat(other.isLeader()).isFalse();
-    String warning = "Participant 'twin' of " + path + " has the id of another one, of session ";
+    String warning = "The participant id 'twin' in " + path + " is also used by session ";
     ensemble.await(
-        "a warning", () -> lines.contains(warning + Zxid.format(client.sessionId()) + "."));
+        "a warning",
+        () ->
+            lines.contains(warning + Zxid.format(client.sessionId()) + ". Ids should be unique."));
     logger.detachAppender(appender);
     one.close();
     other.await(LONG);

@@ -157,7 +157,9 @@ final class Reloader implements SmartLifecycle, ProblemSource {
     clearRefreshScope();
     LOG.info("The configuration has changed: {}", keys);
     if (!stale.isEmpty()) {
-      LOG.warn("These keep their old values until a restart: {}", String.join(", ", stale));
+      LOG.warn(
+          "These keep their old values until the application restarts: {}",
+          String.join(", ", stale));
     }
     IneffectiveKeys.report(environment, keys);
     var unused = events.publish(new ConfigurationChanged(keys));

@@ -163,7 +163,9 @@ final class SelfRegistration implements SmartApplicationListener, ProblemSource 
     }
     try {
       awaitBriefly(present.drainAsync());
-      LOG.info("This instance drains for {} ms.", settings.drainTime().toMillis());
+      LOG.info(
+          "This instance waits {} ms for its callers to stop using it.",
+          settings.drainTime().toMillis());
       TimeUnit.NANOSECONDS.sleep(settings.drainTime().toNanos());
     } finally {
       var unused = present.closeAsync();

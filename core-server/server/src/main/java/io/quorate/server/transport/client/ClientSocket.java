@@ -646,7 +646,7 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
       LOG.debug("{}: connection lost: {}", this, SocketFailure.reason(cause));
     } else if (cause instanceof RuntimeException) {
       // A mistake about one client costs that client its connection, never the server.
-      LOG.error("{}: closed, because serving it failed", this, cause);
+      LOG.error("Closed {} after an unexpected error.", this, cause);
     } else {
       faults.fatal("client transport", cause);
     }

@@ -208,7 +208,10 @@ final class ProtocolDetector {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       if (!(cause instanceof IOException)) {
-        LOG.error("client {}: closed", context.channel().remoteAddress(), cause);
+        LOG.error(
+            "Closed the connection of client {} after an unexpected error.",
+            context.channel().remoteAddress(),
+            cause);
       }
       Unwatched.close(context.channel());
     }

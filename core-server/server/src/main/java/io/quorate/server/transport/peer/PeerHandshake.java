@@ -201,7 +201,7 @@ final class PeerHandshake {
     if (!MessageDigest.isEqual(mac(label), rest(in))) {
       throw new LinkRefusedException(
           LinkRefusal.WRONG_SECRET,
-          "server " + peer + " has another shared secret than server " + self);
+          "server " + peer + " has a different shared secret than server " + self);
     }
     authenticated = true;
   }

@@ -30,7 +30,7 @@ final class PeerMeters {
   private Counter refusals(LinkRefusal why) {
     return meters.counter(
         "quorate.server.peer.refusals",
-        "Connections between servers that came to nothing, by reason.",
+        "Connections between servers that were refused or failed, by reason.",
         "reason",
         why.name().toLowerCase(Locale.ROOT));
   }

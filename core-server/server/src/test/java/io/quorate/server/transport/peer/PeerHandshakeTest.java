@@ -78,7 +78,7 @@ class PeerHandshakeTest {
     byte[] told = PeerHandshake.refusal(refusal.why(), refusal.getMessage());
     LinkRefusedException heard = refusal(dialler, told);
     assertThat(heard.why()).isEqualTo(LinkRefusal.BY_PEER);
-    assertThat(heard).hasMessageContaining("another shared secret");
+    assertThat(heard).hasMessageContaining("a different shared secret");
   }
 
   @Test

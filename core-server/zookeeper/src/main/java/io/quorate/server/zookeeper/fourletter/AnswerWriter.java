@@ -60,7 +60,10 @@ final class AnswerWriter {
         step.run();
       }
     } catch (RuntimeException e) {
-      LOG.error("client {}: closed, because answering it failed", channel.remoteAddress(), e);
+      LOG.error(
+          "Closed the connection of client {}, because writing a response failed.",
+          channel.remoteAddress(),
+          e);
       Unwatched.close(channel);
     }
   }
