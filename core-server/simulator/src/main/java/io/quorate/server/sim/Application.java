@@ -1,31 +1,32 @@
 package io.quorate.server.sim;
 
 /**
- * Programs that use the ensemble of a run beside the simulator's own clients, each with a real
- * client that lives in simulated time. Made for a {@link Stage}, which is all that they see of the
- * run. Confined to the run's thread.
+ * Programs that use the simulated ensemble alongside the simulator's own clients. Each program has
+ * a real client that runs in simulated time. They see the run only through a {@link Stage}.
+ * Confined to the run's thread.
  */
 public interface Application {
-  /** The ensemble is founded; faults begin. */
+  /** Called when the ensemble has been founded and the faults begin. */
   void begin();
 
   /**
-   * Nothing fails any more, other than servers that stay away: a majority serves. Comes to its end
-   * from now on.
+   * Tells the application to finish. From now on no new faults occur and a majority serves,
+   * although some servers may stay down.
    */
   void settle();
 
-  /** Whether it came to its end: nothing of it uses the ensemble any more. */
+  /** Whether the application has finished and no longer uses the ensemble. */
   boolean isSettled();
 
-  /** What it still waits for, for people. */
+  /** Describes what the application is still waiting for. */
   String describe();
 
   /**
-   * The end of a session by expiry is a fact from now on; throws if one of its own relies on it.
+   * Called when the expiry of a session is committed. Throws if a program still relies on the
+   * session.
    */
   void expires(long session);
 
-  /** The run is over; throws if anything was not as it must be. */
+  /** Called at the end of the run. Throws if a final check fails. */
   void ended();
 }

@@ -6,17 +6,18 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Z1, Z2, Z8, S5, S10, E6: what a server has applied is a prefix of the committed sequence, durable
- * on its own disk, and its state is the fold of that prefix: the digest is the one of the
- * reference. A server whose state was altered on purpose may differ until it has found that out;
- * that it does is seen when all come to rest.
+ * Z1, Z2, Z8, S5, S10, E6: the entries that a server has applied are a prefix of the committed
+ * sequence and are durable on its disk. Its digest equals the reference digest for that prefix.
+ *
+ * <p>A server whose state was altered on purpose may differ until it detects the divergence. The
+ * end of the run checks that it did.
  */
 final class AppliedIsCommitted extends Checker {
   private final Ghost ghost;
   private final TreeMap<Integer, Long> applied = new TreeMap<>();
   private final TreeMap<Integer, Long> incarnations = new TreeMap<>();
 
-  /** Digests of wrong states that servers had which were altered on purpose. */
+  /** The digests of the states that were altered on purpose. */
   private final Set<Long> altered = new HashSet<>();
 
   AppliedIsCommitted(Ghost ghost) {
@@ -37,7 +38,7 @@ final class AppliedIsCommitted extends Checker {
     if (!right && machine.wasAltered()) {
       altered.add(digest);
     }
-    // A snapshot may pass a state on that was wrong for less than a round of digests (ADR 0007).
+    // A snapshot may spread a wrong state if no digest round has detected it yet (ADR 0007).
     require(
         right || altered.contains(digest),
         machine.id(),

@@ -61,7 +61,7 @@ final class BareServer {
     return replica != null && replica.status().serving();
   }
 
-  /** Whether it serves, and knows that these members are committed and vote. */
+  /** Whether this server serves and knows that the given members are committed as voters. */
   boolean hasSettledIn(Membership wanted) {
     return serves()
         && replica.membership().isConfiguredLike(wanted)

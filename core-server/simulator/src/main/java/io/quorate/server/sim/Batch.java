@@ -7,19 +7,19 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Many seeds, on some threads, with a line every few seconds that says how far it is; each failure
- * with the command that repeats it.
+ * Runs many seeds on several threads. Prints the progress every few seconds, and prints each
+ * failure with the command that reproduces it.
  */
 final class Batch {
   private static final double PROGRESS_SECONDS = 5;
 
   /**
-   * Which seeds.
+   * The seeds to run.
    *
-   * @param count how many, at most
-   * @param secondsMax no seed begins later than that
-   * @param preset null for all in turn
-   * @param keepGoing whether to go on after a failure
+   * @param count the maximum number of seeds
+   * @param secondsMax no seed starts after this time
+   * @param preset null to use all presets in turn
+   * @param keepGoing whether to continue after a failure
    */
   record Plan(
       long from,

@@ -6,17 +6,17 @@ import io.quorate.data.ReadOp;
 import io.quorate.data.WriteOp;
 import org.jspecify.annotations.Nullable;
 
-/** One call of a client, from its making to its end. */
+/** One call of a client and its outcome. */
 final class Call {
   /** How a call ended. */
   enum Outcome {
-    /** Not yet. */
+    /** The call has not ended yet. */
     PENDING,
-    /** With a result or a definite refusal, at a zxid. */
+    /** The call got a result or a definite refusal, with a zxid. */
     ANSWERED,
     /** Refused without a zxid: certainly not applied. */
     NOT_APPLIED,
-    /** The session died first: applied once or not at all. */
+    /** The session ended before the answer. The call was applied once or not at all. */
     UNKNOWN
   }
 
@@ -29,10 +29,10 @@ final class Call {
   final boolean close;
   final boolean watch;
 
-  /** True time of the call. */
+  /** When the call was made, in true simulated time. */
   long calledAtNanos;
 
-  /** The greatest zxid that anybody had been answered or shown when the call was made. */
+  /** The highest zxid that any client had seen when the call was made. */
   long acknowledgedBefore;
 
   long session;
@@ -40,7 +40,7 @@ final class Call {
   long zxid;
   @Nullable OpResult result;
 
-  /** What the client goes on with; run once at the end of the call. */
+  /** The client's continuation. It runs once when the call ends. */
   Runnable then = () -> {};
 
   private Call(
@@ -83,7 +83,7 @@ final class Call {
     return new Call(client, number, null, null, false, false, true, false);
   }
 
-  /** Whether a server refuses a call with it because memory is short. */
+  /** Whether this failure means that the server is short of memory. */
   static boolean isForMemory(OpResult.Failure failure) {
     return failure.code() == ErrorCode.OVERLOADED || failure.code() == ErrorCode.SHARE_EXCEEDED;
   }

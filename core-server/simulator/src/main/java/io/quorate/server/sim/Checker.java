@@ -13,8 +13,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One property that must hold in every run. Told of what happens; throws {@link Violation} in its
- * own name when the property is broken. {@code docs/invariants.md} lists them.
+ * Checks one property that must hold in every run. A checker receives the events of the run and
+ * throws a {@link Violation} if its property is broken. {@code docs/invariants.md} lists the
+ * properties.
  */
 abstract class Checker {
   private final String rule;
@@ -30,7 +31,9 @@ abstract class Checker {
     return rule;
   }
 
-  /** The text is made only if it is needed: this is called for every event of a run. */
+  /**
+   * Formats the message only on failure, because this method is called for every event of a run.
+   */
   final void require(boolean condition, int node, String format, @Nullable Object... args) {
     if (!condition) {
       String text = args.length == 0 ? format : String.format(Locale.ROOT, format, args);
@@ -41,49 +44,52 @@ abstract class Checker {
   /** A command was committed, with this result. */
   void committed(int leader, long zxid, Command command, ApplyResult result) {}
 
-  /** A replica's status is another one after an event. */
+  /** An event has changed the status of a replica. */
   void statusChanged(Machine machine, ReplicaStatus before, ReplicaStatus after) {}
 
-  /** A server has applied up to {@code zxid}, further than before this event. */
+  /** An event has advanced the applied zxid of a server to {@code zxid}. */
   void applied(Machine machine, long zxid, long digest) {}
 
   /** A server is about to cut its log. */
   void truncating(Machine machine, long afterZxid) {}
 
   /**
-   * A server deleted old snapshots and what of the log only they needed.
+   * A server has deleted old snapshots and the part of the log that only they needed.
    *
-   * @param intactBefore zxids of the snapshots on its disk that verified before, in order
-   * @param intact those now
-   * @param baseZxid after which its log begins
+   * @param intactBefore the zxids of its intact snapshots before the deletion, in order
+   * @param intact the same after the deletion
+   * @param baseZxid the zxid after which its log now begins
    */
   void retained(Machine machine, List<Long> intactBefore, List<Long> intact, long baseZxid) {}
 
-  /** A server is about to replace its history by one that ends as {@code installed} says. */
+  /** A server is about to replace its history with {@code installed}. */
   void replacing(Machine machine, Recovered installed) {}
 
-  /** A server read its disk after a start; {@link Machine#log} still says what it should hold. */
+  /**
+   * A server has recovered its disk after a start. {@link Machine#log} still returns the expected
+   * log.
+   */
   void recovered(Machine machine, Recovered found) {}
 
-  /** A hard state is durable. */
+  /** A hard state has become durable. */
   void promised(Machine machine, HardState hardState) {}
 
-  /** A message of that session reached this server, which leads and serves. */
+  /** A message from this session has reached a serving leader. */
   void heard(Machine leader, long session) {}
 
-  /** A client of the leader's own sent that write; whether it is proposed is not known yet. */
+  /** A client that is connected to the leader sent this write. The leader may not propose it. */
   void writeArrived(Machine leader, long session, long number) {}
 
-  /** A server gives entries to its log, its own or those of a leader. */
+  /** A server appends entries to its log, either as leader or as follower. */
   void logged(Machine machine, List<LogEntry> entries) {}
 
-  /** A leader gives entries of its own to its log. */
+  /** A leader appends entries that it has proposed. */
   void proposed(Machine leader, List<LogEntry> entries) {}
 
-  /** A process looks at its clock, as it does every 10 ms. */
+  /** A process handles a tick, which happens every 10 ms. */
   void ticked(Machine machine) {}
 
-  /** A process was given a message of another server. */
+  /** A process has received a message from another server. */
   void peerHeard(Machine machine, int peer) {}
 
   /** A server answers a request of that session. */
@@ -98,12 +104,12 @@ abstract class Checker {
   /** A watch of a client fired. */
   void fired(SimClient client, SimClient.Watch watch, long zxid) {}
 
-  /** A persistent watch of a client is told of a change. */
+  /** A persistent watch has received an event. */
   void told(SimClient client, LastingWatch watch, WatchEvent event) {}
 
-  /** A persistent watch of a client is told that changes may have been missed. */
+  /** A persistent watch has received a RESYNC, so it may have missed changes. */
   void resynced(SimClient client, LastingWatch watch) {}
 
-  /** The run is over and the ensemble was healed: all of the committed sequence is known. */
+  /** The run is over and the ensemble is healed, so the whole committed sequence is known. */
   void ended(Simulation simulation) {}
 }

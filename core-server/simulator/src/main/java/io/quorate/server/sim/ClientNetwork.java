@@ -11,11 +11,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of clients: first in, first out, as bytes; each direction between a client and a
- * server can be blocked; a server that dies may do so without a word.
+ * Simulates client connections as FIFO byte streams. Each direction can be blocked, and a server
+ * can die without its clients noticing.
  */
 final class ClientNetwork {
-  /** Where all clients are. */
+  /** The host of all clients. */
   static final String HOST = "127.0.0.1";
 
   private final World world;
@@ -29,7 +29,7 @@ final class ClientNetwork {
   private final int[][] toClient;
   private long nextId = 1;
 
-  /** What a client hears of a connection of its own. */
+  /** Receives the events of one client connection. */
   interface Listener {
     void opened();
 
@@ -51,7 +51,7 @@ final class ClientNetwork {
     private @Nullable Pipe up;
     private @Nullable Pipe down;
 
-    /** The session that its server has bound to it; 0 for none. */
+    /** The session that the server has bound to this connection, or 0. */
     private long session;
 
     Connection(int client, int server, Listener listener) {
@@ -79,7 +79,7 @@ final class ClientNetwork {
     /** The first packet arrives at the server. */
     private void dialled() {
       if (blockedUp() || blockedDown()) {
-        return; // lost: the client gives up by itself
+        return; // the packet is lost, and the client times out
       }
       if (!machine().isUp() || world.now() < refusesUntil[server]) {
         world.after(delay(), () -> endAtClient("connection refused"));
@@ -123,7 +123,7 @@ final class ClientNetwork {
               });
       machine().clientOpened(this);
       if (!clientOpen) {
-        up.end(); // it gave up meanwhile
+        up.end(); // the client has already given up
         return;
       }
       world.after(
@@ -150,7 +150,7 @@ final class ClientNetwork {
         machine().clientReceived(this, message);
       } catch (ProtocolException e) {
         if (client == Stranger.ID) {
-          // As the transport does, which decodes before anything reaches the node.
+          // Like the real transport, reject bad bytes before they reach the node.
           world.marks().hit(Mark.STRANGER_REFUSED);
           endAtServer();
           endAtClient("no legal message");
@@ -181,14 +181,14 @@ final class ClientNetwork {
       }
     }
 
-    /** The client sends. */
+    /** Sends bytes from the client to the server. */
     void sendToServer(byte[] bytes) {
       if (clientOpen && up != null) {
         up.send(bytes);
       }
     }
 
-    /** The client closes its side: it hears nothing more of this connection. */
+    /** Closes the client's side. The client receives no more events from this connection. */
     void closeByClient() {
       if (clientOpen) {
         clientOpen = false;
@@ -280,12 +280,12 @@ final class ClientNetwork {
     return connection;
   }
 
-  /** A server accepts no connections for so long. */
+  /** Makes a server refuse connections for the given time. */
   void refuse(int server, long nanos) {
     refusesUntil[server] = world.now() + nanos;
   }
 
-  /** The process of a server died; {@code silently}: no client is told. */
+  /** Handles the death of a server process. If {@code silently}, its clients are not notified. */
   void died(int server, boolean silently) {
     for (Connection connection : List.copyOf(connections)) {
       if (connection.server == server && connection.serverOpen) {
@@ -302,7 +302,7 @@ final class ClientNetwork {
     }
   }
 
-  /** The network loses a connection; the newest messages both ways may be lost. */
+  /** Breaks a connection. The newest messages in both directions may be lost. */
   void cut(Connection connection) {
     if (connection.up != null && connection.down != null) {
       connection.up.dropNewest(random.below(connection.up.inFlight() + 1));

@@ -5,8 +5,8 @@ import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;
 
 /**
- * D11: when the expiry of a session becomes a fact, the safe deadline of its client has passed by
- * the client's own clock, and a client that runs has signalled LOST.
+ * D11: when the expiry of a session is committed, the client's safe deadline has passed on its own
+ * clock. A running client has signalled LOST by then.
  */
 final class ClientSignalsLostBeforeExpiry extends Checker {
   private final Simulation simulation;

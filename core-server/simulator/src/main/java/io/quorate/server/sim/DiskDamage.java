@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What may become of bytes that were durable, while their server is down. */
+/** The kinds of damage that durable data can suffer while its server is down. */
 enum DiskDamage {
   /** Some bits flip, or some bytes become zeros. */
   ROT(Mark.ROT) {
@@ -65,14 +65,14 @@ enum DiskDamage {
           });
     }
   },
-  /** The device had acknowledged a write that it never made. */
+  /** The device acknowledged a write but never performed it. */
   LOST_WRITE(Mark.LOST_WRITE) {
     @Override
     void strike(SimDisk disk, String name, Xoshiro256 random) {
       disk.loseWrite(name);
     }
   },
-  /** A sector was written where another one belongs: good data at the wrong offset. */
+  /** A sector with valid data was written at the wrong offset. */
   MISDIRECTED_WRITE(Mark.MISDIRECTED_WRITE) {
     @Override
     void strike(SimDisk disk, String name, Xoshiro256 random) {
@@ -108,7 +108,7 @@ enum DiskDamage {
     return valueOf(word.toUpperCase(Locale.ROOT).replace('-', '_'));
   }
 
-  /** In a scenario. */
+  /** The name of this damage in a scenario. */
   String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
@@ -118,9 +118,9 @@ enum DiskDamage {
   }
 
   /**
-   * Whether it may happen to that file.
+   * Whether this damage can affect the given file.
    *
-   * @param files all, in the order of their names
+   * @param files all files, sorted by name
    */
   boolean mayStrike(List<String> files, String name) {
     return true;
@@ -132,7 +132,7 @@ enum DiskDamage {
     return used(bytes, random) / SECTOR_BYTES * SECTOR_BYTES;
   }
 
-  /** Files are mostly empty: a place where something was written, if one is found soon. */
+  /** Tries to find an offset that holds data, because files are mostly empty. */
   private static int used(byte[] content, Xoshiro256 random) {
     int offset = random.below(content.length);
     for (int i = 0; i < 20 && content[offset] == 0; i++) {
@@ -141,7 +141,7 @@ enum DiskDamage {
     return offset;
   }
 
-  /** A file with content that this may happen to; null if there is none. */
+  /** Returns a non-empty file that this damage can affect, or null. */
   @Nullable String anyFile(SimDisk disk, Xoshiro256 random) {
     List<String> all = disk.files();
     List<String> files = new ArrayList<>(all);

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the disk of a simulated computer is known to hold, and whether that counts towards quorums:
- * the record of one who sees every write and every fault, to hold against what the server says.
+ * Tracks what a simulated disk holds and whether it counts towards quorums. The simulator sees
+ * every write and every fault, so it can check the server's claims against this record.
  */
 final class DiskRecord {
   private final int id;
@@ -20,19 +20,19 @@ final class DiskRecord {
   private boolean kept = true;
   private boolean rot;
 
-  /** Whether no start has looked at the damage yet. */
+  /** Whether the disk has damage that no recovery has seen yet. */
   private boolean unseenRot;
 
-  /** Whether all that was lost may come back, because there was everything before the damage. */
+  /** Whether the disk was complete before the damage, so that all lost data can be restored. */
   private boolean wholeBeforeRot;
 
-  /** Entries that recovery found damaged, and that peers have to give back. */
+  /** Entries that recovery found damaged and that must be fetched from peers. */
   private final TreeSet<Long> damaged = new TreeSet<>();
 
   private boolean switchUnderWay;
   private @Nullable DurableLog lostLog;
 
-  /** The last one that it made durable; null if it has none, or another disk since. */
+  /** The last durable hard state. Null if there is none or the disk has been replaced. */
   private @Nullable HardState hardState;
 
   DiskRecord(int id, Marks marks) {
@@ -50,23 +50,21 @@ final class DiskRecord {
   }
 
   /**
-   * Whether it counts and does not say yet that the other, as it is now, does, too. As long as only
-   * a leader that is gone knew it, the two are no quorum, however committed the readmission is
-   * (R14).
+   * Whether this disk counts but does not yet record that the other disk counts too. If only a
+   * former leader knew of the readmission, the two do not form a quorum, even if the readmission is
+   * committed (R14).
    */
   boolean disregards(DiskRecord other) {
     Membership membership = hardState == null ? null : hardState.membership();
     return kept && membership != null && other.hardState != null && !other.isNamedIn(membership);
   }
 
-  /**
-   * Whether that membership names the incarnation that the disk is in, or one that this continues.
-   */
+  /** Whether the membership names the disk's current incarnation or one of its predecessors. */
   boolean isNamedIn(Membership named) {
     return hardState != null && names(named, id, hardState);
   }
 
-  /** Written anew, so that a mistake in the product is not made here too. */
+  /** Reimplements the check, so that it cannot share a bug with the server. */
   static boolean names(Membership membership, int id, HardState hardState) {
     Member member = membership.member(id);
     return member != null
@@ -74,7 +72,7 @@ final class DiskRecord {
         && hardState.incarnations().contains(member.incarnation());
   }
 
-  /** Whether it has damage that was not found, or not repaired yet. */
+  /** Whether the disk has damage that is undetected or not yet repaired. */
   boolean hasRot() {
     return rot;
   }
@@ -88,7 +86,10 @@ final class DiskRecord {
     return damaged.size();
   }
 
-  /** Whether the server died while it exchanged its history: this is the old or the new one. */
+  /**
+   * Whether the server died while replacing its history, so that the disk holds the old or the new
+   * one.
+   */
   boolean isSwitching() {
     return switchUnderWay;
   }
@@ -97,12 +98,12 @@ final class DiskRecord {
     return hardState;
   }
 
-  /** What was lost last; null once the disk counts again. */
+  /** The log that was lost most recently. Null once the disk counts again. */
   @Nullable DurableLog lostLog() {
     return lostLog;
   }
 
-  /** A committed entry says that the disk counts; with damage, once that is repaired. */
+  /** A committed entry has readmitted the disk. A damaged disk counts only after its repair. */
   void readmitted() {
     if (!rot) {
       wholeBeforeRot = false;
@@ -121,7 +122,7 @@ final class DiskRecord {
     kept = false;
   }
 
-  /** An empty disk, or an old image, is in its place. */
+  /** The disk was replaced by an empty one or by an old image. */
   void wiped() {
     if (kept) {
       loseLog();
@@ -139,7 +140,7 @@ final class DiskRecord {
     log.wiped();
   }
 
-  /** Something of it was changed or lost while no process ran. */
+  /** Data on the disk was changed or lost while no process was running. */
   void damaged() {
     rot = true;
     unseenRot = true;
@@ -150,10 +151,10 @@ final class DiskRecord {
   }
 
   /**
-   * Holds what recovery found against the damage that there is.
+   * Compares the result of recovery with the injected damage.
    *
-   * @return whether the server says that it lost its hard state or its log, and counts as wiped
-   * @throws Violation if less is there than before, and nobody says so
+   * @return whether the server reports that it lost its hard state or its log, and counts as wiped
+   * @throws Violation if data is missing and the server does not report it
    */
   boolean findsItselfWiped(Recovered found) {
     unseenRot = false;
@@ -223,12 +224,18 @@ final class DiskRecord {
     undamaged(news);
   }
 
-  /** From here on a death may leave either: less is what can be relied on. */
+  /**
+   * A truncation begins. A crash may leave the old or the new log, so only the shorter one is
+   * reliable.
+   */
   void truncating(long afterZxid) {
     log.truncated(afterZxid);
   }
 
-  /** Not before does the damage go with the entries: a death in between leaves it. */
+  /**
+   * Forgets the damage of the removed entries only now, because a crash during the truncation keeps
+   * it.
+   */
   void truncated(long afterZxid) {
     undamaged(damaged.removeIf(zxid -> zxid > afterZxid));
   }

@@ -8,9 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server's disk is known to hold (D_i): the positions of its history, known from watching
- * the calls to its storage, not from asking it. Purged positions are remembered as long as this
- * history goes on.
+ * The log positions that a server's disk is known to hold (D_i). They come from observing the calls
+ * to the storage, not from querying it. Purged positions are remembered until the history is
+ * replaced.
  */
 final class DurableLog {
   private LogIdentifiers durable = new LogIdentifiers(0, 0);
@@ -21,7 +21,7 @@ final class DurableLog {
     written.addAll(entries);
   }
 
-  /** Everything handed over is durable. */
+  /** All written entries are now durable. */
   void synced() {
     for (LogEntry entry : written) {
       durable.append(entry.zxid(), entry.chainHash());
@@ -29,7 +29,7 @@ final class DurableLog {
     written.clear();
   }
 
-  /** The disk lost its power; what storage found afterwards is the history now. */
+  /** After a power failure, adopts the log that recovery found. */
   void recovered(LogIdentifiers found) {
     written.clear();
     durable = found.copy();
@@ -40,7 +40,7 @@ final class DurableLog {
     durable.truncateAfter(afterZxid);
   }
 
-  /** A history installed from a leader. */
+  /** Adopts a history that was installed from a leader. */
   void replaced(LogIdentifiers installed) {
     recovered(installed);
   }
@@ -61,7 +61,7 @@ final class DurableLog {
     return durable.baseZxid();
   }
 
-  /** Where this history stands at or below {@code zxid}; null if it begins later. */
+  /** Returns the last position at or below {@code zxid}, or null if the history begins later. */
   @Nullable EpochBoundary floor(long zxid) {
     return zxid < durable.baseZxid() ? null : durable.floor(zxid);
   }

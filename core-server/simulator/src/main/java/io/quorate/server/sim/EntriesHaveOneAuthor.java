@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Z1, Z4: a command gets into the logs through the leader of its epoch, and through nobody else.
- * That all take them in its order is in their hashes.
+ * Z1, Z4: only the leader of an epoch adds that epoch's commands to the logs. The chain hashes
+ * prove that all servers keep the leader's order.
  */
 final class EntriesHaveOneAuthor extends Checker {
   /** Leaders by epoch. */

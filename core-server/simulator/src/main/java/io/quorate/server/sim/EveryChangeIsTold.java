@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * W1, W4, W5: a persistent watch is told each change that it looks at exactly once, in the order of
- * the zxids, before any answer that shows the change, also across moves between servers, unless a
- * RESYNC excuses what came before it; and nothing of a znode that its client may not READ.
+ * W1, W4, W5: a persistent watch receives each matching change exactly once, in zxid order, and
+ * before any answer that shows the change. This also holds when the client moves between servers. A
+ * RESYNC excuses the changes before it. The watch receives nothing about a znode that its client
+ * may not READ.
  */
 final class EveryChangeIsTold extends Checker {
   private final World world;
@@ -65,7 +66,7 @@ final class EveryChangeIsTold extends Checker {
         watch.lastTold,
         due);
     if (watch.held) {
-      // Of one entry, all or nothing: the rest follows at once.
+      // The events of one entry arrive together, so the rest follows at once.
       watch.toldZxid = Math.max(watch.toldZxid, index + 1 == due.size() ? zxid : zxid - 1);
     }
     world.marks().hit(Mark.LASTING_WATCH_TOLD);
@@ -74,7 +75,7 @@ final class EveryChangeIsTold extends Checker {
   @Override
   void resynced(SimClient client, LastingWatch watch) {
     world.marks().hit(Mark.RESYNC);
-    // What is committed by now may be missed; what comes later must not.
+    // The watch may miss changes that are already committed, but no later ones.
     watch.toldZxid = Math.max(watch.toldZxid, ghost.lastZxid());
   }
 

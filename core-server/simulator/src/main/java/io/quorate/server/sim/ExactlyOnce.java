@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * M2, S1, S3: every acknowledged create happened exactly once, at the zxid acknowledged; every
- * other at most once, and never if it was definitely refused; the versions of the counters lie
- * between the acknowledged and the sent sets.
+ * M2, S1, S3: every acknowledged create happened exactly once, at the acknowledged zxid. Every
+ * other create happened at most once, and never if it was definitely refused. The version of each
+ * counter lies between the numbers of acknowledged and sent sets.
  */
 final class ExactlyOnce extends Checker {
   private final Ghost ghost;

@@ -9,20 +9,20 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * E2: a leader proposes the end of a session by expiry only if, by its own monotonic clock, nothing
- * of the session has reached it for the whole time-out, and it has led for as long.
+ * E2: a leader proposes the expiry of a session only if it has led for a whole timeout and has
+ * heard nothing from the session in that time. Both are measured on its monotonic clock.
  *
- * <p>A write of the leader's own client counts once it is in the log, from the moment at which it
- * arrived. In between it may wait behind what its connection sent before, or for space on the disk:
- * one that is dropped there was never taken up (seed 0x605 of sync-storm), and one that is appended
- * much later was taken up before (seed 0x52 of low-disk). Pings of such clients are not judged.
+ * <p>A write from a client that is connected to the leader counts from its arrival, but only once
+ * it is in the log. Until then it may wait behind earlier requests or for disk space. If it is
+ * dropped while waiting, it never counted (seed 0x605 of sync-storm). If it is appended much later,
+ * it counts from its arrival (seed 0x52 of low-disk). Pings from such clients are not checked.
  */
 final class ExpiryNotEarly extends Checker {
   private static final long MILLI = SimConfig.MILLI;
 
   private final Ghost ghost;
 
-  /** By server: what it has heard since it began to lead; none for those that do not. */
+  /** What each leader has heard since it began to lead, by server id. */
   private final TreeMap<Integer, Leadership> leaderships = new TreeMap<>();
 
   /** Times are those of the leader's monotonic clock. */
@@ -30,7 +30,10 @@ final class ExpiryNotEarly extends Checker {
     final long sinceNanos;
     final TreeMap<Long, Long> heardNanos = new TreeMap<>();
 
-    /** By session and number: when a write of the leader's own client arrived first. */
+    /**
+     * When each write from a directly connected client first arrived, by session and request
+     * number.
+     */
     final TreeMap<Long, TreeMap<Long, Long>> arrivedNanos = new TreeMap<>();
 
     Leadership(long sinceNanos) {

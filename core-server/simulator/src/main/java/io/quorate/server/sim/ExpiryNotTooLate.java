@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * E3: once everything is healed, a session that nobody speaks for ends within its time-out and a
- * bound: for those whose clients died while things failed, and for one that falls silent then.
+ * E3: once everything is healed, a silent session expires within its timeout plus a margin. This
+ * covers clients that died during the faults, and one client that falls silent afterwards.
  */
 final class ExpiryNotTooLate extends Checker {
-  /** For a leader's clock that is slow by 5 %, its ticks, and the commit on slow disks. */
+  /** Allows for a leader clock that is 5 % slow, the tick interval, and a commit on slow disks. */
   private static final long BOUND_NANOS = 3 * SimConfig.SECOND;
 
   private final Simulation simulation;
@@ -19,7 +19,7 @@ final class ExpiryNotTooLate extends Checker {
     this.simulation = simulation;
   }
 
-  /** From now on nothing fails, and the time of those counts that nobody speaks for now. */
+  /** Starts the countdown for the sessions that are silent now. No more faults occur. */
   void begin() {
     for (ReferenceModel.Session session : simulation.ghost().model().sessions()) {
       if (session.isOpen() && !isSpokenFor(session.id)) {
@@ -35,13 +35,13 @@ final class ExpiryNotTooLate extends Checker {
 
   long nanosMax() {
     long timeout = simulation.timeoutNanos() + simulation.timeoutNanos() / 19;
-    // Each new leader counts from its beginning, and there is one when an epoch ends.
+    // Each new leader restarts the countdown, and the end of an epoch brings a new leader.
     return (simulation.epochsEndSoon() ? 2 : 1) * timeout + BOUND_NANOS;
   }
 
   boolean noneIsLeft() {
     for (long session : silent) {
-      // One that was opened a moment ago may find its client only now.
+      // A session that was just opened may reach its client only now.
       if (simulation.ghost().model().session(session).isOpen() && !isSpokenFor(session)) {
         return false;
       }

@@ -9,19 +9,24 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches all that can happen to a {@link TinyWorld} within limits: every move in every state of
- * rest, and for each move a death or an isolation at every point of it, with everything that a
- * power cut may leave. The shortest ways come first. States that are the same but for the names of
- * servers and entries are searched once.
+ * Explores all executions of a {@link TinyWorld} within given limits. It tries every move in every
+ * quiescent state. It combines each move with a crash or an isolation at every point, and with
+ * every possible result of a power failure.
+ *
+ * <p>The search is breadth-first. States that differ only in the names of servers and entries are
+ * searched once.
  */
 final class Explorer {
-  /** With more unsynced changes than that, only prefixes survive, not every subset. */
+  /**
+   * With more unsynced changes than this, the search lets only prefixes survive instead of every
+   * subset.
+   */
   private static final int SUBSET_CHANGES_MAX = 3;
 
   private static final int PREFIX_CHANGES_MAX = 6;
 
   /**
-   * What may still happen.
+   * The remaining budget of a path.
    *
    * @param hangs how often a disk may hang
    * @param wipes how many disks may be lost
@@ -31,7 +36,7 @@ final class Explorer {
       return writes < 0 || crashes < 0 || partitions < 0 || hangs < 0 || wipes < 0;
     }
 
-    /** Whether all that may happen within the others may happen within these. */
+    /** Whether these limits allow everything that the others allow. */
     boolean covers(Limits others) {
       return !new Limits(
               writes - others.writes,
@@ -54,10 +59,10 @@ final class Explorer {
     }
   }
 
-  /** A state of rest, by the way to it. */
+  /** A quiescent state, identified by the path that leads to it. */
   private record Node(List<TinyMove> path, Limits left, List<TinyMove> next) {}
 
-  /** A way that breaks a rule. */
+  /** A path that violates a rule. */
   record Finding(List<TinyMove> path, Violation violation) {
     @Override
     public String toString() {
@@ -73,7 +78,7 @@ final class Explorer {
   private final long endNanos;
   private final Consumer<Explorer> progress;
 
-  /** With how much left each picture was reached. */
+  /** The remaining budgets with which each picture has been reached. */
   private final Map<String, List<Limits>> seen = new HashMap<>();
 
   private final ArrayDeque<Node> frontier = new ArrayDeque<>();
@@ -84,8 +89,8 @@ final class Explorer {
   private boolean complete = true;
 
   /**
-   * @param endNanos when to stop even if there is more, by {@link System#nanoTime}
-   * @param progress told after each state that was searched
+   * @param endNanos the deadline of the search, by {@link System#nanoTime}
+   * @param progress called after each searched state
    */
   Explorer(boolean disksFirst, long endNanos, Consumer<Explorer> progress) {
     this.disksFirst = disksFirst;
@@ -97,12 +102,12 @@ final class Explorer {
     return states;
   }
 
-  /** Ways that were gone, from the founding on. */
+  /** The number of paths that were run, each starting at the founding. */
   long runs() {
     return runs;
   }
 
-  /** Moves since the founding. */
+  /** The number of moves since the founding. */
   int depth() {
     return depth;
   }
@@ -111,12 +116,12 @@ final class Explorer {
     return frontier.size();
   }
 
-  /** Whether nothing is left within the limits. */
+  /** Whether all states within the limits have been searched. */
   boolean isComplete() {
     return complete;
   }
 
-  /** The first way found that breaks a rule; null if there is none. */
+  /** Returns the first path that violates a rule, or null. */
   @Nullable Finding search(Limits limits) {
     run(new Node(List.of(), limits, List.of()), null);
     while (!frontier.isEmpty() && finding == null) {
@@ -137,7 +142,7 @@ final class Explorer {
     return finding;
   }
 
-  /** The move, and the move with every blow that may come on the way. */
+  /** Tries the move without a fault, and then with each fault that can interrupt it. */
   private void tryAll(Node node, TinyMove move) {
     TinyWorld.Course plain = run(node, move);
     if (plain == null) {
@@ -161,8 +166,8 @@ final class Explorer {
   }
 
   /**
-   * Alone, with all that a power cut may leave, and with each other server, when everything that is
-   * unsynced is lost or nothing.
+   * Crashes the server alone, with every possible result of a power failure. Then crashes it
+   * together with each other server, losing either all unsynced data or none.
    */
   private void die(Node node, TinyMove move, int id, TinyMove.Point point, int number) {
     for (int with = 0; with <= TinyWorld.SERVERS; with++) {
@@ -181,7 +186,7 @@ final class Explorer {
     }
   }
 
-  /** All but {@code 0}. */
+  /** Returns all policies except {@code 0}. */
   private static List<String> policies(int changes) {
     List<String> words = new ArrayList<>();
     if (changes <= SUBSET_CHANGES_MAX) {
@@ -198,7 +203,7 @@ final class Explorer {
     return words;
   }
 
-  /** Goes that way; null if it breaks a rule or the blow never came. */
+  /** Runs the path. Returns null if it violates a rule or if its fault was never triggered. */
   private TinyWorld.@Nullable Course run(Node node, @Nullable TinyMove move) {
     if (finding != null) {
       return null;

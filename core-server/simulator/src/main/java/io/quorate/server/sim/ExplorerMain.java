@@ -67,7 +67,7 @@ public final class ExplorerMain {
     }
   }
 
-  /** Half of the time for each kind of schedule; whether nothing was found. */
+  /** Spends half of the time on each kind of schedule. Returns true if it found no violation. */
   private boolean run() {
     Explorer.Limits limits = new Explorer.Limits(writes, crashes, partitions, hangs, wipes);
     for (boolean disksFirst : new boolean[] {false, true}) {

@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Draws faults, family by family, each with its own stream and interval, and heals what heals by
- * itself. Never more than a minority of servers has lost what its disk held.
+ * Injects random faults and ends the temporary ones. Each family has its own random stream and
+ * interval. At most a minority of the servers has lost data at any time.
  */
 final class FaultInjector {
   private static final long MILLI = SimConfig.MILLI;
@@ -24,7 +24,10 @@ final class FaultInjector {
   private final Xoshiro256 random;
   private final Xoshiro256 probes;
 
-  /** Which slow disks clients look at; a scenario does not draw that, but it draws probes. */
+  /**
+   * Chooses the slow disks that clients probe. It is a separate stream because a scenario draws the
+   * probes but not this choice.
+   */
   private final Xoshiro256 watched;
 
   private boolean stopped;
@@ -89,7 +92,7 @@ final class FaultInjector {
     }
   }
 
-  /** No further faults; those that last are undone by {@link Simulation}. */
+  /** Stops injecting faults. {@link Simulation} undoes the lasting ones. */
   void stop() {
     stopped = true;
     simulation.machines().forEach(Machine::alterNoMore);
@@ -106,7 +109,7 @@ final class FaultInjector {
         });
   }
 
-  /** Everything goes this way, so that a scenario can repeat it. */
+  /** All faults go through this method, so that a scenario can replay them. */
   private void act(Verb verb, Object... values) {
     simulation.act(verb, values);
   }
@@ -134,7 +137,7 @@ final class FaultInjector {
     if (faults.syncPhaseOnly() && !candidates.isEmpty()) {
       return candidates.get(random.below(candidates.size()));
     }
-    // The leader is a third of the targets: that is where most depends on it.
+    // A third of the faults hit the leader, because they matter most there.
     Machine leader = simulation.leader();
     if (leader != null && random.chance(1, 3)) {
       return leader;
@@ -258,7 +261,7 @@ final class FaultInjector {
         .collect(Collectors.joining(","));
   }
 
-  /** Each has links to so many neighbours on a ring that it is one of a majority, its own. */
+  /** Links each server to just enough neighbours on a ring that it sees its own majority. */
   private void ring(int count, long nanos) {
     int reach = (count / 2 + 1) / 2;
     for (int from = 1; from <= count; from++) {
@@ -275,8 +278,8 @@ final class FaultInjector {
   }
 
   /**
-   * The leader loses its office without knowing it, and clients on both sides go on: those that it
-   * still serves read, the others write.
+   * Deposes the leader without its knowledge. Its clients keep reading, while the other clients
+   * write.
    */
   private void depose() {
     Machine leader = simulation.leader();
@@ -293,7 +296,7 @@ final class FaultInjector {
     act(Verb.PROBE, leader.id(), millis(nanos) + 200);
   }
 
-  /** Clients read from that server what they change at others. */
+  /** Makes clients read from this server the data that they change through other servers. */
   void probe(int deposed, long untilNanos) {
     if (stopped || world.now() >= untilNanos) {
       return;
@@ -340,8 +343,8 @@ final class FaultInjector {
   }
 
   /**
-   * What the server has passed on is in the log by then, mostly, but it can't know: once it follows
-   * again it passes everything on once more, and writes come after the end of their session.
+   * The forwarded requests are usually in the log by then, but the server cannot know that. When it
+   * follows again it forwards them again, so writes arrive after the end of their session.
    */
   private void lastCalls() {
     SimClient client = anyClient();
@@ -369,7 +372,9 @@ final class FaultInjector {
     }
   }
 
-  /** Some servers fall behind; then those die that did not, and the disk of the leader rots. */
+  /**
+   * Lets some servers fall behind, then kills the up-to-date ones and corrupts the leader's disk.
+   */
   private void lastCopy() {
     Machine leader = simulation.leader();
     List<Machine> others = new ArrayList<>(simulation.machines());
@@ -487,7 +492,8 @@ final class FaultInjector {
 
   private void alteration() {
     Machine machine = any();
-    // One that is being rebuilt is left alone: twice in a row means that it is past help (R25).
+    // Spare a server that is being rebuilt, because it does not recover from a second divergence
+    // (R25).
     boolean serves = machine.isUp() && machine.node() != null && machine.node().status().serving();
     if (serves && simulation.mayLoseDisk(machine)) {
       act(Verb.ALTER, machine.id());
@@ -514,8 +520,8 @@ final class FaultInjector {
   }
 
   /**
-   * Below the reserve, mostly: what servers log themselves takes the rest. On all disks it is the
-   * reserve that must keep the processes alive; a single one may be filled to its last byte.
+   * Usually fills disks into the reserve, and lets the servers' own log use the rest. If all disks
+   * are filled, the reserve must keep the processes alive. A single disk may be filled completely.
    */
   private void fullDisk() {
     long reserve = simulation.reserveBytes();
@@ -538,7 +544,7 @@ final class FaultInjector {
     long nanos = random.between(5, 400) * MILLI;
     act(Verb.SLOW_DISK, machine.id(), millis(nanos), random.between(1, 8) * 1_000);
     if (watched.chance(1, 2)) {
-      act(Verb.PROBE, machine.id(), 800); // it is behind, and must not show that
+      act(Verb.PROBE, machine.id(), 800); // it lags, and reads must not reveal that
     }
   }
 }

@@ -6,7 +6,10 @@ import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;
 import java.util.TreeMap;
 
-/** R31: the tokens of guarded writes never go back; and what rare things the history holds. */
+/**
+ * R31: the tokens of guarded writes never decrease. This checker also marks rare events in the
+ * history.
+ */
 final class FenceNeverGoesBack extends Checker {
   private final World world;
   private final TreeMap<Long, Integer> origins = new TreeMap<>();

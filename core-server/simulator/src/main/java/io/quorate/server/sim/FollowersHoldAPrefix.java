@@ -5,8 +5,8 @@ import io.quorate.server.replication.ReplicaStatus;
 import java.util.List;
 
 /**
- * Z12: once a follower has acknowledged its leader's epoch, its log and the leader's are the same
- * as far as both go.
+ * Z12: once a follower has acknowledged its leader's epoch, one of their logs is a prefix of the
+ * other.
  */
 final class FollowersHoldAPrefix extends Checker {
   private final List<Machine> machines;

@@ -22,14 +22,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What no server knows for sure: the committed sequence C, entry by entry, from the moment when a
- * leader first declared it; the state that it means, by the reference model and by a state machine
- * of its own.
+ * The global truth that no single server knows. It records each entry of the committed sequence C
+ * when a leader first declares it committed. It computes the resulting state twice: with the
+ * reference model and with its own state machine.
  */
 final class Ghost {
   private static final String RULE = "Z10 CommittedNeverLost";
 
-  /** An entry and all that its zxid and hash say. */
+  /** Identifies an entry by its zxid and its chain hash. */
   private record Key(long zxid, long hash) {}
 
   private final World world;
@@ -41,7 +41,10 @@ final class Ghost {
   /** The commands of these entries by zxid. */
   private final Map<Long, Command> commands = new HashMap<>();
 
-  /** Epoch in which each of them was first declared committed; its own, or a later one. */
+  /**
+   * The epoch in which each entry was first declared committed. It may be later than the entry's
+   * own.
+   */
   private final List<Long> committedIn = new ArrayList<>();
 
   private final List<Long> digests = new ArrayList<>();
@@ -61,7 +64,7 @@ final class Ghost {
     this.checkers = checkers;
   }
 
-  /** A server is about to write these entries: their content is known from now on. */
+  /** Records the content of entries that a server is about to write. */
   void saw(List<LogEntry> entries) {
     for (LogEntry entry : entries) {
       known.putIfAbsent(new Key(entry.zxid(), entry.chainHash()), entry);
@@ -119,7 +122,7 @@ final class Ghost {
     return -low - 1;
   }
 
-  /** The entry with that zxid; null if none such is committed. */
+  /** Returns the committed entry with this zxid, or null. */
   @Nullable LogEntry find(long zxid) {
     int index = indexOf(zxid);
     return index >= 0 ? committed.get(index) : null;
@@ -136,7 +139,7 @@ final class Ghost {
     return commands.get(zxid);
   }
 
-  /** Whether this position is in the committed sequence; 0 with hash 0 is before it. */
+  /** Whether this position is in the committed sequence. Zxid 0 with hash 0 is its start. */
   boolean contains(long zxid, long hash) {
     if (zxid == 0) {
       return hash == 0;
@@ -167,7 +170,7 @@ final class Ghost {
   boolean holds(DurableLog log, long zxid, long hash) {
     EpochBoundary floor = log.floor(zxid);
     if (floor == null) {
-      // Purged: the base stands for all before it.
+      // The entry was purged. The base represents all entries before it.
       return contains(log.baseZxid(), log.identifiers().baseHash()) && zxid <= log.baseZxid();
     }
     return floor.lastZxid() == zxid && floor.chainHash() == hash;
@@ -177,7 +180,7 @@ final class Ghost {
   long commonWith(DurableLog log) {
     int low = 0;
     int high = committed.size();
-    // Holding an entry means holding all before it: search the boundary.
+    // A log that holds an entry holds all earlier ones, so a binary search finds the boundary.
     while (low < high) {
       int middle = (low + high) >>> 1;
       LogEntry entry = committed.get(middle);
@@ -221,8 +224,8 @@ final class Ghost {
   }
 
   /**
-   * The entries after the committed ones up to {@code zxid}, from a log that holds them all. Whose
-   * disks count is looked at for each entry in turn: one of them may readmit a server that counts
+   * Returns the uncommitted entries up to {@code zxid}, taken from a log that holds them all. The
+   * quorum is evaluated for each entry in turn, because one entry may readmit a server that counts
    * for the next.
    */
   private List<LogEntry> path(Machine leader, long zxid) {
@@ -296,7 +299,10 @@ final class Ghost {
     return holds(machine.log(), zxid, hash) || heldBeforeLoss(machine, zxid, hash);
   }
 
-  /** What a lost disk had acknowledged may be counted by a leader that knows of no loss. */
+  /**
+   * A leader that does not know of a disk loss may still count the acknowledgements of the lost
+   * disk.
+   */
   private boolean heldBeforeLoss(Machine machine, long zxid, long hash) {
     DurableLog lost = machine.record().lostLog();
     return lost != null && holds(lost, zxid, hash);
@@ -379,8 +385,9 @@ final class Ghost {
   }
 
   /**
-   * The newest committed entry that names an incarnation of a server which that hard state does not
-   * continue; null if the newest membership names one that it does.
+   * Returns the newest committed entry that names an incarnation of the server which the hard state
+   * does not continue. Returns null if the hard state continues the incarnation in the newest
+   * membership.
    */
   @Nullable LogEntry lastNamingOtherIncarnation(int server, HardState hardState) {
     for (int i = committed.size() - 1; i >= 0; i--) {

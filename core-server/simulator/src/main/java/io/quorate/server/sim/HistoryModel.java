@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reference model for logs of real servers: command by command, what was answered and what is
- * read there. The state machine goes along, and both must say the same.
+ * Replays the log of real servers in the reference model, to compute the expected answers and reads
+ * after each command. The state machine runs alongside, and both must agree.
  */
 public final class HistoryModel {
   private final ReferenceModel model = new ReferenceModel();
@@ -28,13 +28,13 @@ public final class HistoryModel {
   private boolean repeated;
 
   /**
-   * What a log says at one zxid.
+   * One log entry.
    *
    * @param command null if the entry has none
    */
   public record Step(long zxid, long timeMillis, @Nullable Command command) {}
 
-  /** What these entries say, in order. */
+  /** Converts the entries to steps, in order. */
   public static List<Step> steps(List<LogEntry> log) {
     List<Step> steps = new ArrayList<>();
     for (LogEntry entry : log) {
@@ -55,7 +55,7 @@ public final class HistoryModel {
   /**
    * Applies the next step.
    *
-   * @return what the state machine does differently; null if all is right
+   * @return how the state machine differs from the model, or null if they agree
    */
   public @Nullable String apply(Step step) {
     Command next = step.command();
@@ -86,7 +86,7 @@ public final class HistoryModel {
     return command;
   }
 
-  /** The answer that the last entry gave; null if it gave none, or only repeated one. */
+  /** The answer to the last entry. Null if there was none, or if it repeated an earlier answer. */
   public @Nullable OpResult answer() {
     return repeated ? null : answer;
   }
@@ -103,7 +103,7 @@ public final class HistoryModel {
     return model.readNow(op, new ReferenceModel.Asker(session, List.of()));
   }
 
-  /** Of the state after the last entry, as servers show it. */
+  /** The digest of the state after the last entry, as servers report it. */
   public long digest() {
     return state.digest();
   }
@@ -123,7 +123,7 @@ public final class HistoryModel {
     return found;
   }
 
-  /** Whether two results say the same, details of refusals apart. */
+  /** Whether two results are equal, ignoring the details of refusals. */
   public static boolean same(OpResult expected, OpResult found) {
     return ReferenceModel.same(expected, found);
   }

@@ -6,19 +6,22 @@ import io.quorate.server.tree.ZnodeChange;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A persistent watch of a client, and how far it has been told. */
+/** A persistent watch of a client, and the events that it has received so far. */
 final class LastingWatch {
   final long id;
   final String path;
   final WatchKind kind;
 
-  /** A server has it, so it is told from {@link #toldZxid} on. */
+  /**
+   * Whether a server has registered the watch, so that it receives events from {@link #toldZxid}
+   * on.
+   */
   boolean held;
 
-  /** Whatever is due up to here was told, or is excused. */
+  /** All events up to this zxid were delivered or are excused by a RESYNC. */
   long toldZxid;
 
-  /** What it was told at {@link #lastZxid}. */
+  /** The events that the watch received at {@link #lastZxid}. */
   final List<WatchEvent> lastTold = new ArrayList<>();
 
   long lastZxid;
@@ -29,7 +32,7 @@ final class LastingWatch {
     this.kind = kind;
   }
 
-  /** Whether that change is one that it looks at, whoever may see it. */
+  /** Whether the watch matches this change, regardless of permissions. */
   boolean covers(ZnodeChange change) {
     if (kind == WatchKind.PERSISTENT) {
       return change.path().equals(path);

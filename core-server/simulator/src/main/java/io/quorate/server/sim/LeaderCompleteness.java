@@ -5,8 +5,8 @@ import io.quorate.server.replication.LogEntry;
 import io.quorate.server.replication.ReplicaStatus;
 
 /**
- * Z6, Z9, Z11, S1: a server that begins to lead an epoch has, durably, everything that was ever
- * committed in earlier epochs, and counts it as committed before it serves.
+ * Z6, Z9, Z11, S1: a new leader durably holds all entries that were committed in earlier epochs. It
+ * treats them as committed before it serves.
  */
 final class LeaderCompleteness extends Checker {
   private final Ghost ghost;

@@ -2,10 +2,7 @@ package io.quorate.server.sim;
 
 import io.quorate.server.replication.ReplicaStatus;
 
-/**
- * S2, R12: a server that begins to lead can read every entry of its log: it may be the only one
- * that could give them to others.
- */
+/** S2, R12: a new leader can read every entry of its log, because it may have the only copy. */
 final class LeadersAreWhole extends Checker {
   LeadersAreWhole() {
     super("S2");

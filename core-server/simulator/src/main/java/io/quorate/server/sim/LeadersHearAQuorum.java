@@ -3,19 +3,19 @@ package io.quorate.server.sim;
 import io.quorate.server.replication.ReplicaStatus;
 
 /**
- * R22, C7: a leader that hears no majority steps down. Counted in ticks of its process, so that one
- * that stood still, or whose clock leapt, is not blamed.
+ * R22, C7: a leader that does not hear from a majority steps down. Time is counted in the ticks of
+ * its process, so that a pause or a clock jump does not cause a false alarm.
  */
 final class LeadersHearAQuorum extends Checker {
-  /** Twice the longest silence that a leader bears. */
+  /** Twice the longest silence that a leader tolerates. */
   private static final int TICKS_MAX = 150;
 
   private final Operator operator;
 
-  /** In the run so far, because a deposed leader counts by an old membership. */
+  /** The minimum over the run so far, because a deposed leader still uses an old membership. */
   private int fewestVoters = Integer.MAX_VALUE;
 
-  /** By server and peer: ticks since it was heard. */
+  /** The number of ticks since each server last heard from each peer. */
   private final int[][] silence;
 
   LeadersHearAQuorum(int servers, Operator operator) {

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The numbers of a {@link SimConfig} by name, so that a scenario names those that matter and no
- * other: {@code diskDelayNanos} is {@code disk-delay-nanos}.
+ * Gives access to the numbers of a {@link SimConfig} by name, so that a scenario lists only those
+ * that matter. For example, {@code diskDelayNanos} is called {@code disk-delay-nanos}.
  */
 final class Limits {
   private static final RecordComponent[] COMPONENTS = SimConfig.class.getRecordComponents();

@@ -4,14 +4,16 @@ import io.quorate.server.replication.ReplicaStatus;
 import java.util.TreeMap;
 
 /**
- * C8: a linearizable read, a sync, and every read that follows a sync in its session, is answered
- * at a zxid not below anything that anybody had been answered before the read or the sync was
- * called. Zxids of reads count, too: what one has been shown, nobody must miss later.
+ * C8: a linearizable read, a sync, and every later read in the session of the sync are up to date.
+ * Their zxid is at least the highest zxid that any client had seen before the read or the sync was
+ * called. This includes zxids that clients have seen through reads.
  */
 final class LinearizableReads extends Checker {
   private final Simulation simulation;
 
-  /** By session: what was known when its newest answered sync was called. */
+  /**
+   * For each session, the highest zxid that was known when its latest completed sync was called.
+   */
   private final TreeMap<Long, Long> synced = new TreeMap<>();
 
   LinearizableReads(Simulation simulation) {

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a lock does, by hand: an ephemeral sequential znode, a watch on the predecessor, writes
- * under the guard of the znode's czxid. Holds only while its client is safe by its own clock.
+ * A hand-written lock: an ephemeral sequential znode, a watch on the predecessor, and writes
+ * guarded by the znode's czxid. It holds the lock only until its client's safe deadline.
  */
 final class LockUser {
   private static final int CHILDREN_MAX = 1_000;
@@ -32,7 +32,7 @@ final class LockUser {
     this.random = random;
   }
 
-  /** Whether the lock is its own, as far as it can know. */
+  /** Whether this client believes that it holds the lock. */
   boolean holds() {
     return holding && client.isSafe();
   }
@@ -51,7 +51,7 @@ final class LockUser {
     holding = false;
   }
 
-  /** Begins to compete, unless it does already. */
+  /** Starts to compete for the lock, unless it is already competing. */
   void want() {
     if (asking || client.liveSession() == 0) {
       return;
@@ -171,7 +171,7 @@ final class LockUser {
     client.submit(call);
   }
 
-  /** A write to the store that counts only while the znode of that token lives. */
+  /** Returns a write to the store that succeeds only while the given lock znode exists. */
   private Call guarded(String own) {
     return workload.write(
         new WriteOp.Multi(

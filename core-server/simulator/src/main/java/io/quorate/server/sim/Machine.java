@@ -55,11 +55,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One simulated computer: a disk that outlives its processes, a clock, and one process after the
- * other, each a real {@link Node} with its log thread and snapshot thread as actors of their own.
+ * One simulated computer with a disk, a clock and one process at a time. Each process is a real
+ * {@link Node}, whose log thread and snapshot thread are separate actors. The disk outlives the
+ * processes.
  *
- * <p>The process can die at any disk operation, at any effect and between events; it can stand
- * still while everything it is sent waits.
+ * <p>A process can die at any disk operation, at any effect and between events. It can also be
+ * paused, and its inputs then wait.
  */
 final class Machine {
   private static final long MILLI = SimConfig.MILLI;
@@ -70,13 +71,13 @@ final class Machine {
   private static final long TURN_NANOS_MAX = 200_000;
   private static final int SWEEP_BATCH = 3;
 
-  /** Free space is measured often, so that a tiny reserve lasts. */
+  /** Free space is measured often, so that a tiny reserve is enough. */
   private static final Duration MEASURE_INTERVAL = Duration.ofMillis(100);
 
   /** More than any run uses up. */
   private static final long EPOCHS_LEFT = 2_000;
 
-  /** The process finds that its state is wrong. */
+  /** Thrown when the process detects that its state has diverged. */
   private static final class SelfRebuild extends Error {
     private static final long serialVersionUID = 1L;
 
@@ -88,7 +89,7 @@ final class Machine {
     }
   }
 
-  /** The process ends itself, with a reason for a person. */
+  /** Thrown when the process halts itself with a message for the operator. */
   private static final class SelfEnd extends Error {
     private static final long serialVersionUID = 1L;
 
@@ -121,23 +122,23 @@ final class Machine {
   private boolean alive;
   private boolean ioErrorInjected;
 
-  /** In which the disk failed once; -1 if that was never. */
+  /** The incarnation in which the disk had an I/O error, or -1. */
   private long incarnationOfIoError = -1;
 
   /**
-   * Counts how often the disk was filled, so that a later filling outlasts an earlier one's end.
+   * Counts how often the disk was filled, so that the end of one filling does not undo a later one.
    */
   private int fillings;
 
-  /** The filling left all voters enough, and nothing but their own log has grown since. */
+  /** Whether the filling left all voters enough space, and only their own logs have grown since. */
   private boolean reserveMustHold;
 
-  /** What a leader sent is being installed, or was and may not be all swept away yet. */
+  /** Whether a history from the leader is being installed, or may have left temporary files. */
   private boolean stages;
 
   private long slowNanos;
 
-  /** Of the work of the log thread that is under way; another one of it is void. */
+  /** Identifies the pending work of the log thread. Work with another ticket is cancelled. */
   private long workTicket;
 
   private long pausedUntilNanos;
@@ -145,13 +146,13 @@ final class Machine {
   private long effectsUntilDeath = -1;
   private long downTimeAfterDeath;
 
-  /** How the death to come is; null if that is drawn. */
+  /** What the next crash does to unsynced data. Null if that is random. */
   private @Nullable Unsynced deathToCome;
 
   private int deathsToCome;
   private boolean diesChanging;
 
-  /** What a disk held some time ago, and the hard state among it. */
+  /** An earlier content of the disk, and the hard state that it contains. */
   private record Image(Map<String, byte[]> files, @Nullable HardState hardState) {}
 
   private @Nullable Image image;
@@ -161,7 +162,7 @@ final class Machine {
   /** Whether there is no machine with this id at the moment. */
   private boolean spare;
 
-  /** What its configuration file lists; null if the next start gets a new file. */
+  /** The members in the configuration file. Null if the next start gets a new file. */
   private @Nullable Membership configured;
 
   private final BitSet peers = new BitSet();
@@ -171,10 +172,10 @@ final class Machine {
   private boolean upgraded;
   private @Nullable Divergence toRebuild;
 
-  /** Whether the state was altered, ever: then it may differ until that is found. */
+  /** Whether the state was ever altered. It may then differ until the divergence is detected. */
   private boolean wasAltered;
 
-  // Of the present incarnation.
+  // The following fields belong to the current incarnation.
   private boolean alterNext;
   private boolean altered;
   private boolean differed;
@@ -268,7 +269,10 @@ final class Machine {
     return StateMachine.VERSION - (config.faults().upgrade() && !upgraded ? 1 : 0);
   }
 
-  /** A new machine with an empty disk gets its id, and starts after a while. */
+  /**
+   * Replaces this machine with a new one that has the same id and an empty disk. It starts after a
+   * delay.
+   */
   void replaceByNewOne(long delayNanos) {
     spare = true;
     upgraded |= simulation.ghost().hasData(); // the version in force may have been raised
@@ -305,7 +309,9 @@ final class Machine {
     return alive && replica != null && node != null ? replica.status() : null;
   }
 
-  /** The time that an entry would have if this server leads; 0 if it does not. */
+  /**
+   * The timestamp that this leader would give a new entry. Returns 0 if the server does not lead.
+   */
   long logTimeMillis() {
     return replica == null ? 0 : replica.logTimeMillis();
   }
@@ -314,7 +320,7 @@ final class Machine {
     return alive ? node : null;
   }
 
-  /** The next session that is opened gets another name in this server's state. */
+  /** Corrupts this server's state by changing the name of the next session that is opened. */
   void alterNext() {
     alterNext = true;
   }
@@ -323,12 +329,12 @@ final class Machine {
     alterNext = false;
   }
 
-  /** Whether its state is, or may soon be, another one than it should be. */
+  /** Whether the state is corrupted or is about to be. */
   boolean isAltered() {
     return alterNext || altered;
   }
 
-  /** Whether its state is not what it should be. */
+  /** Whether the state differs from the reference. */
   boolean differs() {
     NodeStatus status = node.status();
     Ghost ghost = simulation.ghost();
@@ -340,7 +346,7 @@ final class Machine {
     return wasAltered;
   }
 
-  /** A name of a session is in the digest, and no client ever sees it. */
+  /** Changes the name of a session, which affects the digest but is invisible to clients. */
   private void alter(long zxid, Command.OpenSession open) {
     alterNext = false;
     altered = true;
@@ -351,9 +357,9 @@ final class Machine {
   }
 
   /**
-   * Something else fills the disk for so long.
+   * Fills the disk for the given time.
    *
-   * @param reserveMustHold whether no process may end for it
+   * @param reserveMustHold whether the process must survive this
    */
   void fillDisk(long usableBytes, boolean reserveMustHold, long nanos) {
     this.reserveMustHold = reserveMustHold && !stages && log().lastZxid() != 0;
@@ -375,13 +381,13 @@ final class Machine {
     disk.setCapacityBytes(Long.MAX_VALUE);
   }
 
-  /** What a leader sends to be installed takes room that no reserve is meant for. */
+  /** Notes that a history from the leader is being staged. The reserve does not cover its space. */
   void staging() {
     stages = true;
     reserveMustHold = false;
   }
 
-  /** Neither what comes nor what is under way lasts longer than usual. */
+  /** Restores the normal speed for current and future disk operations. */
   void healDisk() {
     slowNanos = 0;
     if (storageBusy) {
@@ -512,12 +518,12 @@ final class Machine {
     return nodeConfig;
   }
 
-  /** Last counter of an epoch: small enough for an epoch to come to its end within a run. */
+  /** The highest counter of an epoch. It is small enough that epochs end within a run. */
   private long counterMax() {
     return config.faults().nearLimits() ? 50 : Zxid.COUNTER_MAX;
   }
 
-  /** It promised an epoch that is among the last there are, before it knew of any ensemble. */
+  /** Makes the server promise one of the last possible epochs before it knows any ensemble. */
   private void ageEpoch() {
     FileStorage fresh =
         new FileStorage(disk, id, new StorageOptions((int) config.segmentBytes(), 1), text -> {});
@@ -535,7 +541,7 @@ final class Machine {
     later(ofIncarnation, config.tickNanos() + random.below(1_000_000), () -> tick(ofIncarnation));
   }
 
-  /** Dies now; {@code power} also takes what was not synced. */
+  /** Kills the process now. If {@code power} is set, unsynced data is lost too. */
   void dieAndRestart(boolean power, long downTimeNanos) {
     dieAndRestart(Unsynced.afterPowerCut(power), downTimeNanos);
   }
@@ -547,7 +553,7 @@ final class Machine {
     }
   }
 
-  /** As after SIGTERM: ends when the node has departed, or after two seconds. */
+  /** Simulates SIGTERM. The process ends when the node has departed, or after two seconds. */
   void shutDown(long downTimeNanos) {
     if (isUp()) {
       boolean led = leads();
@@ -583,7 +589,7 @@ final class Machine {
         });
   }
 
-  /** Deaths that were still to come do not. */
+  /** Cancels all scheduled crashes. */
   void disarm() {
     effectsUntilDeath = -1;
     deathsToCome = 0;
@@ -599,17 +605,19 @@ final class Machine {
     isolation = now;
   }
 
-  /** Why it neither leads nor follows, by its own words. */
+  /** The server's own explanation of why it neither leads nor follows. */
   @Nullable String reason() {
     return replica == null ? null : replica.whyNotServing();
   }
 
-  /** Whether it may start again by itself. */
+  /** Sets whether the process stays down instead of restarting. */
   void stayDown(boolean stays) {
     staysDown = stays;
   }
 
-  /** Or fails to sync, if {@code unsynced} is drawn. */
+  /**
+   * Schedules a crash at a disk operation. If {@code unsynced} is random, a sync may fail instead.
+   */
   void dieAtDiskOperation(int operations, Unsynced unsynced, long downTimeNanos) {
     expectDeath(unsynced, downTimeNanos);
     if (deathToCome == null && random.chance(1, 6)) {
@@ -624,7 +632,10 @@ final class Machine {
     deathToCome = unsynced.equals(Unsynced.ANY) ? null : unsynced;
   }
 
-  /** The next operation of that kind, after some others, fails once; the process ends itself. */
+  /**
+   * Makes one operation of this kind fail after the given number of operations. The process then
+   * halts.
+   */
   void failAfter(SimDisk.Operation failing, int operations) {
     long target = disk.operations() + operations;
     disk.setHook(
@@ -639,13 +650,13 @@ final class Machine {
         });
   }
 
-  /** Dies, and again so many times shortly after each start, also while it reads its disk. */
+  /** Kills the process now and shortly after each of its next starts, also during recovery. */
   void dieAgainAndAgain(int times) {
     deathsToCome = times;
     dieAndRestart(random.chance(1, 2), random.between(1, 100) * MILLI);
   }
 
-  /** Dies while it cuts its log, or installs what a leader sends, whenever that is next. */
+  /** Kills the process when it next truncates its log or installs a history from the leader. */
   void dieAtNextChangeOfHistory() {
     diesChanging = true;
   }
@@ -683,7 +694,7 @@ final class Machine {
     if (!alive) {
       return;
     }
-    // Power and disk do not fail together: see damage().
+    // Power and disk never fail together. See damage().
     boolean power = unsynced.isPowerCut() && !record.hasUnseenRot();
     world.trace().add(world.now(), Trace.Kind.DEATH, id, incarnation, power ? 1 : 0);
     if (storageBusy || !submitted.isEmpty()) {
@@ -713,7 +724,7 @@ final class Machine {
     simulation.clientNetwork().died(id, silently);
   }
 
-  /** Loses its disk, and gets an empty one. */
+  /** Replaces the disk with an empty one. */
   void wipe(long downTimeNanos) {
     die(true);
     configured = null; // Successions covers old lists, which can found a second ensemble
@@ -725,9 +736,9 @@ final class Machine {
   }
 
   /**
-   * Dies, and its disk is damaged meanwhile. One that is dead, or has not recovered yet, is left
-   * alone: after a power cut, identifiers of its last entries may not be synced, and then damage
-   * looks like a torn tail (ADR 0002).
+   * Kills the process and damages its disk. Does nothing if the process is dead or has not
+   * recovered yet. After a power failure, the identifiers of the last entries may be unsynced, and
+   * damage would then look like a torn tail (ADR 0002).
    */
   void damage(DiskDamage damage, Xoshiro256 faults, long downTimeNanos) {
     String name = damage.anyFile(disk, faults);
@@ -744,9 +755,9 @@ final class Machine {
   }
 
   /**
-   * Loses its disk, and gets an image of what it held at the last call back. What it held now is
-   * the next image, so that two copies of a directory take turns. If some server can't know that
-   * the image is old, the superblock is missing from it: without that, it is to be done by hand.
+   * Replaces the disk with the image from the previous call. The current content becomes the next
+   * image, so two copies of the directory alternate. If some server could not detect that the image
+   * is old, the superblock is removed from it, as an operator would have to do.
    */
   void restoreOldImage(long downTimeNanos) {
     Image old = image;
@@ -771,7 +782,7 @@ final class Machine {
             });
   }
 
-  /** Stands still for so long; what it is sent waits. */
+  /** Pauses the process for the given time. Its inputs wait. */
   void pause(long nanos) {
     world.marks().hit(Mark.PAUSE);
     pausedUntilNanos = Math.max(pausedUntilNanos, world.now() + nanos);
@@ -800,12 +811,14 @@ final class Machine {
 
   // --- the process's threads ---------------------------------------------------------------------
 
-  /** After a while, in this incarnation, as one step of the process. */
+  /**
+   * Runs the action after a delay as one step of the process, if the incarnation is still the same.
+   */
   private void later(long ofIncarnation, long delayNanos, Runnable action) {
     world.after(delayNanos, () -> run(ofIncarnation, action));
   }
 
-  /** One step of the process of that incarnation: now, or when it no longer stands still. */
+  /** Runs one step of the given incarnation, either now or after the current pause. */
   private void run(long ofIncarnation, Runnable action) {
     if (!alive || incarnation != ofIncarnation) {
       return;
@@ -874,14 +887,14 @@ final class Machine {
       throw new Violation("R32 LeadersHandOver", id, "has led until its removal");
     }
     world.marks().hit(Mark.STOPPED_AS_REMOVED);
-    if (isMember()) { // its id is in use again, and a server that lags has told it of the removal
+    if (isMember()) { // its id has been reused, and a lagging server has reported the old removal
       wipe(random.between(200, 2_000) * MILLI);
     } else {
       die(false);
     }
   }
 
-  /** The process found its state to be wrong, and starts again to rebuild it. */
+  /** Restarts a process that has detected a divergence, so that it rebuilds its state. */
   private void rebuild(Divergence divergence) {
     world.trace().add(world.now(), Trace.Kind.FAULT, id, 0, 0, "rebuilds: " + divergence);
     if (!wasAltered) {
@@ -893,7 +906,7 @@ final class Machine {
     restartAfter(random.between(1, 200) * MILLI);
   }
 
-  /** Nothing more fits: the process ends, and is started again and again until something does. */
+  /** The disk is full. The process ends and is restarted until there is space again. */
   private void diskFull(StorageException e) {
     world.trace().add(world.now(), Trace.Kind.FAULT, id, 0, 0, "disk full: " + e.getMessage());
     if (reserveMustHold) {
@@ -905,7 +918,7 @@ final class Machine {
     restartAfter(random.between(50, 2_000) * MILLI);
   }
 
-  /** The process ended itself: an operator looks at it. */
+  /** Handles a process that has halted itself, as an operator would. */
   private void ended(String reason) {
     world.marks().hit(Mark.HALT);
     world.trace().add(world.now(), Trace.Kind.FAULT, id, 0, 0, "ends itself: " + reason);
@@ -921,7 +934,7 @@ final class Machine {
     }
   }
 
-  /** Ends a turn of the node a moment later: what comes meanwhile belongs to the same turn. */
+  /** Ends the node's turn a moment later. Inputs that arrive until then belong to the same turn. */
   private void turn() {
     if (!turnPending) {
       turnPending = true;
@@ -953,8 +966,8 @@ final class Machine {
           }
         }
       } else if (effect instanceof Effect.Truncate cut) {
-        // Not when the disk does it, which may be long after: what is committed in between counts
-        // on other servers.
+        // Check now, not when the disk does the work. That may be much later, and entries that are
+        // committed in between rely on other servers.
         for (Checker checker : simulation.checkers()) {
           checker.truncating(this, cut.afterZxid());
         }
@@ -967,7 +980,7 @@ final class Machine {
     }
   }
 
-  /** The log thread takes all that waits, as one batch, and goes on while something does. */
+  /** Lets the log thread process all pending work as one batch, and repeats while there is more. */
   private void work(long ofIncarnation) {
     if (mustWaitForRoom()) {
       world.marks().hit(Mark.DISK_FULL_WAITS);
@@ -981,7 +994,7 @@ final class Machine {
     world.trace().add(world.now(), Trace.Kind.DISK, id, batch.size(), disk.operations());
     List<Input> done = worker.execute(batch);
     if (!done.isEmpty()) {
-      // Handed over in order, whatever each hand-over takes.
+      // Keep the order, however long each handover takes.
       lastDoneNanos = Math.max(lastDoneNanos, world.now() + random.below(300_000));
       later(
           ofIncarnation,
@@ -1001,7 +1014,10 @@ final class Machine {
     }
   }
 
-  /** The log thread waits rather than fail, unless the reserve was to prevent that. */
+  /**
+   * Whether the log thread must wait for space instead of failing. It does not wait if the reserve
+   * should have been enough.
+   */
   private boolean mustWaitForRoom() {
     long needed = 0;
     for (Effect.Storage effect : submitted) {
@@ -1031,7 +1047,10 @@ final class Machine {
         });
   }
 
-  /** The snapshot thread: a write is several steps, between which the log thread may work. */
+  /**
+   * Simulates the snapshot thread. A write takes several steps, and the log thread may run between
+   * them.
+   */
   private final class Snapshots implements SnapshotPort {
     private final long ofIncarnation;
     private long lastDoneNanos;
@@ -1040,7 +1059,7 @@ final class Machine {
       this.ofIncarnation = ofIncarnation;
     }
 
-    /** One after the other, in order. */
+    /** Runs the actions one at a time, in order. */
     private void next(Runnable action) {
       lastDoneNanos = Math.max(lastDoneNanos, world.now()) + diskDelay();
       world.at(lastDoneNanos, () -> run(ofIncarnation, action));
@@ -1140,7 +1159,7 @@ final class Machine {
     }
   }
 
-  /** A write came over a connection that speaks for that session. */
+  /** A write has arrived on a connection of this session. */
   void writeArrived(long session, long number) {
     input(
         () -> {
@@ -1177,7 +1196,7 @@ final class Machine {
 
   // --- what the run must know --------------------------------------------------------------------
 
-  /** What the node says of itself, at the moment it does it. */
+  /** Receives the node's events at the moment when they happen. */
   private final class Observer implements NodeObserver {
     @Override
     public void commandApplied(long zxid, long timeMillis, Command command, ApplyResult result) {
@@ -1244,7 +1263,7 @@ final class Machine {
     }
   }
 
-  /** Once is enough: what was found to be committed stays so. */
+  /** Checks each zxid only once, because a committed entry stays committed. */
   private void declare(long zxid) {
     if (zxid != declaredZxid) {
       simulation.ghost().declared(this, zxid);
@@ -1342,7 +1361,9 @@ final class Machine {
     traceLog("truncated");
   }
 
-  /** The log has its segments open, the superblock is one more, a snapshot may be another. */
+  /**
+   * Whether too many files are open. Only the log segments, the superblock and one snapshot may be.
+   */
   boolean hasFilesLeftOpen() {
     return disk.openFiles() > disk.files().size() + 1;
   }

@@ -1,7 +1,7 @@
 package io.quorate.server.sim;
 
 /**
- * Rare situations that a batch of runs must have reached: a simulator that never gets there proves
+ * Rare situations that a batch of runs must reach. A simulator that never reaches them proves
  * nothing about them.
  */
 enum Mark {
@@ -15,7 +15,7 @@ enum Mark {
   EXPIRY,
   /** A write came after the end of its session, and was refused. */
   WRITE_AFTER_END,
-  /** A session that nobody spoke for was left when all was healed. */
+  /** A silent session still existed when everything was healed. */
   SILENT_AT_END,
   /** A session was attached to another server. */
   SESSION_MOVED,
@@ -29,13 +29,13 @@ enum Mark {
   OBSERVER_SERVES,
   /** An observer was sent a snapshot. */
   OBSERVER_SNAP,
-  /** A follower had exactly the leader's history. */
+  /** A follower already had the leader's history. */
   SYNC_NOTHING,
-  /** A follower was sent what it missed. */
+  /** A follower received the entries that it lacked. */
   SYNC_DIFF,
-  /** A follower was told to cut. */
+  /** A follower was told to truncate its log. */
   SYNC_TRUNC,
-  /** A follower was told to cut, and sent what it missed. */
+  /** A follower was told to truncate its log, and received the entries that it lacked. */
   SYNC_TRUNC_DIFF,
   /** A follower was sent a snapshot. */
   SYNC_SNAP,
@@ -43,13 +43,15 @@ enum Mark {
   TRUNCATION,
   /** A server replaced its history by a snapshot of the leader. */
   SNAPSHOT_INSTALLED,
-  /** A server's state was made to differ. */
+  /** A server's state was corrupted on purpose. */
   ALTERED,
   /** A server found that its state differs, and was rebuilt. */
   REBUILT,
-  /** Nobody could say for a while whose state is right. */
+  /** For a while, no majority of the servers had the same state. */
   ALARM,
-  /** All servers know newer rules, and they are in force. */
+  /**
+   * All servers supported a newer version of the state machine, and the ensemble switched to it.
+   */
   VERSION_RAISED,
   /** A person restarted a server whose state differed after its rebuild. */
   OPERATOR_RESTARTS,
@@ -61,9 +63,9 @@ enum Mark {
   DEATH_AT_DISK_OPERATION,
   /** A process died between two effects of one step. */
   DEATH_BETWEEN_EFFECTS,
-  /** A power cut threw away something that was not synced. */
+  /** A power failure discarded unsynced data. */
   UNSYNCED_LOST,
-  /** A process died before the disk work that it had asked for was done. */
+  /** A process died while it had disk work pending. */
   DEATH_WITH_DISK_WORK_PENDING,
   /** All processes were dead at once. */
   ALL_DEAD,
@@ -83,17 +85,17 @@ enum Mark {
   STOPPED_AS_REMOVED,
   /** A member had missed so many changes that it needed a new configuration file. */
   CONFIGURATION_UPDATED,
-  /** Bytes on a disk rotted. */
+  /** Bytes on a disk were corrupted. */
   ROT,
   /** A sector of a disk became zeros. */
   ZEROED_SECTOR,
-  /** A disk had acknowledged a write that it never made. */
+  /** A disk acknowledged a write but never performed it. */
   LOST_WRITE,
-  /** A sector was written to the place of another one. */
+  /** A sector was written at the wrong offset. */
   MISDIRECTED_WRITE,
   /** A file was gone. */
   MISSING_FILE,
-  /** A server was given an old image of its disk back. */
+  /** A server's disk was reverted to an old image. */
   OLD_IMAGE,
   OLD_COPY,
   /** A disk failed once to read, write or sync. */
@@ -102,7 +104,7 @@ enum Mark {
   DEATH_IN_RECOVERY,
   /** A process was about to die while it cut its log. */
   DEATH_AT_TRUNCATION,
-  /** A process was about to die while it replaced its history by what a leader had sent. */
+  /** A process was about to die while it installed a history from the leader. */
   DEATH_AT_INSTALLATION,
   /** A server found its log or its snapshots damaged. */
   ROT_FOUND,
@@ -112,15 +114,15 @@ enum Mark {
   HALT,
   /** Links between servers were cut. */
   LINK_CUT,
-  /** A direction of a link stood still. */
+  /** One direction of a link was blocked. */
   BLACKHOLE,
-  /** Only one side of a connection between servers saw its end. */
+  /** Only one side noticed that a connection between servers had ended. */
   HALF_OPEN,
-  /** A connection between servers was closed because nothing came on it for too long. */
+  /** A connection between servers was closed because it was silent for too long. */
   SILENT_LINK_CLOSED,
-  /** A byte changed between two servers, and the connection was closed for it. */
+  /** A connection between servers was closed because a byte was corrupted. */
   WIRE_ERROR_FOUND,
-  /** The rest of a connection arrived after the next one was up, and was dropped. */
+  /** Data from an old connection arrived after the next one was up, and was dropped. */
   OLD_CONNECTION_DROPPED,
   /** A link was slow. */
   SLOW_LINK,
@@ -128,21 +130,21 @@ enum Mark {
   ACCEPT_REFUSED,
   /** All clients lost their connections at once, several times. */
   RECONNECT_STORM,
-  /** What was no legal message of a client ended its connection. */
+  /** A client connection was closed because of an illegal message. */
   STRANGER_REFUSED,
-  /** A leader went on to the next epoch because its counter came to its end. */
+  /** A leader moved to the next epoch because its zxid counter was exhausted. */
   EPOCH_ROLLED,
-  /** More than a minority lost their disks, and nothing was served any more. */
+  /** A majority lost their disks, and the ensemble stopped serving. */
   EXCUSED,
   /** The ensemble was split. */
   PARTITION,
-  /** A process stood still. */
+  /** A process was paused. */
   PAUSE,
-  /** A clock leapt ahead. */
+  /** A clock jumped ahead. */
   CLOCK_LEAP,
   /** The disk of a leader hung. */
   LEADERS_DISK_HANGS,
-  /** The disk of a server was filled by something else. */
+  /** Another program filled the disk of a server. */
   DISK_FILLED,
   /** A process ended because its disk was full to the last byte. */
   DISK_FULL_ENDS,
@@ -150,37 +152,37 @@ enum Mark {
   DISK_FULL_WAITS,
   /** A snapshot was put off because it would not have left enough room. */
   SNAPSHOT_POSTPONED,
-  /** A write was refused for want of disk space. */
+  /** A write was refused for lack of disk space. */
   INSUFFICIENT_SPACE,
-  /** A write was refused without the log, because the disks were full. */
+  /** A write was refused without a log entry, because the disks were full. */
   NOTHING_LOGGED,
   /** A client had a session that could only read, because the disks were full. */
   ONLY_READ,
-  /** A write or a new watch was refused for want of memory. */
+  /** A write or a new watch was refused for lack of memory. */
   OVERLOADED,
   /** A write was undone, because the state would have ended above its memory ceiling. */
   CEILING_REACHED,
-  /** An altered state was right again before anybody compared it. */
+  /** An altered state became correct again before the next comparison. */
   DIFFERENCE_VANISHED,
   /** A one-shot watch fired. */
   WATCH_FIRED,
-  /** A persistent watch was told of a change. */
+  /** A persistent watch received an event. */
   LASTING_WATCH_TOLD,
-  /** A persistent watch was told, after a move, of a change that was committed before it. */
+  /** After a move, a persistent watch received a change that was committed before the move. */
   TOLD_FROM_HISTORY,
-  /** A persistent watch was told to read anew. */
+  /** A persistent watch received a RESYNC. */
   RESYNC,
-  /** A change was not told to who may not read the znode. */
+  /** An event was withheld from a client that may not read the znode. */
   EVENT_FILTERED,
   /** A linearizable read or a sync was answered. */
   LINEARIZABLE,
-  /** The same, by a server that was a follower. */
+  /** A follower answered a linearizable read or a sync. */
   LINEARIZABLE_AT_FOLLOWER,
-  /** The same, by an observer. */
+  /** An observer answered a linearizable read or a sync. */
   LINEARIZABLE_AT_OBSERVER,
-  /** A linearizable read or a sync was sent to a leader of an epoch that was over. */
+  /** A linearizable read or a sync was sent to a deposed leader. */
   LINEARIZABLE_AT_DEPOSED,
-  /** A read was answered by a server that was behind what was committed. */
+  /** A read was answered by a server that lagged behind the committed zxid. */
   STALE_READ,
   /** A call was refused because of an access control list. */
   NO_AUTH,
@@ -188,9 +190,9 @@ enum Mark {
   INVALID_ACL,
   /** A quota refused a write. */
   QUOTA_EXCEEDED,
-  /** The ensemble deleted a znode whose time was up. */
+  /** The ensemble deleted an expired znode. */
   SWEPT,
-  /** A sweep spared a znode that was not what the leader had seen, or not due any more. */
+  /** A sweep skipped a znode that had changed since the leader saw it, or was no longer due. */
   SWEEP_SPARED,
   /** A client held the lock. */
   LOCK_HELD,

@@ -20,7 +20,7 @@ final class Marks {
     return counts[mark.ordinal()];
   }
 
-  /** How many different ones were reached. */
+  /** The number of distinct marks that were reached. */
   int reached() {
     return (int) Arrays.stream(counts).filter(count -> count > 0).count();
   }

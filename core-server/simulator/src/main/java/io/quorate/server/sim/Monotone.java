@@ -3,8 +3,8 @@ package io.quorate.server.sim;
 import io.quorate.server.replication.HardState;
 
 /**
- * S4: the promised epoch of a disk never decreases, and a vote of an epoch is never given to a
- * second server.
+ * S4: the promised epoch on a disk never decreases, and a server never votes for two servers in one
+ * epoch.
  */
 final class Monotone extends Checker {
   Monotone() {

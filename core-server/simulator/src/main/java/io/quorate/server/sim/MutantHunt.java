@@ -4,9 +4,9 @@ import io.quorate.server.mutant.Mutant;
 import java.util.List;
 
 /**
- * A deliberate mistake in the server, which the simulator must find.
+ * A deliberate bug in the server, which the simulator must find.
  *
- * @param preset faults that find it within the fewest seeds
+ * @param preset the faults that find it with the fewest seeds
  */
 record MutantHunt(Mutant mutant, Preset preset) {
   private static final String SERVER = "core-server/server/src/main/java/io/quorate/server/";

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server's storage, and what the run must know of it: hears each call before and after the real
- * storage does it, so that the durable log is known even if the server dies in between.
+ * Wraps a server's storage and reports each call before and after the real storage executes it. The
+ * simulator therefore knows the durable log even if the server dies during a call.
  */
 final class ObservedStorage implements Storage {
   private final Storage storage;

@@ -4,8 +4,8 @@ import io.quorate.server.replication.HardState;
 import io.quorate.server.replication.ReplicaStatus;
 
 /**
- * An observer never leads and never stands for election. That its disk counts for nothing is seen
- * where entries become committed: {@link Ghost} asks the voters only.
+ * An observer never leads and never stands for election. {@link Ghost} checks that its disk does
+ * not count, by considering only voters when an entry is committed.
  */
 final class ObserversOnlyFollow extends Checker {
   private final World world;
@@ -30,7 +30,7 @@ final class ObserversOnlyFollow extends Checker {
     }
   }
 
-  /** A server that lags may still act as the voter that it was. */
+  /** A lagging server may not know yet that it is no longer a voter. */
   private boolean mayHaveVoted(Machine machine) {
     return operator.wasEverWantedAsVoter(machine.id());
   }

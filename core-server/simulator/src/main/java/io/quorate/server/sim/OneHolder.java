@@ -1,10 +1,10 @@
 package io.quorate.server.sim;
 
-/** The lock has one holder at a time, each counting by its own clock. */
+/** At most one client holds the lock at a time. Each client judges this by its own clock. */
 final class OneHolder {
   private OneHolder() {}
 
-  /** {@code taker} begins to hold. */
+  /** Called when {@code taker} acquires the lock. */
   static void check(Simulation simulation, SimClient taker) {
     for (SimClient other : simulation.clients()) {
       if (other != taker && other.lockUser().holds()) {

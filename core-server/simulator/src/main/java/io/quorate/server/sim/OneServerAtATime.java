@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * E7: whoever answers a session as of some zxid is the server that the session was at, by the
- * newest attach up to that zxid.
+ * E7: a server answers a session at a zxid only if the latest attach up to that zxid bound the
+ * session to it.
  */
 final class OneServerAtATime extends Checker {
-  /** By session: who has it from which zxid on. */
+  /** For each session, the server that owns it from each zxid on. */
   private final Map<Long, TreeMap<Long, Integer>> servers = new HashMap<>();
 
   OneServerAtATime() {

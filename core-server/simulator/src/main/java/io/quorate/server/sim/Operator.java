@@ -40,7 +40,7 @@ final class Operator extends Checker {
   /** The newest committed list. */
   private ServerList wanted;
 
-  /** Lists that may still be committed, or from which a step of the leader may be under way. */
+  /** Lists that may still be committed, or towards which the leader may be taking a step. */
   private final List<ServerList> open = new ArrayList<>();
 
   private final BitSet everVoters = new BitSet();
@@ -228,12 +228,12 @@ final class Operator extends Checker {
     }
   }
 
-  /** Whether a step of a leader may be under way, or may still come. */
+  /** Whether a leader is taking a step of a membership change, or may still take one. */
   boolean isChanging() {
     return !isDone() || open.stream().anyMatch(list -> list.version() != wanted.version());
   }
 
-  /** Forgets the older lists, from which no step can come any more. */
+  /** Forgets the older lists, which can no longer cause a step. */
   void completed() {
     open.removeIf(list -> list.version() != wanted.version());
   }

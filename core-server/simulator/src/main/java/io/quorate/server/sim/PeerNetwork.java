@@ -8,14 +8,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The links between servers: one connection per pair, dialled by the server with the higher id,
- * first in first out; each direction can be blocked, each connection cut. The side that lost a
- * connection first knows it first.
+ * Simulates the links between servers. Each pair has one FIFO connection, which the server with the
+ * higher id dials. Each direction can be blocked, and each connection can be cut. The two sides
+ * notice a lost connection at different times.
  */
 final class PeerNetwork {
   private static final long DIAL_EVERY_NANOS = 40_000_000L;
 
-  /** As in the transport. */
+  /** The same value as in the real transport. */
   private static final int BEATS = 4;
 
   private static final long BEAT_NANOS = 1_250_000_000L;
@@ -29,13 +29,13 @@ final class PeerNetwork {
   private final long[][] slowNanos;
   private final long[] refusesUntil;
 
-  /** One pair of servers; side 0 is the lower id, side 1, the higher, dials. */
+  /** The link between two servers. Side 0 has the lower id. Side 1 has the higher id and dials. */
   private final class Link {
     final int[] ids;
     final boolean[] up = new boolean[2];
 
     /**
-     * Incarnations of the connection that a side was told of, and those that its node took note of.
+     * How many connections were reported to each side, and how many of them its node has processed.
      */
     final long[] told = new long[2];
 
@@ -44,12 +44,12 @@ final class PeerNetwork {
     final List<List<byte[]>> queued = List.of(new ArrayList<>(), new ArrayList<>());
     long generation;
 
-    /** The newest incarnation of the connection that each side was told of. */
+    /** The newest generation of the connection that was reported to each side. */
     final long[] toldGeneration = new long[2];
 
     boolean dialling;
 
-    /** Of each direction, by who receives it: a byte is to change, or one has. */
+    /** For each receiving side, whether a byte is about to be corrupted or has been. */
     final boolean[] damages = new boolean[2];
 
     final @Nullable DamagedStream[] damaged = new DamagedStream[2];
@@ -94,7 +94,7 @@ final class PeerNetwork {
       }
       down(0, "replaced by a newer connection");
       if (!machine(0).isUp()) {
-        return; // it died of the news
+        return; // the process died while handling the event
       }
       generation++;
       long incarnation = generation;
@@ -123,7 +123,8 @@ final class PeerNetwork {
                 });
       }
       up(0);
-      // The dialer learns a moment later; what side 0 says meanwhile waits in the stream.
+      // The dialer learns of the connection a moment later. Messages from side 0 wait in the stream
+      // until then.
       world.after(
           delay(ids[0], ids[1]),
           () -> {
@@ -148,7 +149,9 @@ final class PeerNetwork {
       listen(generation, side, 0);
     }
 
-    /** The transport closes a connection on which nothing whole comes for too long. */
+    /**
+     * Like the real transport, closes a connection on which no complete frame arrives for too long.
+     */
     private void listen(long incarnation, int side, int silentBeats) {
       world.after(
           BEAT_NANOS,
@@ -193,7 +196,8 @@ final class PeerNetwork {
       }
       if (!up[to]) {
         if (to == 1 && toldGeneration[1] != incarnation && machine(1).isUp()) {
-          // Not yet told that the connection is up: the machine's backlog keeps the order.
+          // This side does not know yet that the connection is up. The machine's backlog keeps the
+          // order.
           up(1);
         } else {
           breakFrom(to);
@@ -224,7 +228,7 @@ final class PeerNetwork {
       machine(to).received(ids[1 - to], bytes);
     }
 
-    /** Nothing passes any more, and only {@code side} knows it. */
+    /** Breaks the connection so that only {@code side} notices. */
     void halfOpen(int side) {
       if (pipes[0] != null && pipes[1] != null) {
         pipes[0].close();
@@ -233,7 +237,7 @@ final class PeerNetwork {
       }
     }
 
-    /** {@code side} has no such connection: the other learns it. */
+    /** Tells the other side that {@code side} no longer has this connection. */
     private void breakFrom(int side) {
       Pipe back = pipes[side];
       if (back != null) {
@@ -241,7 +245,10 @@ final class PeerNetwork {
       }
     }
 
-    /** Both lose it, {@code first} first; the newest messages to the other may be lost. */
+    /**
+     * Cuts the connection. Side {@code first} notices first, and the newest messages to the other
+     * side may be lost.
+     */
     void cut(int first) {
       if (pipes[0] == null) {
         return;
@@ -252,7 +259,7 @@ final class PeerNetwork {
       down(first, "connection cut");
     }
 
-    /** The process behind {@code side} died. */
+    /** The process at {@code side} has died. */
     void died(int side, boolean silently) {
       up[side] = false;
       queued.get(side).clear();
@@ -267,7 +274,7 @@ final class PeerNetwork {
       }
     }
 
-    /** The process behind {@code side} started: what is left of older connections is reset. */
+    /** The process at {@code side} has started, which resets its older connections. */
     void started(int side) {
       long incarnation = generation;
       if (up[1 - side]) {
@@ -320,15 +327,15 @@ final class PeerNetwork {
   }
 
   /**
-   * The node hears that the link is up. It may do so late, after a pause of its process. What it
-   * sends until then belongs to an earlier connection, and is lost.
+   * The node learns that the link is up, possibly late because of a pause. Messages that it sent
+   * before belong to an earlier connection and are lost.
    */
   void heardOfLink(int id, int peer) {
     Link link = links[id][peer];
     link.seen[link.side(id)]++;
   }
 
-  /** The port of one incarnation of a server. */
+  /** Returns the transport for one incarnation of a server. */
   PeerTransport transportOf(Machine machine, long incarnation) {
     int id = machine.id();
     return new PeerTransport() {
@@ -378,7 +385,10 @@ final class PeerNetwork {
     };
   }
 
-  /** The process of a server died; {@code silently} as in a power cut: nobody is told. */
+  /**
+   * Handles the death of a server process. If {@code silently}, as in a power failure, its peers
+   * are not notified.
+   */
   void died(int id, boolean silently) {
     for (int peer = 1; peer < machines.length; peer++) {
       if (peer != id) {
@@ -395,35 +405,35 @@ final class PeerNetwork {
     }
   }
 
-  /** Cuts the connection of a pair; {@code first} knows it first. */
+  /** Cuts the connection between two servers. Server {@code first} notices first. */
   void cut(int first, int second) {
     Link link = links[first][second];
     link.cut(link.side(first));
   }
 
-  /** The connection of a pair carries nothing any more, and only {@code first} knows it. */
+  /** Breaks the connection between two servers so that only {@code first} notices. */
   void halfOpen(int first, int second) {
     Link link = links[first][second];
     link.halfOpen(link.side(first));
   }
 
-  /** A byte of the next message in that direction changes on its way. */
+  /** Corrupts one byte of the next message in this direction. */
   void damage(int from, int to) {
     Link link = links[from][to];
     link.damages[link.side(to)] = true;
   }
 
-  /** A server accepts no connections for so long. */
+  /** Makes a server refuse connections for the given time. */
   void refuse(int id, long nanos) {
     refusesUntil[id] = world.now() + nanos;
   }
 
-  /** Blocks one direction once more. */
+  /** Adds a block to one direction. Blocks are counted. */
   void block(int from, int to) {
     blocks[from][to]++;
   }
 
-  /** Takes one block of that direction away. */
+  /** Removes one block from this direction. */
   void unblock(int from, int to) {
     blocks[from][to]--;
     links[from][to].pump();
@@ -434,7 +444,7 @@ final class PeerNetwork {
     world.after(nanos, () -> unblock(from, to));
   }
 
-  /** Makes one direction slower by so much. */
+  /** Adds a delay to one direction. */
   void slow(int from, int to, long nanos) {
     slowNanos[from][to] = nanos;
   }

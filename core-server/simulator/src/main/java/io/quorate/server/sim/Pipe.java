@@ -6,11 +6,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One direction of one connection: first in, first out, delayed, without loss as long as it lives.
- * While its direction is blocked nothing arrives; what was sent waits.
+ * One direction of a connection. It delivers messages in order, with a delay, and loses none while
+ * it is open. While the direction is blocked, the messages wait.
  */
 final class Pipe {
-  /** What arrives: a message, or the end of the connection. */
+  /** Receives the messages and the end of the connection. */
   interface Sink {
     void message(byte[] bytes);
 
@@ -42,7 +42,7 @@ final class Pipe {
     }
   }
 
-  /** The sender is gone; the receiver learns it after what was sent before. */
+  /** Closes the sender's side. The receiver notices after it has received all earlier messages. */
   void end() {
     if (!ending) {
       ending = true;
@@ -59,22 +59,22 @@ final class Pipe {
     world.at(lastArrivalNanos, this::pump);
   }
 
-  /** Loses the newest {@code count} messages under way. */
+  /** Drops the newest {@code count} messages in flight. */
   void dropNewest(int count) {
     if (ending) {
-      return; // the end is last, and is not lost
+      return; // the end marker comes last and is never dropped
     }
     for (int i = 0; i < count && !inFlight.isEmpty(); i++) {
       inFlight.removeLast();
     }
   }
 
-  /** Number of messages under way. */
+  /** The number of messages in flight. */
   int inFlight() {
     return inFlight.size();
   }
 
-  /** Nothing arrives any more. */
+  /** Stops all delivery. */
   void close() {
     closed = true;
     inFlight.clear();
@@ -84,7 +84,7 @@ final class Pipe {
     return closed;
   }
 
-  /** Delivers what is due; to be called when a block ends. */
+  /** Delivers the messages that are due. Call it when a block ends. */
   void pump() {
     while (!closed && !inFlight.isEmpty() && !blocked.getAsBoolean()) {
       if (inFlight.getFirst().arrivalNanos() > world.now()) {

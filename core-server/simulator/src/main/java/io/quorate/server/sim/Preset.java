@@ -5,35 +5,48 @@ import java.util.Locale;
 
 /** Which families of faults a run may have. */
 enum Preset {
-  /** No faults, only changes of the members: must be perfect. */
+  /** No faults, only membership changes. Nothing may go wrong. */
   CALM,
   /** Cuts, blackholes, partitions of the links between servers; cuts at clients. */
   NET,
-  /** Deaths of processes at any point, alone and together; graceful stops. */
+  /** Processes crash at any point, alone or together, or stop gracefully. */
   CRASH,
-  /** Deaths at disk operations, slow disks, wiped and rotten disks. */
+  /** Crashes at disk operations, and disks that are slow, wiped or corrupted. */
   DISK,
-  /** Clocks off by 5 %, leaps, pauses. */
+  /** Clocks drift by up to 5 % or jump, and processes pause. */
   CLOCK,
   /** Deaths and cuts aimed at servers that are synchronizing with a leader. */
   SYNC_STORM,
   /** Clients that move, pause beyond their time-out and lose their links. */
   SESSION,
-  /** Disks far slower than the links, which are cut: roles change while writes are under way. */
+  /**
+   * Disks are much slower than the links, and links are cut, so roles change while writes are
+   * pending.
+   */
   SLOW_DISK,
-  /** Bytes rot on one disk after the other. */
+  /** One disk after another is corrupted. */
   ROT,
-  /** Servers whose state is altered, among deaths and cuts; servers that are upgraded. */
+  /** States are altered and servers are upgraded, together with crashes and cut links. */
   DIVERGENCE,
-  /** Disks run full and are freed again, among deaths and cuts; little memory is to be used. */
+  /**
+   * Disks fill up and are freed again, together with crashes and cut links. The memory budget is
+   * small.
+   */
   LOW_DISK,
-  /** Connections that half end, carry changed bytes, are slow or refused; strangers. */
+  /**
+   * Connections are half-open, corrupted, slow or refused, and some clients violate the protocol.
+   */
   WIRE,
-  /** Sectors, writes and files of disks are lost, disks fail; deaths at bad moments. */
+  /**
+   * Disks lose sectors, writes and files, or return errors. Processes crash at critical moments.
+   */
   DAMAGE,
-  /** Disks are lost and damaged beyond a minority: nothing may be served wrongly, if at all. */
+  /**
+   * More than a minority of the disks is lost or damaged. The ensemble may stop, but must never
+   * answer wrongly.
+   */
   LOSSES,
-  /** Epochs and counters of zxids begin near their ends, among deaths and cuts. */
+  /** Epochs and zxid counters start near their maximum, together with crashes and cut links. */
   LIMITS,
   /** A random subset of everything. */
   SWARM;
@@ -42,7 +55,10 @@ enum Preset {
     return valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_'));
   }
 
-  /** The preset of a seed when none is asked for: all in turn, the swarm as often as the others. */
+  /**
+   * The default preset of a seed. The presets take turns, and the swarm is as frequent as any
+   * other.
+   */
   static Preset ofSeed(long seed) {
     int turn = (int) Math.floorMod(seed, 2L * values().length);
     return turn < values().length ? values()[turn] : SWARM;
@@ -183,7 +199,7 @@ enum Preset {
     return new SimConfig.Faults(draw.intervals, syncPhaseOnly, upgrade, nearLimits, this == LOSSES);
   }
 
-  /** Turns usual seconds between faults into the intervals of one run. */
+  /** Derives the fault intervals of one run from the usual intervals. */
   private static final class Draw {
     final EnumMap<Fault, Long> intervals = new EnumMap<>(Fault.class);
     private final Xoshiro256 random;

@@ -2,7 +2,7 @@ package io.quorate.server.sim;
 
 import io.quorate.server.replication.Recovered;
 
-/** S9, S6: what a server's disk had synced is found again after any death, without a gap. */
+/** S9, S6: after any crash, recovery finds all data that the disk had synced, without a gap. */
 final class RecoveryKeepsDurable extends Checker {
   private final Ghost ghost;
 

@@ -25,15 +25,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the committed sequence means, written to be obviously right rather than fast: one sorted map
- * of whole paths, copied for each multi, every version of every znode kept, so that any read can be
- * answered as of any zxid.
+ * A model of the state machine that is written to be obviously correct rather than fast. It is one
+ * sorted map of full paths, copied for each multi. It keeps every version of every znode, so it can
+ * answer any read at any zxid.
  *
- * <p>Written from the rules, not from the state machine: the two must not share a mistake.
+ * <p>It is written from the rules, not from the state machine, so that the two do not share a bug.
  */
 final class ReferenceModel {
 
-  /** One znode at one time; never changed. */
+  /** An immutable version of a znode. */
   record Znode(
       byte @Nullable [] data,
       long czxid,
@@ -66,7 +66,10 @@ final class ReferenceModel {
           due());
     }
 
-    /** The earlier of expiry and end of the time to live; 0 for neither. */
+    /**
+     * The expiry time or the end of the time to live, whichever is earlier. Returns 0 if there is
+     * neither.
+     */
     long due() {
       long end = terms.ttl() == 0 ? Long.MAX_VALUE : mtime + terms.ttl();
       long expiry = terms.expiresAt() == 0 ? Long.MAX_VALUE : terms.expiresAt();
@@ -91,7 +94,7 @@ final class ReferenceModel {
     }
   }
 
-  /** Who may do what with a znode, and when it goes by itself. */
+  /** The access control list and the lifetime of a znode. */
   record Terms(List<Acl> acl, int aversion, long ttl, long expiresAt, boolean container) {
     static final Terms USUAL = new Terms(Acl.OPEN, 0, 0, 0, false);
   }
@@ -241,7 +244,10 @@ final class ReferenceModel {
     throw new AssertionError("unknown kind " + command.kind());
   }
 
-  /** Deletes what is what the leader saw, has no children, and is a container or due by now. */
+  /**
+   * Deletes each listed znode that is unchanged since the leader saw it, has no children, and is a
+   * container or has expired.
+   */
   private OpResult sweep(Command.Sweep sweep) {
     for (Command.Sweep.Target target : sweep.targets()) {
       Znode znode = tree.get(target.path());
@@ -347,19 +353,19 @@ final class ReferenceModel {
     return op instanceof WriteOp.Multi ? new OpResult.MultiDone(results) : results.get(0);
   }
 
-  /** The result that the last write without memory would have had. */
+  /** The result that the last write would have had if memory had not been short. */
   OpResult withheld() {
     return withheld;
   }
 
-  /** In whose name something is asked. */
+  /** The session and the identities that make a request. */
   record Asker(long session, List<Identity> identities) {}
 
   private static boolean may(Asker asker, int permissions, Znode znode) {
     return may(asker.identities(), permissions, znode.terms().acl());
   }
 
-  /** Whether somebody who is called that may do one of these things. */
+  /** Whether these identities have at least one of the permissions. */
   static boolean may(List<Identity> identities, int permissions, List<Acl> acl) {
     if (identities.contains(new Identity(Identity.SUPER, ""))) {
       return true;
@@ -374,7 +380,9 @@ final class ReferenceModel {
     return false;
   }
 
-  /** The list as it is kept: {@code auth} stands for the digest identities of who gives it. */
+  /**
+   * Returns the list as it is stored: {@code auth} is replaced by the caller's digest identities.
+   */
   private static List<Acl> kept(Asker asker, List<Acl> given) {
     List<Acl> kept = new ArrayList<>();
     for (Acl entry : given) {
@@ -553,7 +561,7 @@ final class ReferenceModel {
     return data == null ? 0 : data.length;
   }
 
-  /** Every hard limit on the way to the path holds after so much more; less is never refused. */
+  /** Whether the growth stays within all hard quotas above the path. Shrinking is never refused. */
   private boolean isWithinQuotas(String path, int moreZnodes, int moreBytes) {
     for (Map.Entry<String, Znode> limits : tree.entrySet()) {
       String name = limits.getKey();
@@ -645,7 +653,7 @@ final class ReferenceModel {
     return answer(op, asker, one);
   }
 
-  /** What a read answers in the state as it is. */
+  /** Answers a read in the current state. */
   OpResult readNow(ReadOp op, Asker asker) {
     return answer(op, asker, tree);
   }
@@ -741,7 +749,7 @@ final class ReferenceModel {
     return masked;
   }
 
-  /** Paths of znodes without children whose end has come, if the leader's clock shows that. */
+  /** The paths of the childless znodes that are due for deletion at the given log time. */
   List<String> leavable(long logTime) {
     List<String> paths = new ArrayList<>();
     for (Map.Entry<String, Znode> entry : tree.entrySet()) {
@@ -763,7 +771,7 @@ final class ReferenceModel {
     return found;
   }
 
-  /** Every change that concerned this very path after {@code afterZxid} and up to {@code upTo}. */
+  /** Every change of exactly this path after {@code afterZxid} and up to {@code upTo}. */
   List<ZnodeChange> eventsOf(String path, long afterZxid, long upTo) {
     List<ZnodeChange> found = new ArrayList<>();
     for (ZnodeChange event : eventsByPath.getOrDefault(path, List.of())) {
@@ -779,7 +787,7 @@ final class ReferenceModel {
     return new ArrayList<>(tree.keySet());
   }
 
-  /** Every session that ever was, in order of id. */
+  /** All sessions, including the ended ones, sorted by id. */
   List<Session> sessions() {
     return new ArrayList<>(sessions.values());
   }
@@ -788,7 +796,7 @@ final class ReferenceModel {
     return sessions.get(id);
   }
 
-  /** Whether {@code found} says the same as {@code expected}, details of refusals apart. */
+  /** Whether {@code found} equals {@code expected}, ignoring the details of refusals. */
   static boolean same(OpResult expected, OpResult found) {
     if (expected instanceof OpResult.Failure a && found instanceof OpResult.Failure b) {
       return a.code() == b.code() && a.opIndex() == b.opIndex();

@@ -10,13 +10,13 @@ import io.quorate.server.statemachine.Command;
  * R16: a server refuses only writes that need disk space or memory, and new watches, which need
  * memory. A refused write is a refusal in the log, or is undone at its memory ceiling, so it never
  * happens. Other reads, deletes and checks are never refused. Once all is healed, nothing is
- * refused for want of disk space.
+ * refused for lack of disk space.
  *
  * <p>With less than a quarter of the reserve, nothing is logged, and every write is refused; {@link
- * ExactlyOnce} sees that those don't happen either.
+ * ExactlyOnce} checks that these writes have no effect either.
  */
 final class RefusalsOnlyOfGrowth extends Checker {
-  /** Part of the reserve at which a scarce disk stops being one. */
+  /** The fraction of the reserve above which a disk is no longer scarce. */
   private static final double SCARCE_UNTIL = 5 / 16.0;
 
   private final Simulation simulation;

@@ -8,8 +8,8 @@ import io.quorate.server.statemachine.Command;
 import java.util.TreeMap;
 
 /**
- * C1, C5, C9, C10, M1, M3, E8: every answer is what the reference model says at the zxid of the
- * answer; a write's answer names the very entry of that write.
+ * C1, C5, C9, C10, M1, M3, E8: every answer equals that of the reference model at the answer's
+ * zxid. The answer to a write carries the zxid of that write's entry.
  */
 final class RepliesMatchModel extends Checker {
   private final World world;
@@ -121,7 +121,7 @@ final class RepliesMatchModel extends Checker {
             || failure.code() == ErrorCode.SESSION_MOVED);
   }
 
-  /** Refused by a server, with a number that a logged no-op fills. */
+  /** Whether a server refused the write before the log, so that a no-op took its request number. */
   private static boolean isBeforeLog(OpResult result) {
     return result instanceof OpResult.Failure failure
         && (Call.isForMemory(failure)

@@ -6,11 +6,11 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of one run.
+ * The result of one run.
  *
- * @param done what was done to it, in order, with times since the ensemble was founded
- * @param called when clients called, as the writes that a scenario may put in the place of the
- *     calls
+ * @param done the injected steps, in order, with times since the founding
+ * @param called the times of the clients' calls, as write steps that a scenario can use instead of
+ *     the calls
  */
 record RunResult(
     long seed,
@@ -40,7 +40,7 @@ record RunResult(
         Mutant.ofThisJvm().isEmpty() ? "" : " --mutant " + Mutant.ofThisJvm());
   }
 
-  /** The verdict; of a failure also where it was and what it broke. */
+  /** The verdict. For a failure it includes the location and the violated rule. */
   String summary() {
     String run =
         String.format(
@@ -65,13 +65,13 @@ record RunResult(
         violation.getMessage());
   }
 
-  /** With the command that repeats a failure. */
+  /** Includes the command that reproduces a failure. */
   @Override
   public String toString() {
     return violation == null ? summary() : summary() + "\n     replay: " + replay();
   }
 
-  /** The command that began the run knows it, if there is a repository. */
+  /** The Git commit, which the launching script provides if there is a repository. */
   private static String commit() {
     String commit = System.getenv("QUORATE_COMMIT");
     return commit == null || commit.isEmpty() ? "" : " commit=" + commit;

@@ -31,14 +31,14 @@ record Scenario(
     List<Step> steps,
     List<String> notes) {
 
-  /** What was done in that run: replayed, it is the same run. */
+  /** Returns a scenario that replays the given run exactly. */
   static Scenario of(RunResult result) {
     String rule = result.violation() == null ? "" : result.violation().rule();
     return new Scenario(
         result.seed(), false, Mutant.ofThisJvm(), rule, result.config(), result.done(), List.of());
   }
 
-  /** Draws everything anew, also what single steps draw. */
+  /** Returns a copy with another seed, which also changes the random choices of single steps. */
   Scenario withSeed(long other) {
     List<Step> drawnAnew = steps.stream().map(step -> step.withDraw(other)).toList();
     return new Scenario(other, evenDelays, mutant, rule, config, drawnAnew, notes);
@@ -64,7 +64,7 @@ record Scenario(
     return new Scenario(seed, evenDelays, mutant, rule, config, steps, List.of(others));
   }
 
-  /** Everything is to happen in its time, from now on, when the ensemble is founded. */
+  /** Schedules all steps relative to now. Call it when the ensemble has been founded. */
   void begin(Simulation run) {
     for (Step step : steps) {
       run.world().after(step.atNanos(), () -> run.act(step.verb(), step.values().toArray()));
@@ -113,7 +113,7 @@ record Scenario(
     limits.put(words[0], Long.decode(words[1]));
   }
 
-  /** The file. */
+  /** The lines of the scenario file. */
   List<String> lines() {
     List<String> lines = new ArrayList<>();
     notes.forEach(note -> lines.add("# " + note));

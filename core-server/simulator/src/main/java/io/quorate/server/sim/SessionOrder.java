@@ -3,8 +3,8 @@ package io.quorate.server.sim;
 import java.util.TreeMap;
 
 /**
- * C2, C3, C4: the answers of a session come in the order of its calls; its writes take effect in
- * that order; a read sees everything that the session has seen before, whichever server answers.
+ * C2, C3, C4: a session receives its answers in the order of its calls, and its writes take effect
+ * in that order. A read sees everything that the session has seen before, on any server.
  */
 final class SessionOrder extends Checker {
   private static final class Seen {

@@ -6,8 +6,8 @@ import io.quorate.server.statemachine.Command;
 import java.util.TreeSet;
 
 /**
- * E1, E4, E5: a session ends at most once; at that entry all its ephemerals are gone; nothing of it
- * is created afterwards.
+ * E1, E4, E5: a session ends at most once. The entry that ends it deletes all its ephemeral znodes,
+ * and the session creates nothing afterwards.
  */
 final class SessionsEndForGood extends Checker {
   private final Ghost ghost;

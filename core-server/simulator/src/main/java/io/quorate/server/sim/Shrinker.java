@@ -7,16 +7,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a failing scenario smaller as long as it goes on to break the same rule: without drawn
- * calls, with fewer steps, servers and clients, plain limits, round times.
+ * Shrinks a failing scenario for as long as it violates the same rule. It removes random calls,
+ * steps, servers and clients, resets limits and rounds times.
  *
- * <p>What is not told is drawn from the seed, and any change of a scenario shifts it. So a smaller
- * one is tried with some other seeds too before it is given up.
+ * <p>The seed decides everything that the scenario does not state, and any edit shifts those
+ * choices. So the shrinker tries a smaller scenario with several seeds before it rejects it.
  */
 final class Shrinker {
   private static final int SEEDS_TRIED = 3;
 
-  /** For what makes all later runs quicker, or depends on which byte of a disk is damaged. */
+  /**
+   * Used for edits that speed up all later runs, or that depend on which byte of a disk is damaged.
+   */
   private static final int MORE_SEEDS_TRIED = 20;
 
   /** Granularities of times, coarsest first. */
@@ -36,8 +38,8 @@ final class Shrinker {
   private int runs;
 
   /**
-   * @param failed a run that broke a rule
-   * @param runsMax how many runs it may take, at most
+   * @param failed a run that violated a rule
+   * @param runsMax the maximum number of runs for shrinking
    */
   Shrinker(RunResult failed, int runsMax, Consumer<String> progress) {
     this.runsMax = runsMax;
@@ -94,7 +96,7 @@ final class Shrinker {
 
   private boolean accept(Scenario smaller, int seeds) {
     for (int i = 0; i < seeds && runs < runsMax; i++) {
-      // The seed that is known to do it first, then small ones.
+      // Try the seed that is known to fail first, then small seeds.
       Scenario candidate = i == 0 ? smaller : smaller.withSeed(i);
       RunResult result = breaks(candidate);
       if (result != null) {
@@ -117,7 +119,7 @@ final class Shrinker {
     return same ? result : null;
   }
 
-  /** Nothing that would come after the failure matters. */
+  /** Drops all steps after the failure. */
   private void endAtTheFailure() {
     long end = Math.max(SimConfig.MILLI, broken.sinceFoundedNanos());
     if (end < best.config().safetyNanos()) {
@@ -133,7 +135,10 @@ final class Shrinker {
     return best.withConfig(Limits.with(best.config(), name, number));
   }
 
-  /** The drawn calls make way for writes at the same times, which can be left out one by one. */
+  /**
+   * Replaces the random calls with write steps at the same times, which can then be removed one by
+   * one.
+   */
   private void callByStepsOnly() {
     List<Step> steps = new ArrayList<>(best.steps());
     for (Step write : broken.called()) {
@@ -178,7 +183,9 @@ final class Shrinker {
     }
   }
 
-  /** Without observers, and with the least number of voters; steps done to others fall away. */
+  /**
+   * Removes the observers and as many voters as possible, together with the steps that target them.
+   */
   private void fewerServers() {
     for (int servers = 1; servers < best.config().servers(); servers++) {
       Scenario fewer = limit("observer-ids", 0);
@@ -205,11 +212,11 @@ final class Shrinker {
       }
     }
     while (best.config().calls() > 1 && accept(limit("calls", best.config().calls() / 2))) {
-      // Halved once more.
+      // Keep halving.
     }
   }
 
-  /** Less time before each step; all that follow come earlier, too. */
+  /** Shortens the wait before each step, which also moves all later steps forward. */
   private void shorterWaits() {
     for (int i = 0; i < best.steps().size(); i++) {
       long before = i == 0 ? 0 : best.steps().get(i - 1).atNanos();

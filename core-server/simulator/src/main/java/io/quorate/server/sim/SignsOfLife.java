@@ -6,15 +6,15 @@ import io.quorate.server.replication.Message;
 import io.quorate.server.statemachine.Command;
 import java.util.function.LongConsumer;
 
-/** Which sessions a follower's message to its leader speaks for. */
+/** Finds the sessions that a follower reports as alive in a message to its leader. */
 final class SignsOfLife {
   private SignsOfLife() {}
 
   /**
-   * Names each to {@code heard}.
+   * Passes each session to {@code heard}.
    *
-   * @param epoch in which the receiver leads; to a message of an earlier one, as after a partition,
-   *     it does not listen
+   * @param epoch the receiver's epoch. The leader ignores messages from earlier epochs, which can
+   *     arrive after a partition.
    */
   static void in(byte[] body, long epoch, LongConsumer heard) {
     Message message = PeerMessageCodec.decode(body);

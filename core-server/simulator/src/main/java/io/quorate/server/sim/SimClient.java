@@ -25,25 +25,28 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client process: the real session machine over a simulated connection, a workload, a lock now
- * and then. It can stand still, be cut off, die and come back as another.
+ * One client process. It runs the real session machine over a simulated connection, with a workload
+ * and an occasional lock. It can be paused, isolated, killed and restarted with a new session.
  */
 final class SimClient {
   private static final long MILLI = SimConfig.MILLI;
 
-  /** A one-shot watch that a read left. */
+  /** A one-shot watch that a read has set. */
   static final class Watch {
     final long id;
     final String path;
     WatchKind kind = WatchKind.DATA;
 
-    /** Everything after this zxid is due. */
+    /** The watch must fire for a change after this zxid. */
     long sinceZxid;
 
     boolean left;
     boolean fired;
 
-    /** The connection was lost since: what came and went meanwhile may stay unseen. */
+    /**
+     * Whether the client has reconnected since. It may then miss a znode that was created and
+     * deleted in between.
+     */
     boolean resumed;
 
     @Nullable Runnable then;
@@ -53,7 +56,7 @@ final class SimClient {
       this.path = path;
     }
 
-    /** Whether a change of that kind is what it waits for. */
+    /** Whether the watch waits for this kind of change. */
     boolean isDue(ZnodeChange event) {
       return switch (kind) {
         case DATA ->
@@ -81,7 +84,7 @@ final class SimClient {
   private long incarnation;
   private long sessionId;
 
-  /** Also after the session was released: its last answers still come. */
+  /** Stays set after the session was released, because its last answers still arrive. */
   private long answeringSession;
 
   private long timeoutMillis;
@@ -136,19 +139,22 @@ final class SimClient {
     return timeoutMillis * MILLI;
   }
 
-  /** The session that it holds for alive; 0 if it holds none. */
+  /** The session that the client believes to be alive, or 0. */
   long liveSession() {
     return machine == null ? 0 : sessionId;
   }
 
-  /** Until when, on its own clock, nothing that it holds is given away; has passed if it knows. */
+  /**
+   * Whether the safe deadline is still ahead on the client's clock. It is not once the client knows
+   * of a loss.
+   */
   boolean isSafe() {
     return machine != null
         && sessionId != 0
         && machine.safeUntilNanos() - clock.monotonicNanos() > 0;
   }
 
-  /** Whether it is about to notice that time has passed: this very instant. */
+  /** Whether a tick is due at this instant, so that the client is about to notice the time. */
   boolean isTickDue() {
     return machine != null && machine.nextTickNanos() - clock.monotonicNanos() <= MILLI;
   }
@@ -162,12 +168,12 @@ final class SimClient {
     return connection == null ? 0 : server;
   }
 
-  /** What the server that it is connected to says of itself; null if there is none. */
+  /** The status of the connected server, or null if there is no connection. */
   @Nullable ReplicaStatus serverStatus() {
     return connection == null ? null : simulation.machines().get(server - 1).status();
   }
 
-  /** In whose name a call was made. */
+  /** The session and the identities with which the call was made. */
   ReferenceModel.Asker asker(Call call) {
     return new ReferenceModel.Asker(call.session, workload.identities());
   }
@@ -234,12 +240,12 @@ final class SimClient {
     return lastingWatches;
   }
 
-  /** Makes no calls of its own any more. */
+  /** Stops the workload. */
   void rest() {
     idle = true;
   }
 
-  /** The process dies; another one begins later, with a session of its own. */
+  /** Kills the process. A new one starts later with a new session. */
   void die(long downTimeNanos) {
     end();
     world.after(
@@ -251,7 +257,7 @@ final class SimClient {
         });
   }
 
-  /** The process dies; no other one begins by itself. */
+  /** Kills the process without a restart. */
   void fallSilent() {
     silenced = true;
     end();
@@ -357,28 +363,31 @@ final class SimClient {
     }
   }
 
-  /** Writes, unless it stands still. */
+  /** Sends a write, unless the client is paused. */
   void write() {
     if (machine != null && !isPaused()) {
       submit(workload.change());
     }
   }
 
-  /** Asks what a deposed leader must not answer, or changes what it would answer wrongly. */
+  /** Sends a read that a deposed leader must not answer, or a write that makes its answer stale. */
   void probe(int deposed) {
     if (machine != null && !isPaused() && connection != null && outstanding.size() < 4) {
       submit(server == deposed ? workload.probe() : workload.change());
     }
   }
 
-  /** Writes to what a sweep may be about to delete; makes something like that if it is null. */
+  /**
+   * Writes to a znode that a sweep may be about to delete. Creates such a znode if the path is
+   * null.
+   */
   void race(@Nullable String path) {
     if (machine != null && !isPaused() && connection != null && outstanding.size() < 4) {
       submit(path == null ? workload.emptiedContainer() : workload.race(path));
     }
   }
 
-  /** Writes and ends its session at once, unless it stands still. */
+  /** Sends a write and closes the session at once, unless the client is paused. */
   void writeAndClose() {
     if (sessionId != 0 && !closing && !isPaused()) {
       submit(workload.change());
@@ -386,7 +395,7 @@ final class SimClient {
     }
   }
 
-  /** Ends its session properly, and goes on with a new one. */
+  /** Closes the session and opens a new one. */
   private void close() {
     closing = true;
     lockUser.released();
@@ -432,7 +441,7 @@ final class SimClient {
     return new SessionRequest.Read(op, call.linearizable, watch.id, watch);
   }
 
-  /** The watch that this answered call left; null if it left none. */
+  /** Returns the watch that this answered call has set, or null. */
   @Nullable Watch left(Call call) {
     Watch watch = watchOfCall.get(call.number);
     return watch != null && watch.left ? watch : null;
@@ -502,7 +511,7 @@ final class SimClient {
     long mine = ++timer;
     long now = incarnation;
     long due = machine.nextTickNanos() - clock.monotonicNanos();
-    // The clock may be slow or fast by 5 %: look again a little early, then exactly.
+    // The clock may be 5 % slow or fast, so check a little early and then at the exact time.
     long delay = due <= 0 ? 1_000 : Math.min(due - due / 16 + 1_000, SimConfig.SECOND);
     world.after(
         delay,
@@ -655,7 +664,10 @@ final class SimClient {
     }
   }
 
-  /** The answer of a watching read says whether, and for what, its watch is left. */
+  /**
+   * Records the watch that a read has set. The answer decides whether there is one, and of which
+   * kind.
+   */
   private void leave(Call call) {
     Watch watch = watchOfCall.get(call.number);
     if (watch == null || call.result instanceof OpResult.Failure) {
@@ -680,7 +692,7 @@ final class SimClient {
       if (notice.listener() instanceof LastingWatch watch
           && !watch.held
           && Call.isForMemory(refusal)) {
-        return; // R16 judges the answer to the call that would add it
+        return; // R16 checks the answer to the call that adds it
       }
       throw new Violation("W4 EveryChangeIsTold", id, "a watch is refused: " + notice);
     }
@@ -724,7 +736,7 @@ final class SimClient {
     simulation.shown(zxid);
   }
 
-  /** Watches that were left and have not fired. */
+  /** The watches that are set and have not fired. */
   List<Watch> openWatches() {
     return new ArrayList<>(watches.values());
   }

@@ -3,15 +3,16 @@ package io.quorate.server.sim;
 import io.quorate.server.base.NodeClock;
 
 /**
- * A clock of one machine: its own origin, a rate that is off by some parts per million, leaps
- * ahead. The wall clock runs at the true rate with an error that may jump either way.
+ * The clocks of one machine. The monotonic clock has its own origin, drifts by some parts per
+ * million, and can jump ahead. The wall clock runs at the true rate, with an offset that can jump
+ * in either direction.
  */
 final class SimClock implements NodeClock {
   static final long WALL_ORIGIN_MILLIS = 1_700_000_000_000L;
   private static final long MILLION = 1_000_000L;
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
-  /** Above every session time-out: no countdown meets two leaps. */
+  /** Longer than any session timeout, so that no countdown spans two jumps. */
   private static final long LEAP_EVERY_NANOS = 5_000_000_000L;
 
   private final World world;
@@ -21,7 +22,10 @@ final class SimClock implements NodeClock {
   private long lastLeapNanos = -LEAP_EVERY_NANOS;
   private long wallErrorMillis;
 
-  /** How far a time service lets the wall clock be off; {@link Long#MAX_VALUE} without one. */
+  /**
+   * The maximum error of the wall clock under a time service. {@link Long#MAX_VALUE} if there is
+   * none.
+   */
   private long wallErrorMillisMax = Long.MAX_VALUE;
 
   SimClock(World world, long originNanos, long ratePpm, long wallErrorMillis) {

@@ -6,12 +6,12 @@ import java.util.EnumMap;
 import java.util.Locale;
 
 /**
- * What one run is like, drawn from its seed and preset. Times are nanoseconds; an interval of 0
- * means that this never happens. Limits are small on purpose: they make deep paths shallow.
+ * The parameters of one run, derived from its seed and preset. Times are in nanoseconds, and an
+ * interval of 0 means never. Limits are small on purpose, so that short runs reach rare code paths.
  *
- * @param servers voters, observers and spares together; their ids are 1 to {@code servers}
+ * @param servers the number of voters, observers and spares; their ids are 1 to {@code servers}
  * @param observerIds bit {@code 1 << id} for each server that is an observer at the founding
- * @param spares number of the last servers, which are not members at the founding
+ * @param spares the number of servers with the highest ids that are not members at the founding
  */
 record SimConfig(
     Preset preset,
@@ -39,27 +39,33 @@ record SimConfig(
     int clockRatePpm,
     long safetyNanos,
     Faults faults) {
-  /** Numbers of clients begin here, so that a trace can tell them from servers. */
+  /** The first client id. It lets a trace distinguish clients from servers. */
   static final int CLIENT_ID_BASE = 100;
 
   private static final int RATE_PPM = 50_000;
   private static final int RATE_PPM_WITH_LEAPS = 10_000;
 
-  /** Drawn from at random. */
+  /** Each run picks one of these at random. */
   private static final int[] VOTERS = {1, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 5, 7, 7};
 
   private static final int SEGMENT_BYTES_MIN = 4_096;
   private static final int SEGMENT_BYTES_MAX = 9_000;
 
-  /** As small as a configuration may say, and up to so many times that. */
+  /** The reserve lies between the smallest allowed value and this multiple of it. */
   private static final int RESERVE_GROWTH_MAX = 2;
 
-  /** Snapshots that retention keeps: mostly one, so that followers need a whole one often. */
+  /**
+   * The number of retained snapshots. It is usually one, so that followers often need a full
+   * snapshot.
+   */
   private static final int[] KEPT = {1, 1, 1, 2, 3};
 
   private static final int[] HISTORIES = {0, 4, 25, 150, 10_000};
 
-  /** Work of a slice on watches, and slices of a turn: small ones cut what fires everywhere. */
+  /**
+   * The watch work per slice, and the slices per turn. Small values interrupt the firing of watches
+   * at every point.
+   */
   private static final int[] SLICES = {1, 1, 2, 3, 128};
 
   private static final int[] OBSERVERS = {0, 0, 0, 1, 1, 2};
@@ -70,12 +76,12 @@ record SimConfig(
   static final long SECOND = 1_000_000_000L;
 
   /**
-   * Mean intervals between faults of each family; those that are not named never happen.
+   * The mean intervals between the faults of each family. Families that are not listed never occur.
    *
-   * @param syncPhaseOnly whether servers that synchronize with a leader are the first targets
-   * @param upgrade whether servers become newer programs as they restart
-   * @param nearLimits whether epochs and counters of zxids begin near their ends
-   * @param overBudget whether more than a minority may lose their disks: then only safety counts
+   * @param syncPhaseOnly whether faults prefer servers that are synchronizing with a leader
+   * @param upgrade whether servers are upgraded when they restart
+   * @param nearLimits whether epochs and zxid counters start near their maximum
+   * @param overBudget whether a majority may lose their disks, in which case only safety is checked
    */
   record Faults(
       EnumMap<Fault, Long> intervals,
@@ -136,8 +142,8 @@ record SimConfig(
   }
 
   /**
-   * The plainest run: three servers, one client that calls only when told, quick links and disks,
-   * and nothing that makes a path deeper. What a {@link Scenario} does not name is as here.
+   * The simplest configuration: three servers, one client that calls only on demand, and fast links
+   * and disks. It provides the defaults for a {@link Scenario}.
    */
   static SimConfig plain() {
     return plain(false, false, false);
@@ -172,14 +178,14 @@ record SimConfig(
         new Faults(new EnumMap<>(Fault.class), false, upgrade, nearLimits, overBudget));
   }
 
-  /** What the state takes is mostly about 20,000 bytes at the end of a run. */
+  /** At the end of a run, the state usually takes about 20,000 bytes. */
   private static long memoryBudget(Preset preset, Xoshiro256 shape) {
     return preset == Preset.LOW_DISK && shape.chance(1, 2)
         ? shape.between(8_000, 20_000)
         : Long.MAX_VALUE;
   }
 
-  /** Any ids: observers are not the last ones only. */
+  /** Picks random ids, so that observers do not always have the highest ones. */
   private static int observerIds(Xoshiro256 shape, int servers, int observers) {
     int drawn = 0;
     while (Integer.bitCount(drawn) < observers) {
@@ -197,8 +203,9 @@ record SimConfig(
   }
 
   /**
-   * How far clocks may be off, parts per million. A leader counts a leap as up to 100 ms; together
-   * with 5 % at both ends that would exceed the tenth of the time-out that the safe deadline keeps.
+   * The maximum clock drift in parts per million. A leader counts a clock jump as up to 100 ms.
+   * Together with 5 % drift at both ends, that would exceed the safe deadline's margin of a tenth
+   * of the timeout.
    */
   private static int rate(Preset preset, Faults faults) {
     if (preset != Preset.CLOCK && preset != Preset.SWARM) {

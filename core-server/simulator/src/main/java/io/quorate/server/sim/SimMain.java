@@ -121,7 +121,7 @@ public final class SimMain {
         .run();
   }
 
-  /** The mistake that the options ask for, unless this JVM has it already; empty for none. */
+  /** The requested mutant, unless this JVM already has it. Empty if there is none. */
   private String missingMutant() throws IOException {
     String wanted = mutant;
     if (wanted == null) {
@@ -130,7 +130,10 @@ public final class SimMain {
     return wanted.equals("none") || wanted.equals(Mutant.ofThisJvm()) ? "" : wanted;
   }
 
-  /** A scenario shows one mistake: if the run breaks another rule, it does not show it any more. */
+  /**
+   * Runs a scenario. It fails if the run violates another rule than the one that the scenario
+   * names.
+   */
   private static RunResult runScenario(Scenario told, @Nullable PrintStream trace) {
     RunResult result = Simulation.run(told, trace);
     Violation violation = result.violation();

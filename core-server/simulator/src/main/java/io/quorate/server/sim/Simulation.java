@@ -17,8 +17,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run from its seed to its verdict: warm-up, a phase of faults in which only safety counts, a
- * healed core that must come to rest, final reads, a restart of everything from disk.
+ * One run from its seed to its verdict. The phases are: warm-up, faults (only safety is checked),
+ * healing of a majority that must then become quiescent, final reads, and a restart of all servers
+ * from disk.
  */
 final class Simulation {
   private static final long SECOND = SimConfig.SECOND;
@@ -32,17 +33,17 @@ final class Simulation {
   private static final long LOST_NANOS_MAX = 5 * SECOND;
 
   /**
-   * What ends by log time is promised as far as the wall clocks of the servers agree; see {@code
+   * Expiry by log time is only as exact as the servers' wall clocks agree. See {@code
    * docs/recipes/lock.md}.
    */
   private static final long WALL_ERROR_MILLIS_OF_APPLICATION = 10;
 
-  /** Applications make more entries than clients: the phase of faults is so much shorter. */
+  /** Applications write more entries than clients, so the fault phase is shorter by this factor. */
   private static final int SHORTER_WITH_APPLICATION = 2;
 
   private static final int FEWER_CALLS_WITH_APPLICATION = 8;
 
-  /** Of the leader's clock: a race may begin so long before a znode is due. */
+  /** A race may begin this long before a znode is due, on the leader's clock. */
   private static final long RACE_AHEAD_MILLIS = 10;
 
   private static final long RACE_EVERY_NANOS = 8 * SimConfig.MILLI;
@@ -69,7 +70,7 @@ final class Simulation {
   private long lostSinceNanos;
   private long foundedAtNanos;
 
-  /** When the last fault is over that ends by itself. */
+  /** The time at which the last temporary fault ends. */
   private long faultsEndNanos;
 
   private final List<Step> done = new ArrayList<>();
@@ -141,9 +142,9 @@ final class Simulation {
   }
 
   /**
-   * As above, with others who use the ensemble.
+   * Runs one seed with an application that also uses the ensemble.
    *
-   * @param program makes them; null for nobody
+   * @param program creates the application; null for none
    */
   static RunResult run(
       SimConfig config,
@@ -154,13 +155,13 @@ final class Simulation {
     return new Simulation(world, config, program).run(run -> run.faults.start(), true);
   }
 
-  /** Runs a scenario; a mistake that it names has to be in this JVM. */
+  /** Runs a scenario. If it names a mutant, this JVM must have that mutant. */
   static RunResult run(Scenario scenario, @Nullable PrintStream log) {
     World world = new World(scenario.seed(), scenario.evenDelays(), log);
     return new Simulation(world, scenario.config(), null).run(scenario::begin, true);
   }
 
-  /** Runs a scenario up to the end of its faults: what breaks later stays unseen. */
+  /** Runs a scenario only until its faults end, so later violations are not detected. */
   static RunResult runFaultsOnly(Scenario scenario) {
     World world = new World(scenario.seed(), scenario.evenDelays(), null);
     return new Simulation(world, scenario.config(), null).run(scenario::begin, false);
@@ -228,7 +229,7 @@ final class Simulation {
     lostSinceNanos = world.now();
   }
 
-  /** Heals some, then all, and wants everything to be well again. */
+  /** Heals some servers and then all of them, and requires the ensemble to recover. */
   private void heal() {
     phase(2);
     callsMax = 0;
@@ -333,7 +334,7 @@ final class Simulation {
     }
   }
 
-  /** No connection, no watch, and no more open files than there are files. */
+  /** Whether no connection, watch or file handle has leaked. */
   private boolean isNothingOpen() {
     for (Machine machine : members()) {
       NodeStatus status = machine.node() == null ? null : machine.node().status();
@@ -348,8 +349,8 @@ final class Simulation {
   }
 
   /**
-   * Whether a majority of the voters lost what they held, so that no leader may ever be elected
-   * again. All are healed for a while: whatever is served meanwhile must still be right.
+   * Whether a majority of the voters has lost its data, so that no leader can be elected again. All
+   * servers are still healed for a while, and any answer in that time must be correct.
    */
   private boolean isPastHelp() {
     for (Machine machine : machines) {
@@ -370,8 +371,8 @@ final class Simulation {
   }
 
   /**
-   * Now and then a client writes to what is about to be swept, so that some such writes come
-   * between the leader's look and its sweep.
+   * Makes clients write to znodes that are about to be swept, so that some writes land between the
+   * leader's scan and its sweep.
    */
   private void race(Xoshiro256 own, long end, int left) {
     world.after(
@@ -406,8 +407,8 @@ final class Simulation {
   }
 
   /**
-   * What a person does who is told of an alarm that does not end: a server that differs after its
-   * rebuild, too (it was altered once more) does not rebuild again by itself.
+   * Acts as an operator who responds to a lasting alarm. A server that was altered again and still
+   * differs after its rebuild does not rebuild a second time by itself.
    */
   private void operate() {
     Machine leader = leader();
@@ -445,7 +446,9 @@ final class Simulation {
     }
   }
 
-  /** Lets time pass until {@code condition}; a violation of {@code rule} if it takes too long. */
+  /**
+   * Runs until {@code condition} holds. Reports a violation of {@code rule} if that takes too long.
+   */
   private void settle(String rule, long nanosMax, BooleanSupplier condition) {
     long end = world.now() + nanosMax;
     while (!condition.getAsBoolean()) {
@@ -510,12 +513,12 @@ final class Simulation {
     return core;
   }
 
-  /** Which directions between one server and all others carry nothing. */
+  /** The directions that are blocked between one server and all others. */
   enum Isolation {
     NONE(false, false),
-    /** It hears nobody, and is heard. */
+    /** The server can send but not receive. */
     DEAF(false, true),
-    /** Nobody hears it. */
+    /** The server can receive but not send. */
     MUTE(true, false),
     WHOLE(true, true);
 
@@ -557,13 +560,13 @@ final class Simulation {
     machine.start();
   }
 
-  /** Nothing is left that is due by the time that the leader would stamp now. */
+  /** Whether no znode is due for deletion at the leader's current log time. */
   private boolean isSwept() {
     Machine leader = leader();
     return leader != null && ghost.model().leavable(leader.logTimeMillis()).isEmpty();
   }
 
-  /** Nobody refuses anything for want of disk space any more. */
+  /** Whether no server refuses writes for lack of disk space. */
   private boolean hasRoom() {
     for (Machine machine : members()) {
       Node node = machine.node();
@@ -574,7 +577,7 @@ final class Simulation {
     return true;
   }
 
-  /** All answered, and the same state everywhere: everything that was committed. */
+  /** Whether all calls are answered and all servers have applied all committed entries. */
   private boolean isAtRest(List<Machine> core) {
     for (SimClient client : clients) {
       if (client.outstanding() > 0) {
@@ -650,7 +653,7 @@ final class Simulation {
     return world;
   }
 
-  /** What an application keeps has no bound: memory that is full for ever is not its fault. */
+  /** An application's data is unbounded, so it must not be blamed for memory that stays full. */
   long memoryBudgetBytes() {
     return application == null ? config.memoryBudgetBytes() : Long.MAX_VALUE;
   }
@@ -718,15 +721,15 @@ final class Simulation {
   }
 
   /**
-   * Whether this server may lose its disk or its state: an observer at any time, a voter if a
-   * majority keeps theirs. In a run over budget one that keeps its disk is enough.
+   * Whether this server may lose its disk or its state. An observer always may. A voter may if a
+   * majority keeps its data, or, in a run over budget, if one voter does.
    */
   boolean mayLoseDisk(Machine candidate) {
     if (candidate.hasRot() || candidate.isAltered()) {
       return false;
     }
     if (config.faults().overBudget()) {
-      // All of them would be no ensemble any more, but a new one to be founded.
+      // If all servers lost their disks, they would found a new ensemble.
       return machines.stream()
           .anyMatch(each -> each != candidate && each.counts() && !each.hasRot());
     }
@@ -736,8 +739,8 @@ final class Simulation {
   }
 
   /**
-   * Whether every other voter has an entry in its log, or below its snapshot, by which that server
-   * went on to an incarnation that the hard state does not continue.
+   * Whether every other voter knows a later incarnation of this server that the hard state does not
+   * continue. The entry may be in its log or covered by its snapshot.
    */
   boolean allKnowLaterIncarnation(Machine server, HardState old) {
     LogEntry later = ghost.lastNamingOtherIncarnation(server.id(), old);
@@ -747,7 +750,9 @@ final class Simulation {
             .allMatch(other -> !other.hasRot() && other.holds(later));
   }
 
-  /** Whether an operator may ask for so many voters, given the disks that are lost now. */
+  /**
+   * Whether an operator may ask for this number of voters, given the disks that are currently lost.
+   */
   boolean mayHaveVoters(int voters) {
     return machines.stream().noneMatch(one -> one.isMember() && (one.isAltered() || one.hasRot()))
         && lostDisks(Machine::isVoter) <= (voters - 1) / 2;
@@ -765,7 +770,7 @@ final class Simulation {
     return lost;
   }
 
-  /** Does something to the run, and notes it. */
+  /** Executes a step and records it. */
   void act(Verb verb, Object... values) {
     Step step = new Step(world.now() - foundedAtNanos, verb, values);
     done.add(step);
@@ -794,7 +799,7 @@ final class Simulation {
     called.add(new Step(world.now() - foundedAtNanos, Verb.WRITE, client.id()));
   }
 
-  /** The greatest zxid of a write that anybody was answered, or of anything anybody was shown. */
+  /** The highest zxid that any client has seen. */
   long acknowledgedZxid() {
     return acknowledgedZxid;
   }
@@ -808,7 +813,7 @@ final class Simulation {
     }
   }
 
-  /** Somebody learned that the ensemble was at that zxid. */
+  /** Records that a client has seen this zxid. */
   void shown(long zxid) {
     acknowledgedZxid = Math.max(acknowledgedZxid, zxid);
   }

@@ -3,8 +3,8 @@ package io.quorate.server.sim;
 import java.util.List;
 
 /**
- * S8: retention leaves as many intact snapshots as it should keep, or all there were, and the log
- * begins no later than the newest of them.
+ * S8: retention keeps the configured number of intact snapshots, or all of them if there are fewer.
+ * The log begins no later than the newest one.
  */
 final class SnapshotsOutliveLogs extends Checker {
   private final int kept;

@@ -12,14 +12,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a run offers to an {@link Application}: its time, its chance, its network, and a place in
- * its trace. The way into the simulator for other modules.
+ * The interface through which other modules use the simulator. It gives an {@link Application}
+ * access to the time, randomness, network and trace of a run.
  */
 public final class Stage {
-  /** All that an application makes has to be below. */
+  /** An application must create all its znodes below this path. */
   public static final String ROOT = "/application";
 
-  /** Programs are numbered from here, behind the simulator's own clients. */
+  /** The first program id, which is above the ids of the simulator's own clients. */
   private static final int PROGRAM_ID_BASE = SimConfig.CLIENT_ID_BASE + 50;
 
   private final Simulation simulation;
@@ -33,10 +33,10 @@ public final class Stage {
   }
 
   /**
-   * How a run went.
+   * The result of a run.
    *
-   * @param rule what was violated; null if nothing was
-   * @param text for people
+   * @param rule the violated rule, or null
+   * @param text a readable description
    */
   public record Outcome(
       long seed, String preset, @Nullable String rule, long steps, long traceHash, String text) {}
@@ -46,11 +46,11 @@ public final class Stage {
     /** Monotonic; may run 5 % too fast or too slow. */
     long nanos();
 
-    /** Leaps ahead, unless the last leap is too short ago; whether it did. */
+    /** Jumps ahead, unless the last jump was too recent. Returns whether it jumped. */
     boolean leap(long nanos);
   }
 
-  /** What a program hears of a connection of its own. */
+  /** Receives the events of one connection of a program. */
   public interface Listener {
     void opened();
 
@@ -63,18 +63,18 @@ public final class Stage {
   public interface Connection {
     void send(byte[] message);
 
-    /** Nothing is heard of it any more. */
+    /** Closes the connection. The listener receives no more events. */
     void close();
 
-    /** The network loses it. */
+    /** Breaks the connection, as a network failure would. */
     void cut();
   }
 
   /**
    * Runs one seed.
    *
-   * @param preset of faults; null for the one that the seed draws
-   * @param log where to print the trace; null for nowhere
+   * @param preset the fault preset, or null to derive it from the seed
+   * @param log where to print the trace; null for no output
    */
   public static Outcome run(
       long seed,
@@ -98,12 +98,17 @@ public final class Stage {
     return world.now();
   }
 
-  /** Does something when so much true time has passed, after what is to happen at that instant. */
+  /**
+   * Runs the action after a delay in true time, behind the events already scheduled for that
+   * instant.
+   */
   public void after(long delayNanos, Runnable action) {
     world.after(delayNanos, action);
   }
 
-  /** The stream of that name: a fresh one at each call, so keep it. */
+  /**
+   * Returns the random stream with this name. Each call restarts the stream, so keep the result.
+   */
   public RandomSource random(String name) {
     return world.random("application/" + name);
   }
@@ -114,9 +119,9 @@ public final class Stage {
   }
 
   /**
-   * Mean time between two faults of a kind that is aimed at clients; 0 if there are none.
+   * The mean time between two client faults of one kind, or 0 if there are none.
    *
-   * @param fault name of a {@link Fault}
+   * @param fault the name of a {@link Fault}
    */
   public long faultEveryNanos(String fault) {
     return config.faults().interval(Fault.valueOf(fault));
@@ -127,7 +132,7 @@ public final class Stage {
     return config.servers();
   }
 
-  /** A clock as the preset has them. */
+  /** Returns a clock that drifts as the preset allows. */
   public Clock clock(String name) {
     Xoshiro256 random = world.random("application/clock/" + name);
     long rate = config.clockRatePpm();
@@ -200,10 +205,10 @@ public final class Stage {
   }
 
   /**
-   * Holds back what goes between a program and a server.
+   * Blocks the traffic between a program and a server.
    *
-   * @param out what the program sends
-   * @param in what it is sent
+   * @param out whether to block what the program sends
+   * @param in whether to block what the program receives
    */
   public void block(int program, int server, boolean out, boolean in, long nanos) {
     ClientNetwork network = simulation.clientNetwork();
@@ -211,7 +216,7 @@ public final class Stage {
     world.after(nanos, () -> network.unblock(PROGRAM_ID_BASE + program, server, out, in));
   }
 
-  /** Adds an event to the trace; {@code text} counts, too. */
+  /** Adds an event to the trace. The {@code text} is part of the hash. */
   public void trace(int program, long value, String text) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     long hash = XxHash64.hash(bytes, 0, bytes.length, 0);
@@ -220,7 +225,7 @@ public final class Stage {
         .add(world.now(), Trace.Kind.APPLICATION, PROGRAM_ID_BASE + program, value, hash, text);
   }
 
-  /** To be thrown: ends the run. */
+  /** Returns an exception that ends the run when it is thrown. */
   public RuntimeException violation(String rule, int program, String message) {
     return new Violation(rule, PROGRAM_ID_BASE + program, message);
   }

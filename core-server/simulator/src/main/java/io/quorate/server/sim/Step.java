@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** One thing done to a run at one time: a line of a {@link Scenario}. */
+/** One action at a given time. It is one line of a {@link Scenario}. */
 record Step(long atNanos, Verb verb, List<String> values) {
   Step {
     if (values.size() != verb.parameters().size()) {
@@ -42,12 +42,12 @@ record Step(long atNanos, Verb verb, List<String> values) {
     return new Step(seconds(words[1]), verb, values);
   }
 
-  /** Exact: no floating point. */
+  /** Parses seconds exactly, without floating point. */
   private static long seconds(String text) {
     return new BigDecimal(text).movePointRight(9).longValueExact();
   }
 
-  /** The server or client that it is done to; 0 if it is none in particular. */
+  /** The server or client that this step targets, or 0 if there is none. */
   int target() {
     String first = values.get(0);
     return first.contains(",") ? 0 : Integer.parseInt(first);
@@ -63,7 +63,7 @@ record Step(long atNanos, Verb verb, List<String> values) {
     return new Step(atNanos, verb, changed);
   }
 
-  /** Whether one of its values is a number that says what becomes of it, and nothing else. */
+  /** Whether one of the values is only a seed for the step's random choices. */
   boolean hasDraw() {
     return verb.parameters().contains("draw");
   }
@@ -72,7 +72,7 @@ record Step(long atNanos, Verb verb, List<String> values) {
     return hasDraw() ? with(verb.parameters().indexOf("draw"), String.valueOf(draw)) : this;
   }
 
-  /** Whether all servers that it names are among the first so many. */
+  /** Whether this step is possible with the given number of servers. */
   boolean isPossibleWith(int servers) {
     for (int i = 0; i < values.size(); i++) {
       if (verb.namesServers(i)) {
@@ -86,7 +86,7 @@ record Step(long atNanos, Verb verb, List<String> values) {
     return true;
   }
 
-  /** The same done to the first client, if its own is not among the first so many. */
+  /** Redirects this step to the first client if its own client does not exist. */
   Step withClientsUpTo(int clients) {
     boolean beyond =
         verb.parameters().get(0).equals("client") && target() >= SimConfig.CLIENT_ID_BASE + clients;

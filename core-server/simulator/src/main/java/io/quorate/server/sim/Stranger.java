@@ -12,9 +12,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Somebody who speaks the clients' protocol badly: messages out of order, with numbers that are
- * wrong, or with bytes changed. A server answers or closes the connection; it must not mind. What
- * is written this way is in the log like anything else.
+ * A client that violates the protocol: it sends messages out of order, with wrong numbers or with
+ * corrupted bytes. A server must answer or close the connection, and keep running. Writes that it
+ * accepts are logged like any others.
  */
 final class Stranger implements ClientNetwork.Listener {
   static final int ID = SimConfig.CLIENT_ID_BASE + 99;
@@ -41,7 +41,7 @@ final class Stranger implements ClientNetwork.Listener {
   @Override
   public void opened() {
     if (random.chance(4, 5)) {
-      // Unchanged, so that the session ends when those of others do.
+      // Send this message uncorrupted, so that the session expires no later than the others.
       connection.sendToServer(
           NativeCodec.encode(
               new ClientMessage.OpenSession(random.between(0, timeoutMillis), "stranger")));

@@ -4,46 +4,46 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happens to a {@link TinyWorld} between two states of rest: something is done to a server,
- * and something may befall servers on the way.
+ * A transition of a {@link TinyWorld} between two quiescent states. It consists of an action on one
+ * server and an optional fault during that action.
  *
- * @param first whose time-outs are the shortest from now on: who stands for election first
- * @param blow null if nothing befalls anybody
+ * @param first the server with the shortest timeouts from now on, which stands for election first
+ * @param blow the fault, or null
  */
 record TinyMove(Kind kind, int server, int first, @Nullable Blow blow) {
-  /** What is done. */
+  /** The action of a move. */
   enum Kind {
-    /** Nothing but time passes. */
+    /** Only time passes. */
     WAIT,
     /** A proposal at this server. */
     WRITE,
-    /** Its messages, in both directions, are held back. */
+    /** The server's messages are held back in both directions. */
     ISOLATE,
-    /** Whatever was held back arrives. */
+    /** The held-back messages are delivered. */
     REJOIN,
-    /** Its disk does nothing. */
+    /** The server's disk hangs. */
     HANG,
-    /** Its disk goes on. */
+    /** The server's disk resumes. */
     RESUME,
-    /** Its process starts. */
+    /** The server's process starts. */
     START,
-    /** It lost its disk, and its process starts. */
+    /** The server's process starts with an empty disk. */
     START_EMPTY
   }
 
-  /** Where something can befall a server. */
+  /** The kinds of points at which a fault can hit a server. */
   enum Point {
     DISK_OPERATION,
     EFFECT
   }
 
   /**
-   * A death or an isolation at one point.
+   * A crash or an isolation at one point of a move.
    *
-   * @param at the server whose point it is, and to whom it happens
-   * @param number of the point, 0 being the first after the beginning of the move
-   * @param with another server that dies at the same time; 0 for none
-   * @param unsynced what a death leaves; null if the server does not die but is cut off
+   * @param at the affected server
+   * @param number the index of the point, counted from 0 at the start of the move
+   * @param with another server that crashes at the same time, or 0
+   * @param unsynced what the crash does to unsynced data; null if the server is isolated instead
    */
   record Blow(int at, Point point, int number, int with, @Nullable Unsynced unsynced) {
     int deaths() {

@@ -15,17 +15,17 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link TinyWorld} at rest, without what makes no difference: names of servers, numbers of
- * epochs, and the history that all of them have. Of messages that are held back it says nothing.
+ * A canonical form of a quiescent {@link TinyWorld}. It omits server names, epoch numbers, the
+ * history that all servers share, and held-back messages.
  *
- * <p>Disks of dead servers are read as they would be at a start, which leaves its traces on them.
+ * <p>It reads the disks of dead servers by running recovery, which modifies them.
  */
 final class TinyPicture {
   private static final int[][] ORDERS = {
     {1, 2, 3}, {1, 3, 2}, {2, 1, 3}, {2, 3, 1}, {3, 1, 2}, {3, 2, 1}
   };
 
-  /** What one server has, beyond what all have. */
+  /** The state of one server beyond the shared history. */
   private record Own(TinyServer server, LogIdentifiers log, @Nullable HardState hardState) {}
 
   private final TinyWorld world;
@@ -35,7 +35,10 @@ final class TinyPicture {
   private final int common;
   private final String text;
 
-  /** Orders of the servers in which they make this text: more than one if some are alike. */
+  /**
+   * The permutations of the servers that produce this text. There are several if servers are
+   * symmetric.
+   */
   private final List<int[]> orders;
 
   TinyPicture(TinyWorld world) {
@@ -87,7 +90,7 @@ final class TinyPicture {
     return count;
   }
 
-  /** The same text for all worlds that are the same. */
+  /** Returns a text that is equal for all equivalent worlds. */
   String text() {
     return text;
   }
@@ -138,8 +141,8 @@ final class TinyPicture {
   }
 
   /**
-   * Everything that can be done next, whatever the limits say, but to one only of servers that are
-   * alike.
+   * Returns all possible next moves, ignoring the limits. Of symmetric servers, only one is a
+   * target.
    */
   List<TinyMove> moves() {
     List<TinyMove> moves = new ArrayList<>();
@@ -174,7 +177,7 @@ final class TinyPicture {
     return moves;
   }
 
-  /** The same for moves that are the same but for the names of servers. */
+  /** Returns a text that is equal for moves that differ only in server names. */
   private String nameless(TinyMove move) {
     TreeSet<String> names = new TreeSet<>();
     for (int[] order : orders) {
@@ -183,7 +186,7 @@ final class TinyPicture {
     return names.first();
   }
 
-  /** Once for each server that may be the first to stand for election. */
+  /** Adds the move once for each server that could stand for election first. */
   private void add(List<TinyMove> moves, TinyMove.Kind kind, TinyServer server) {
     for (TinyServer first : world.servers()) {
       ReplicaStatus status = first.status();

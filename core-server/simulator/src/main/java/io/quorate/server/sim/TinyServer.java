@@ -21,7 +21,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A replica with its log thread's work and its simulated disk, without clients and a state. */
+/**
+ * A replica with its storage worker and a simulated disk. It has no clients and no state machine.
+ */
 final class TinyServer {
   private static final StorageOptions OPTIONS = new StorageOptions(4 << 10, 1);
 
@@ -36,7 +38,7 @@ final class TinyServer {
   private int unsyncedChanges;
   private boolean hangs;
 
-  // Of the present incarnation.
+  // The replica of the current incarnation.
   private @Nullable Replica replica;
   private @Nullable StorageWorker worker;
   private List<Effect.Storage> submitted = new ArrayList<>();
@@ -68,12 +70,12 @@ final class TinyServer {
     return log;
   }
 
-  /** What its disk held that was lost, until the new one counts; null if it does. */
+  /** The log of the lost disk. Null once the new disk counts. */
   @Nullable DurableLog lostLog() {
     return lostLog;
   }
 
-  /** The last one that it made durable, or found. */
+  /** The last hard state that the server saved or recovered. */
   @Nullable HardState hardState() {
     return hardState;
   }
@@ -86,7 +88,7 @@ final class TinyServer {
     return disk;
   }
 
-  /** Decisions about unsynced changes that its last power cut took. */
+  /** The number of unsynced changes whose fate the last power failure decided. */
   int unsyncedChanges() {
     return unsyncedChanges;
   }
@@ -95,7 +97,7 @@ final class TinyServer {
     return hangs;
   }
 
-  /** Its disk does nothing, or goes on. */
+  /** Makes the disk hang or resume. */
   void hang(boolean nowHangs) {
     hangs = nowHangs;
   }
@@ -104,7 +106,7 @@ final class TinyServer {
     return !submitted.isEmpty();
   }
 
-  /** Starts the process; what its replica must be told first. */
+  /** Starts the process and returns the first input for its replica. */
   Input start(Membership configured, RandomSource random) {
     incarnations++;
     open();
@@ -134,7 +136,7 @@ final class TinyServer {
     submitted.add(effect);
   }
 
-  /** The log thread takes all that waits. */
+  /** Executes all pending storage work. */
   List<Input> work() {
     List<Effect.Storage> batch = submitted;
     submitted = new ArrayList<>();
@@ -181,7 +183,7 @@ final class TinyServer {
     }
   }
 
-  /** Its disk is gone, and an empty one is in its place. */
+  /** Replaces the disk with an empty one. */
   void wipe() {
     DurableLog lost = new DurableLog();
     lost.recovered(log.identifiers());
@@ -191,7 +193,9 @@ final class TinyServer {
     disk = new SimDisk(survivors);
   }
 
-  /** What its process would find now, and would do to the disk to find it; it must be dead. */
+  /**
+   * Runs recovery on the disk of a dead server and returns the result. This may modify the disk.
+   */
   Recovered peek() {
     Recovered found = open().recover();
     worker = null;

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What must hold in a {@link TinyWorld} after every step: the same properties as in the checkers of
- * that name, said for replicas without clients and states.
+ * The invariants of a {@link TinyWorld}, checked after every step. They are those of the checkers
+ * with the same names, restated for replicas without clients or a state machine.
  */
 final class TinyTruth {
   private final List<TinyServer> servers;
@@ -32,7 +32,7 @@ final class TinyTruth {
     return committed;
   }
 
-  /** After each step of a replica, before anybody hears of it. */
+  /** Called after each step of a replica, before its effects are executed. */
   void stepped(TinyServer server, ReplicaStatus status) {
     if (status.role() != ReplicaStatus.Role.LEADER) {
       return;
@@ -46,7 +46,7 @@ final class TinyTruth {
         status.epoch(),
         other);
     if (status.serving()) {
-      // Later, it may be a leader of the past that does not know it yet.
+      // Later it may be a deposed leader that has not noticed yet.
       require(
           !established.add(status.epoch())
               || holds(server.log(), committed.lastZxid(), committed.lastHash()),

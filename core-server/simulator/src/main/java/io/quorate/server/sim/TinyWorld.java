@@ -20,13 +20,16 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three replicas with their storage over simulated disks, on one fixed schedule: nothing is drawn.
- * Time passes only when nothing else is left to do.
+ * Three replicas with real storage on simulated disks. The schedule is fixed, not random. Time
+ * advances only when no other work is left.
  */
 final class TinyWorld {
   static final int SERVERS = 3;
 
-  /** Of one round: the clock of who is to stand first is the fastest. */
+  /**
+   * The tick lengths of one round. The server that should stand for election first has the fastest
+   * clock.
+   */
   private static final long[] TICKS_NANOS = {
     50 * SimConfig.MILLI, 40 * SimConfig.MILLI, 30 * SimConfig.MILLI
   };
@@ -34,7 +37,7 @@ final class TinyWorld {
   private static final int TICKS_MAX = 80;
   private static final int STEPS_MAX = 20_000;
 
-  /** So many of a server in one move are not drawn. */
+  /** The number of a server's timeouts in one move that are fixed instead of random. */
   private static final int EQUAL_TIMEOUTS = 4;
 
   private static final int PORT = 2888;
@@ -44,10 +47,10 @@ final class TinyWorld {
   private final TinyTruth truth = new TinyTruth(servers);
   private final Membership configured;
 
-  /** What is under way, by sender and receiver; null without a link. */
+  /** The messages in flight, by sender and receiver. Null if there is no link. */
   private final ArrayDeque<byte[]>[][] links;
 
-  /** What each told each other last. */
+  /** The last message between each pair of servers. */
   private final List<Object>[][] said;
 
   private int isolated;
@@ -56,15 +59,15 @@ final class TinyWorld {
   private long proposals;
   private TinyMove.@Nullable Blow blow;
 
-  // Since the last move began.
+  // Whether the fault of the current move has been triggered.
   private boolean struck;
   private final int[] effects = new int[SERVERS + 1];
   private final int[] timeouts = new int[SERVERS + 1];
   private final long[] diskOperations = new long[SERVERS + 1];
 
   /**
-   * @param disksFirst whether disks are quicker than links; if not, what is written waits until all
-   *     messages have arrived
+   * @param disksFirst whether disks are faster than links. If false, disk writes wait until all
+   *     messages have arrived.
    */
   @SuppressWarnings({"unchecked", "rawtypes"})
   TinyWorld(boolean disksFirst) {
@@ -95,7 +98,7 @@ final class TinyWorld {
     return isolated;
   }
 
-  /** Kinds of the messages that are held back on their way from one to the other. */
+  /** The kinds of the held-back messages from one server to another. */
   Set<String> heldBack(int from, int to) {
     Set<String> kinds = new TreeSet<>();
     if (links[from][to] != null) {
@@ -106,13 +109,13 @@ final class TinyWorld {
   }
 
   /**
-   * What came of the last move, by the numbers of servers.
+   * The result of the last move. The arrays are indexed by server id.
    *
-   * @param struck whether its blow came to pass
-   * @param isolated who is cut off now; 0 for nobody
-   * @param effects how many, of those that make a difference
-   * @param diskOperations how many that change the disk
-   * @param unsyncedChanges how many the last power cut of each decided about
+   * @param struck whether the move's fault was triggered
+   * @param isolated the server that is isolated now, or 0
+   * @param effects the number of relevant effects
+   * @param diskOperations the number of operations that changed the disk
+   * @param unsyncedChanges the number of unsynced changes at the last power failure
    */
   record Course(
       boolean struck, int isolated, int[] effects, long[] diskOperations, int[] unsyncedChanges) {}
@@ -134,7 +137,7 @@ final class TinyWorld {
     rest();
   }
 
-  /** Does it and lets everything come to rest. */
+  /** Executes the move and runs until the world is quiescent. */
   void play(TinyMove move) {
     first = move.first();
     struck = false;
@@ -174,7 +177,10 @@ final class TinyWorld {
     blow = null;
   }
 
-  /** Everything works again: all must come to the same history, and keep it without power. */
+  /**
+   * Heals all faults. All servers must then reach the same history and keep it through a power
+   * failure.
+   */
   void heal() {
     isolated = 0;
     for (TinyServer server : servers) {
@@ -204,7 +210,7 @@ final class TinyWorld {
     }
   }
 
-  /** Where everybody stands, for a person. */
+  /** Describes the state of each server. */
   private String describe() {
     StringBuilder text = new StringBuilder();
     text.append("committed ").append(Zxid.format(truth.committed().lastZxid()));
@@ -237,8 +243,9 @@ final class TinyWorld {
   }
 
   /**
-   * Identities differ. Time-outs are the same, as clocks are not, until servers have stood in vain
-   * a few times: two that keep step would go on for ever.
+   * Gives each server a distinct identity. Timeouts are equal at first, because the clocks already
+   * differ. After a few failed elections they become random, or two servers in lockstep would never
+   * finish.
    */
   private RandomSource chances(int id, int incarnation) {
     Xoshiro256 dice = Xoshiro256.ofSeed(100L * id + incarnation);
@@ -270,8 +277,8 @@ final class TinyWorld {
   }
 
   /**
-   * Whether nothing is going to change: those that reach each other and can work follow one leader
-   * and have all that it has committed, and whoever is alone or hangs does not lead.
+   * Whether the world is quiescent. All connected, working servers follow one leader and have its
+   * committed entries, and no isolated or hanging server leads.
    */
   private boolean isQuiet() {
     int voters = 0;
@@ -330,7 +337,7 @@ final class TinyWorld {
     return busy;
   }
 
-  /** One message of each link. */
+  /** Delivers one message on each link. */
   private boolean deliver() {
     boolean busy = false;
     for (int from = 1; from <= SERVERS; from++) {
@@ -370,7 +377,7 @@ final class TinyWorld {
     }
   }
 
-  /** Whether it makes a difference if the server dies before or after it. */
+  /** Whether it matters if the server crashes before or after this effect. */
   private boolean isNews(TinyServer server, Effect effect) {
     if (!(effect instanceof Effect.Send send)) {
       return effect instanceof Effect.Storage && !(effect instanceof Effect.ReadLog);
@@ -381,7 +388,7 @@ final class TinyWorld {
     return !again;
   }
 
-  /** What a message says that is sent again and again. */
+  /** Returns the content of a periodic message without its round number. */
   private static List<Object> withoutRound(Message message) {
     if (message instanceof Message.Heartbeat told) {
       return List.of(told.getClass(), told.commitZxid(), told.sentZxid());

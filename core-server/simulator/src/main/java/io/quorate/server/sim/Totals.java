@@ -4,7 +4,7 @@ import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** Sums over many runs, in all and for each preset. Safe for several threads. */
+/** Totals over many runs, overall and for each preset. Thread-safe. */
 final class Totals {
   private static final int MARKS_PER_LINE = 3;
 
@@ -64,7 +64,7 @@ final class Totals {
         all.failed);
   }
 
-  /** What came of all runs, in tables: by preset, and how often each mark was reached. */
+  /** Formats the results by preset, and how often each mark was reached. */
   synchronized String tables(double seconds) {
     StringBuilder text = new StringBuilder();
     text.append(

@@ -6,8 +6,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happened, as numbers: each event is hashed into one running value, so that two runs can be
- * compared by 64 bits; and printed, if asked for.
+ * Records the events of a run as numbers. Each event goes into a running hash, so that two runs can
+ * be compared by 64 bits. The events can also be printed.
  */
 final class Trace {
   /** Kinds of events; the letter opens the line. The ordinal is hashed. */
@@ -46,7 +46,7 @@ final class Trace {
     PHASE('='),
     /** For the reader only: not hashed. */
     NOTE('#'),
-    /** Something that an {@link Application} tells; b = hash of the text. */
+    /** An event of an {@link Application}; b = hash of the text. */
     APPLICATION('a');
 
     private final char letter;
@@ -67,7 +67,7 @@ final class Trace {
     this.out = out;
   }
 
-  /** Whether events are printed: callers make texts only then. */
+  /** Whether events are printed. Callers build texts only in that case. */
   boolean isPrinted() {
     return out != null;
   }
@@ -112,12 +112,12 @@ final class Trace {
   /** What the columns and letters mean, for {@code --log full}. */
   static String legend() {
     return "legend: seconds | letter | n<server> or c<client> | kind | a | b (hexadecimal) | text\n"
-               + "  S start a=incarnation · X death a=incarnation · R role a=epoch b=leader · p"
-               + " peer message a=from b=bytes · l link a=peer b=1 up\n"
-               + "  d storage batch a=effects b=disk operations · D durable a=zxid b=hash · C first"
-               + " declared committed a=zxid b=hash · A applied a=zxid b=digest\n"
-               + "  c client connection a=server b=1 open · > call a=number · < answer a=number"
-               + " b=zxid · w watch fired a=watch b=zxid · s session a=id\n"
-               + "  ! fault injected · = phase · a told by an application · # note (not hashed)";
+        + "  S start a=incarnation · X death a=incarnation · R role a=epoch b=leader · p"
+        + " peer message a=from b=bytes · l link a=peer b=1 up\n"
+        + "  d storage batch a=effects b=disk operations · D durable a=zxid b=hash · C first"
+        + " declared committed a=zxid b=hash · A applied a=zxid b=digest\n"
+        + "  c client connection a=server b=1 open · > call a=number · < answer a=number"
+        + " b=zxid · w watch fired a=watch b=zxid · s session a=id\n"
+        + "  ! fault injected · = phase · a told by an application · # note (not hashed)";
   }
 }

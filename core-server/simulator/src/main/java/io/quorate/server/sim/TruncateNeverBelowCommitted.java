@@ -3,8 +3,8 @@ package io.quorate.server.sim;
 import io.quorate.server.replication.Recovered;
 
 /**
- * Z10: no cut and no installed history makes a server drop an entry that was committed in its epoch
- * or before.
+ * Z10: no truncation and no installed history makes a server drop an entry that was committed in
+ * its epoch or before.
  *
  * <p>A server that has missed the committing epoch may still follow a deposed leader and drop its
  * copy. That copy was not part of the majority, because only servers that have promised an epoch

@@ -3,12 +3,11 @@ package io.quorate.server.sim;
 import io.quorate.server.base.RandomSource;
 
 /**
- * What becomes of what was written and not synced when a process dies. In a scenario it is one
- * word:
+ * What happens to unsynced data when a process dies. In a scenario it is one word:
  *
  * <ul>
  *   <li>{@code kept}: only the process dies, the disk forgets nothing;
- *   <li>{@code any}: the power fails, and what survives is drawn;
+ *   <li>{@code any}: the power fails, and a random part survives;
  *   <li>{@code 0110}: the power fails, and of the changed sectors, lengths and names in turn the
  *       first is lost, the next two survive, and so on; the last digit is for all that follow. So
  *       {@code 0} keeps nothing, {@code 1} keeps all, {@code 10} the first change only.
@@ -41,7 +40,7 @@ record Unsynced(String word) {
     return word.charAt(Math.min(change, word.length() - 1)) == '1';
   }
 
-  /** Lets a simulated disk draw what survives, or decides it. */
+  /** Decides which unsynced changes survive on a simulated disk, either by a rule or at random. */
   static final class Chooser implements RandomSource {
     private final RandomSource drawn;
     private Unsynced rule = ANY;
@@ -51,13 +50,13 @@ record Unsynced(String word) {
       this.drawn = drawn;
     }
 
-    /** From now on, until the next one. */
+    /** Uses this rule until the next call. */
     void follow(Unsynced next) {
       rule = next;
       changes = 0;
     }
 
-    /** Changes that were decided about since the last rule came. */
+    /** The number of changes that were decided under the current rule. */
     int changes() {
       return changes;
     }
@@ -67,7 +66,7 @@ record Unsynced(String word) {
       return drawn.nextLong();
     }
 
-    /** The disk draws among the versions of each thing, the last one being what is durable. */
+    /** The disk chooses among the versions of each item. The last version is the durable one. */
     @Override
     public long nextBelow(long boundExclusive) {
       if (rule.equals(ANY) || boundExclusive == 1) {

@@ -6,10 +6,10 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * What can be done to a run from outside, faults above all: each with names for its parameters, so
- * that a line of a {@link Scenario} says everything. Times are milliseconds.
+ * The actions that can be applied to a run, most of which are faults. Each has named parameters, so
+ * that one line of a {@link Scenario} describes it completely. Times are in milliseconds.
  */
-@SuppressWarnings("ImmutableEnumChecker") // the list can't be changed, and the effects keep nothing
+@SuppressWarnings("ImmutableEnumChecker") // the list is unmodifiable, and the effects are stateless
 enum Verb {
   /** A client sets the data of a znode. */
   WRITE("client", (run, v) -> client(run, v).write()),
@@ -19,13 +19,13 @@ enum Verb {
       "server unsynced down-millis",
       (run, v) -> server(run, v).dieAndRestart(Unsynced.parse(v.get(1)), nanos(v, 2))),
 
-  /** A process dies at a disk operation to come, 0 being the next. */
+  /** A process dies at a future disk operation. 0 is the next one. */
   CRASH_AT_DISK(
       "server operation unsynced down-millis",
       (run, v) ->
           server(run, v).dieAtDiskOperation(number(v, 1), Unsynced.parse(v.get(2)), nanos(v, 3))),
 
-  /** A process dies at an effect to come, 0 being the next: a message, work for the disk. */
+  /** A process dies at a future effect, such as a message or disk work. 0 is the next one. */
   CRASH_AT_EFFECT(
       "server effect unsynced down-millis",
       (run, v) -> server(run, v).dieAtEffect(number(v, 1), Unsynced.parse(v.get(2)), nanos(v, 3))),
@@ -33,16 +33,16 @@ enum Verb {
   /** A process hands over, moves its clients and ends. */
   SHUTDOWN("server down-millis", (run, v) -> server(run, v).shutDown(nanos(v, 1))),
 
-  /** A process stands still. */
+  /** A process is paused. */
   PAUSE("server millis", (run, v) -> server(run, v).pause(nanos(v, 1))),
 
-  /** The connection of two servers is cut; the first one knows it first. */
+  /** The connection between two servers is cut. The first server notices first. */
   CUT("server peer", (run, v) -> run.network().cut(number(v, 0), number(v, 1))),
 
-  /** Nothing arrives from some servers at some others, and the other way round if both. */
+  /** Traffic from some servers to others is blocked, in both directions if "both" is set. */
   BLOCK("from to both millis", Verb::block),
 
-  /** A disk is slower by so much. */
+  /** A disk gets an additional delay. */
   SLOW_DISK(
       "server by-millis millis",
       (run, v) -> {
@@ -51,12 +51,12 @@ enum Verb {
         run.world().after(nanos(v, 2), () -> machine.slowDisk(0));
       }),
 
-  /** Something else fills a disk for a while, until so many bytes are left. */
+  /** Another program fills a disk for a while and leaves the given number of bytes free. */
   FILL_DISK(
       "server bytes reserve-holds millis",
       (run, v) -> server(run, v).fillDisk(number(v, 1), yes(v, 2), nanos(v, 3))),
 
-  /** A server loses its disk, unless too many have. */
+  /** A server loses its disk, unless too many disks are already lost. */
   WIPE(
       "server down-millis",
       (run, v) -> {
@@ -65,7 +65,9 @@ enum Verb {
         }
       }),
 
-  /** Something durable is damaged on a disk, unless too many are; the number says what. */
+  /**
+   * Durable data is damaged, unless too many disks are already lost. The number selects the place.
+   */
   DAMAGE(
       "server kind draw down-millis",
       (run, v) -> {
@@ -76,7 +78,8 @@ enum Verb {
       }),
 
   /**
-   * A server's disk becomes what it was when this was done to it last, unless too many are lost.
+   * A disk is reverted to its content at the previous such step, unless too many disks are already
+   * lost.
    */
   OLD_IMAGE(
       "server down-millis",
@@ -86,7 +89,7 @@ enum Verb {
         }
       }),
 
-  /** A disk fails once, at the next operation of that kind after some others. */
+  /** A disk operation of the given kind fails once, after the given number of operations. */
   IO_ERROR(
       "server operation after",
       (run, v) ->
@@ -94,7 +97,7 @@ enum Verb {
               .failAfter(
                   SimDisk.Operation.valueOf(v.get(1).toUpperCase(Locale.ROOT)), number(v, 2))),
 
-  /** A process dies now and at so many of its next starts. */
+  /** A process dies now and after each of its next starts, the given number of times. */
   CRASH_LOOP("server times", (run, v) -> server(run, v).dieAgainAndAgain(number(v, 1))),
 
   /** A process dies when it next cuts its log or replaces its history. */
@@ -103,10 +106,10 @@ enum Verb {
   /** A connection of two servers ends, and the second one does not notice. */
   HALF_OPEN("server peer", (run, v) -> run.network().halfOpen(number(v, 0), number(v, 1))),
 
-  /** A byte changes on its way from one server to another. */
+  /** A byte is corrupted in transit from one server to another. */
   WIRE_ERROR("server peer", (run, v) -> run.network().damage(number(v, 0), number(v, 1))),
 
-  /** What one server sends to another takes so much longer. */
+  /** Messages from one server to another get an additional delay. */
   SLOW_LINK(
       "server peer by-millis millis",
       (run, v) -> {
@@ -122,7 +125,7 @@ enum Verb {
         run.clientNetwork().refuse(number(v, 0), nanos(v, 1));
       }),
 
-  /** Somebody connects to a server who speaks the clients' protocol badly; the number says how. */
+  /** A client violates the protocol. The number selects the violation. */
   STRANGER(
       "server draw",
       (run, v) ->
@@ -133,12 +136,12 @@ enum Verb {
               run.timeoutNanos() / SimConfig.MILLI,
               Xoshiro256.ofSeed(Long.parseLong(v.get(1))))),
 
-  /** An operator asks a server to change the members; the number says how. */
+  /** An operator asks a server to change the members. The number selects the change. */
   CHANGE_MEMBERS(
       "server draw",
       (run, v) -> run.operator().change(number(v, 0), Xoshiro256.ofSeed(Long.parseLong(v.get(1))))),
 
-  /** A server's state is altered behind its back, unless too many are. */
+  /** A server's state is corrupted, unless too many servers have already lost data. */
   ALTER(
       "server",
       (run, v) -> {
@@ -147,7 +150,7 @@ enum Verb {
         }
       }),
 
-  /** A server's clock leaps ahead; that of the wall goes anywhere. */
+  /** A server's monotonic clock jumps ahead, and its wall clock jumps in either direction. */
   LEAP(
       "server by-millis wall-millis",
       (run, v) -> {
@@ -161,7 +164,7 @@ enum Verb {
   /** A client's connection is cut. */
   CLIENT_CUT("client", (run, v) -> client(run, v).cut()),
 
-  /** A client stands still. */
+  /** A client is paused. */
   CLIENT_PAUSE("client millis", (run, v) -> client(run, v).pause(nanos(v, 1))),
 
   /** A client is cut off from one server, or from all if it is 0. */
@@ -175,7 +178,7 @@ enum Verb {
   /** A client dies; another one takes its place. */
   CLIENT_CRASH("client down-millis", (run, v) -> client(run, v).die(nanos(v, 1)));
 
-  /** Does it, with the values of the parameters in their order. */
+  /** Executes a verb with the values of its parameters, in order. */
   private interface Effect {
     void apply(Simulation run, List<String> values);
   }
@@ -194,7 +197,7 @@ enum Verb {
     return parameters;
   }
 
-  /** How long it lasts by itself, given the values of its parameters; 0 if it does not. */
+  /** How long the action lasts with these parameter values. Returns 0 if it has no duration. */
   long lastsNanos(List<String> values) {
     int at = parameters.indexOf("millis");
     return at < 0 ? 0 : nanos(values, at);
@@ -204,7 +207,7 @@ enum Verb {
     return SERVERS.contains(parameters.get(parameter));
   }
 
-  /** Values that are easier to read than others, the easiest first. */
+  /** Simple values for a parameter, the simplest first. */
   List<String> plainValues(int parameter) {
     String name = parameters.get(parameter);
     if (name.equals("unsynced")) {

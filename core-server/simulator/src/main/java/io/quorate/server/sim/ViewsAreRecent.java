@@ -1,8 +1,8 @@
 package io.quorate.server.sim;
 
 /**
- * C7: a read that a client calls does not miss what was committed a time-out earlier: a server that
- * is further behind does not answer pings, and its clients have left it.
+ * C7: a read sees everything that was committed one timeout before it was called. A server that
+ * lags further does not answer pings, so its clients have left it.
  */
 final class ViewsAreRecent extends Checker {
   private final Ghost ghost;

@@ -1,6 +1,6 @@
 package io.quorate.server.sim;
 
-/** Something that must always hold did not: ends the run and names the rule. */
+/** Ends a run because an invariant is violated, and names the rule. */
 final class Violation extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

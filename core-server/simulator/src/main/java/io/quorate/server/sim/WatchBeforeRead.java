@@ -6,8 +6,8 @@ import io.quorate.server.tree.ZnodeChange;
 import java.util.List;
 
 /**
- * W1, W2, W3, W5: a one-shot watch fires before any answer that shows a change it waits for and its
- * client may READ, at most once, and only if there was such a change.
+ * W1, W2, W3, W5: a one-shot watch fires at most once, and only after a matching change that its
+ * client may READ. It fires before any answer that shows this change.
  */
 final class WatchBeforeRead extends Checker {
   private final World world;
@@ -26,8 +26,8 @@ final class WatchBeforeRead extends Checker {
     }
     for (SimClient.Watch watch : client.openWatches()) {
       if (watch.resumed && (watch.kind == WatchKind.EXIST || isGuarded(watch))) {
-        // What was created and deleted while the link was down may stay unseen, and whoever is
-        // judged by stats is judged by the list of now.
+        // The client may miss a znode that was created and deleted while it was disconnected. A
+        // resumed watch is compared by stats and checked against the current access control list.
         continue;
       }
       for (ZnodeChange event : ghost.model().eventsOf(watch.path, watch.sinceZxid, call.zxid)) {
@@ -49,7 +49,7 @@ final class WatchBeforeRead extends Checker {
   void fired(SimClient client, SimClient.Watch watch, long zxid) {
     require(!watch.fired, client.id(), "the watch on " + watch.path + " fires twice");
     if (!watch.left) {
-      return; // its read is not answered yet: nothing is known of it
+      return; // the read that sets this watch has no answer yet
     }
     List<ZnodeChange> events = ghost.model().eventsOf(watch.path, watch.sinceZxid, zxid);
     boolean due = false;

@@ -15,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one client asks for: few znodes, so that clients meet on them; every create carries a tag of
- * its own, so that it can be found again in the history.
+ * Generates the calls of one client. It uses few znodes, so that clients conflict. Every create
+ * carries a unique tag, so that checkers can find it in the history.
  */
 final class Workload {
   /** Parent of the znodes that take unversioned sets only. */
@@ -32,19 +32,19 @@ final class Workload {
   /** Children of this one have access control lists. */
   static final String GUARDED = "/acl";
 
-  /** Children of this one go by themselves. */
+  /** The children of this znode are deleted automatically. */
   static final String FLEETING = "/ttl";
 
-  /** How the containers among them begin. */
+  /** The path prefix of the containers among those children. */
   private static final String CONTAINERS = FLEETING + "/c";
 
-  /** Under a quota of so many znodes and bytes. */
+  /** This znode has a quota for znodes and bytes. */
   static final String RATIONED = STORE + "/quo";
 
   private static final String QUOTA = "/zookeeper/quota" + RATIONED;
   static final String QUOTA_LIMITS = QUOTA + "/zookeeper_limits";
 
-  /** So many with their root. */
+  /** The znode quota, including the root of the subtree. */
   static final int RATIONED_ZNODES_MAX = 4;
 
   private static final int SIBLINGS = 3;
@@ -52,7 +52,7 @@ final class Workload {
   private static final Identity ALICE = Identity.digest("alice", "a");
   private static final Identity BOB = Identity.digest("bob", "b");
 
-  /** All that access control lists may name. */
+  /** All identities that the access control lists can contain. */
   static final List<Identity> IDENTITIES = List.of(Identity.ANYONE, ALICE, BOB);
 
   private final int client;
@@ -66,7 +66,7 @@ final class Workload {
     this.random = random;
   }
 
-  /** What its client presents at every server: nothing, one name or two. */
+  /** The credentials that the client presents to every server: none, one or two. */
   List<Credential> credentials() {
     List<Credential> held = new ArrayList<>();
     for (String name : names()) {
@@ -84,7 +84,7 @@ final class Workload {
     };
   }
 
-  /** What servers must know its client by. */
+  /** The identities that servers must derive from those credentials. */
   List<Identity> identities() {
     List<Identity> identities = new ArrayList<>();
     identities.add(new Identity(Identity.IP, ClientNetwork.HOST));
@@ -94,7 +94,7 @@ final class Workload {
     return identities;
   }
 
-  /** The znodes that everything else happens on, in order. */
+  /** The parent znodes that the workload needs, in order of creation. */
   static List<String> foundation() {
     List<String> paths = new ArrayList<>();
     for (String parent :
@@ -122,7 +122,7 @@ final class Workload {
     return paths;
   }
 
-  /** The create of one of these znodes. */
+  /** Returns the call that creates one of these parent znodes. */
   Call found(String path) {
     byte[] data = path.equals(QUOTA_LIMITS) ? quotaText() : tag();
     return write(new WriteOp.Create(path, data, CreateMode.PERSISTENT));
@@ -133,8 +133,8 @@ final class Workload {
   }
 
   /**
-   * A write that saves a znode from a sweep that was proposed before it: new data, a later end, a
-   * child, or a child that comes and goes.
+   * Returns a write that saves a znode from a sweep that is already proposed. It sets data, extends
+   * the lifetime, adds a child, or adds and deletes a child.
    */
   Call race(String path) {
     long soon = random.between(100, 2_500);
@@ -151,7 +151,7 @@ final class Workload {
         });
   }
 
-  /** A container that is at its end at once: its child came and went. */
+  /** Returns a call that makes a container due at once, by adding and deleting a child. */
   Call emptiedContainer() {
     String path = CONTAINERS + random.below(SIBLINGS);
     WriteOp child = new WriteOp.Create(path + "/k", tag(), CreateMode.PERSISTENT);
@@ -163,7 +163,7 @@ final class Workload {
                 new WriteOp.Delete(path + "/k", WriteOp.ANY_VERSION))));
   }
 
-  /** Any call but those of the lock. */
+  /** Returns a random call, other than a call of the lock. */
   Call next() {
     if (random.chance(1, 4)) {
       return random.chance(1, 3) ? readGuarded() : special();
@@ -220,7 +220,7 @@ final class Workload {
         new WriteOp.SetData(COUNTERS + "/" + random.below(SIBLINGS), tag(), WriteOp.ANY_VERSION));
   }
 
-  /** A write to what has access control, a lifetime or a quota. */
+  /** Returns a write to a znode that has an access control list, a lifetime or a quota. */
   private Call special() {
     return write(
         switch (random.below(5)) {
@@ -235,12 +235,12 @@ final class Workload {
     return random.chance(1, 4) ? path + "/b" : path;
   }
 
-  /** Valid lists and others, some of which lock their giver out. */
+  /** Returns a valid or an invalid list. Some lists lock out the client that sets them. */
   private List<Acl> acl() {
     return switch (random.below(8)) {
       case 0 -> Acl.OPEN;
       case 1 -> Acl.READ_ONLY;
-      case 2 -> Acl.CREATOR_ALL; // not valid for who has no name
+      case 2 -> Acl.CREATOR_ALL; // invalid for an anonymous client
       case 3 -> List.of(new Acl(Acl.ALL, ALICE));
       case 4 -> List.of(new Acl(Acl.ALL, BOB), new Acl(Acl.READ, Identity.ANYONE));
       case 5 -> List.of(new Acl(Acl.READ | Acl.WRITE, ALICE), new Acl(Acl.ADMIN, BOB));
@@ -312,7 +312,7 @@ final class Workload {
               tag(),
               random.chance(1, 2) ? CreateMode.EPHEMERAL : CreateMode.PERSISTENT_TTL,
               Acl.OPEN,
-              random.chance(1, 2) ? soon : 0, // legal with one of the two only
+              random.chance(1, 2) ? soon : 0, // only one of the two may be set
               0);
       default -> new WriteOp.Delete(container + "/k", WriteOp.ANY_VERSION);
     };
@@ -403,7 +403,7 @@ final class Workload {
     return Call.read(client, number++, op, linearizable, watch);
   }
 
-  /** Something to watch for good. */
+  /** Returns a path for a persistent watch. */
   String watched(boolean recursive) {
     if (recursive && random.chance(1, 6)) {
       return "/";
@@ -431,7 +431,7 @@ final class Workload {
     return Call.close(client, number++);
   }
 
-  /** Data that names this client and the call to come; never twice the same. */
+  /** Returns unique data that identifies this client and its next call. */
   byte[] tag() {
     return ("c" + client + ":" + tags++).getBytes(StandardCharsets.UTF_8);
   }

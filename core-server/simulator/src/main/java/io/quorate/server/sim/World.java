@@ -5,12 +5,11 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Time, chance and record of one run: a heap of events ordered by time and, at the same time, by
- * the order in which they were scheduled. Everything else of a run hangs on one world; no two
- * worlds share anything.
+ * The time, randomness and trace of one run. Events wait in a heap, ordered by time and then by the
+ * order of scheduling. All parts of a run belong to one world, and worlds share nothing.
  */
 final class World {
-  /** One thing that will happen. */
+  /** A scheduled event. */
   private record Event(long timeNanos, long seq, Runnable action) implements Comparable<Event> {
     @Override
     public int compareTo(Event other) {
@@ -45,7 +44,9 @@ final class World {
     this.trace = new Trace(log);
   }
 
-  /** The stream of randomness of that name: a fresh one at each call, so keep it. */
+  /**
+   * Returns the random stream with this name. Each call restarts the stream, so keep the result.
+   */
   Xoshiro256 random(String name) {
     boolean delays = name.startsWith("net/") || name.startsWith("machine/");
     return evenDelays && delays ? Xoshiro256.middle() : Xoshiro256.named(seed, name);
@@ -60,7 +61,7 @@ final class World {
     return nowNanos;
   }
 
-  /** Events done so far. */
+  /** The number of events executed so far. */
   long steps() {
     return steps;
   }
@@ -84,7 +85,7 @@ final class World {
     after(Math.max(0, timeNanos - nowNanos), action);
   }
 
-  /** Does the next event; false if there is none. */
+  /** Executes the next event. Returns false if there is none. */
   boolean step() {
     Event event = heap.poll();
     if (event == null) {

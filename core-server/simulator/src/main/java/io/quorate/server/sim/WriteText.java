@@ -3,7 +3,7 @@ package io.quorate.server.sim;
 import io.quorate.data.WriteOp;
 import java.util.Arrays;
 
-/** An operation as text with its data, to compare operations by: arrays compare by identity. */
+/** Formats an operation with its data for comparisons, because arrays compare by identity. */
 final class WriteText {
   private WriteText() {}
 

@@ -3,8 +3,8 @@ package io.quorate.server.sim;
 import io.quorate.data.OpResult;
 
 /**
- * C1: the order of the zxids is one in which writes could have happened one after the other: a
- * write comes after all that anybody had been answered or shown before it was called.
+ * C1: the zxid order respects real time. A write gets a higher zxid than any that a client had seen
+ * before the write was called.
  */
 final class WritesInRealTime extends Checker {
   WritesInRealTime() {

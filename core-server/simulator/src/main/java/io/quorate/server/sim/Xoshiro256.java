@@ -35,8 +35,8 @@ class Xoshiro256 implements RandomSource {
   }
 
   /**
-   * The stream of {@code name} under {@code seed}. Streams are independent: one more draw in one of
-   * them, or one more stream, shifts no other.
+   * Returns the stream {@code name} for {@code seed}. Streams are independent, so an extra draw or
+   * an extra stream does not shift the others.
    */
   static Xoshiro256 named(long seed, String name) {
     long mixed = splitMix64(seed);
@@ -93,8 +93,8 @@ class Xoshiro256 implements RandomSource {
   }
 
   /**
-   * A delay around {@code mean}: mostly below, now and then a multiple. Integers only, so that
-   * every platform draws the same.
+   * Returns a delay around {@code mean}, usually below it and sometimes a multiple of it. It uses
+   * only integers, so that all platforms get the same values.
    */
   long around(long mean) {
     long base = between(mean / 4, mean + mean / 4);

@@ -1,17 +1,16 @@
 /**
- * The deterministic simulator: whole ensembles with their clients, networks and disks in one heap
- * of events that one seed decides.
+ * The deterministic simulator. It runs whole ensembles with their clients, networks and disks as
+ * one sequence of events, which a seed determines.
  *
- * <p>What runs is the real thing: replication, node, state machine, file storage, codecs and the
- * client's session machine. What is simulated is everything below: time, randomness, links, disks,
- * the death of processes. Single-threaded; a {@link io.quorate.server.sim.World} owns all that one
- * run needs, and nothing of it is static, so that worlds can run beside and after each other
- * without a trace.
+ * <p>Replication, the node, the state machine, file storage, the codecs and the client's session
+ * machine are the real code. Time, randomness, links, disks and crashes are simulated. A run is
+ * single-threaded. A {@link io.quorate.server.sim.World} owns all its state and nothing is static,
+ * so runs do not affect each other.
  *
- * <p>Starting points: {@link io.quorate.server.sim.SimMain} (the command), {@link
- * io.quorate.server.sim.World} (the heap), {@link io.quorate.server.sim.Simulation} (one run from
- * its seed to its verdict), {@link io.quorate.server.sim.Checker} (what must hold). {@code
- * docs/testing.md} says how to replay a seed and how to read a trace.
+ * <p>Start with {@link io.quorate.server.sim.SimMain} (the command), {@link
+ * io.quorate.server.sim.World} (the events), {@link io.quorate.server.sim.Simulation} (one run) and
+ * {@link io.quorate.server.sim.Checker} (the invariants). {@code docs/testing.md} explains how to
+ * replay a seed and how to read a trace.
  */
 @NullMarked
 package io.quorate.server.sim;

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A short search finds nothing, unless there is something. */
 @Tag("slow")
 class ExplorerTest {
-  /** Far more than it takes: a search that stops early fails the test, and does not pass it. */
+  /** Much longer than needed, because a search that times out fails the test. */
   private static final long MINUTES_MAX = 5;
 
   @Test

@@ -37,7 +37,7 @@ class MutantsTest {
     assertThat(hunt.mutant().run(MutantMain.class, List.of("--findings", "1"))).isZero();
   }
 
-  /** Each script of a known bug can fail: here with the very mistake that it is about. */
+  /** Each script of a known bug must fail when that bug is injected. */
   @ParameterizedTest
   @CsvSource({
     "diff-by-range, zk-1154 zk-2832 zk-2845 zk-2846",

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ScenarioTest {
   private static final Path SCENARIOS = Path.of("src/test/resources/scenarios");
 
-  /** These have every verb but those that all others have too. */
+  /** Together these presets cover every verb. */
   @ParameterizedTest
   @EnumSource(names = {"WIRE", "DAMAGE", "LOSSES", "LIMITS", "LOW_DISK"})
   void scenarioOfARun_isTheSameRun(Preset preset) {

@@ -26,7 +26,7 @@ class SimulatorTest {
   private static final int SEEDS = Boolean.getBoolean("quorate.long") ? 2_000 : 50;
   private static final int THREADS = 2;
 
-  /** Too rare for a short batch to be sure of. */
+  /** These marks are too rare to require in a short batch. */
   private static final Set<Mark> RARE =
       EnumSet.of(
           Mark.OPERATOR_RESTARTS,
@@ -54,8 +54,8 @@ class SimulatorTest {
           Mark.MISSING_FILE);
 
   /**
-   * A leader's log ends in entries of its own epoch, which a follower that must cut does not have:
-   * cutting alone never makes them equal.
+   * A leader's log ends with entries of its own epoch. A follower that must truncate lacks them, so
+   * truncation alone is never enough.
    */
   private static final Set<Mark> NEVER = EnumSet.of(Mark.SYNC_TRUNC);
 
@@ -108,7 +108,7 @@ class SimulatorTest {
     }
   }
 
-  /** Rarer than the fixed seeds can promise, so that seeds are tried until one reaches it. */
+  /** The fixed seeds may miss these marks, so this test tries seeds until one reaches the mark. */
   @ParameterizedTest
   @CsvSource({"DAMAGE, OLD_COPY", "LOW_DISK, ONLY_READ"})
   void rareMark_isReachedByOneOfTheFirstSeeds(Preset preset, Mark mark) {
