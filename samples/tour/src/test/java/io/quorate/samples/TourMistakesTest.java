@@ -25,7 +25,7 @@ class TourMistakesTest extends TourProcess {
 
   @Test
   void aMistake_isFoundByItsCheck() throws IOException, InterruptedException {
-    findsMistake(Mistake.FALLBACK); // the one that is found soonest
+    findsMistake(Mistake.FALLBACK); // the quickest one to find
   }
 
   @Tag("long")

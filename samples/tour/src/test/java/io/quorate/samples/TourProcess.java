@@ -38,7 +38,10 @@ abstract class TourProcess {
     return new Outcome(process.waitFor(), output);
   }
 
-  /** What it prints up to a line that contains {@code last}, or all. */
+  /**
+   * Returns the output up to a line that contains {@code last}, or all output if there is no such
+   * line.
+   */
   static String readUntil(Process process, String last) throws IOException {
     StringBuilder output = new StringBuilder();
     BufferedReader lines =

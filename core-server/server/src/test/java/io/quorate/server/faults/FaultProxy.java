@@ -23,27 +23,27 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A way between clients and a server that understands their messages, and does to the n-th one of a
- * kind what it was told to. Any thread.
+ * A proxy between clients and a server that decodes their messages. It can inject a fault at the
+ * n-th message of a given kind. Thread-safe.
  */
 public final class FaultProxy implements AutoCloseable {
-  /** What is done to a message. */
+  /** The fault that is applied to a message. */
   public enum Verb {
-    /** It never reaches the server; the connection ends. */
+    /** The request is dropped and the connection is closed. */
     DROP_REQUEST,
-    /** The server works on it, its reply vanishes, and the connection ends: the lost ack. */
+    /** The server executes the request, but the reply is dropped and the connection is closed. */
     DROP_REPLY,
-    /** Its reply, and what follows, waits until {@link Fault#release}. */
+    /** The reply and all later ones are held back until {@link Fault#release}. */
     DELAY_REPLY,
-    /** It goes on, and the session is attached a second time by another connection. */
+    /** The request is forwarded, and another connection attaches the same session. */
     DUPLICATE_CONNECT,
-    /** It and everything after it, in both directions and on all connections, vanishes. */
+    /** The request and all later traffic are dropped, in both directions and on all connections. */
     BLACKHOLE,
-    /** It goes on, and the connection ends at once, whatever becomes of it. */
+    /** The request is forwarded, and the connection is closed at once. */
     RESET
   }
 
-  /** Something that is going to happen, once. */
+  /** A scheduled fault. It happens once. */
   public static final class Fault {
     private final Predicate<ClientMessage> which;
     private final Verb verb;
@@ -59,8 +59,8 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     /**
-     * From that moment on new connections are closed until {@link FaultProxy#heal}, so that the
-     * client can't send the message again before.
+     * Also refuses new connections from the fault until {@link FaultProxy#heal}, so that the client
+     * cannot resend the message earlier.
      */
     public Fault andRefuse() {
       refuses = true;
@@ -93,19 +93,19 @@ public final class FaultProxy implements AutoCloseable {
   private volatile boolean refuses;
   private volatile boolean vanishes;
 
-  /** To that address, {@code "host:port"}. */
+  /** Creates a proxy for the server at {@code "host:port"}. */
   public FaultProxy(String server) throws IOException {
     this.server = server;
     listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     run("accept", this::accept);
   }
 
-  /** For clients. */
+  /** The address that clients connect to. */
   public String address() {
     return "127.0.0.1:" + listener.getLocalPort();
   }
 
-  /** Does {@code verb} to the message of that kind that is the {@code occurrence}-th from now. */
+  /** Applies {@code verb} to the {@code occurrence}-th matching message from now. */
   public Fault on(Predicate<ClientMessage> which, int occurrence, Verb verb) {
     Fault fault = new Fault(which, occurrence, verb);
     synchronized (faults) {
@@ -122,31 +122,31 @@ public final class FaultProxy implements AutoCloseable {
     return message instanceof ClientMessage.Sync;
   }
 
-  /** Connections end, as by a server that dies; new ones work. */
+  /** Closes all connections, as a dying server would. New connections work. */
   public void reset() {
     connections.forEach(Connection::end);
   }
 
-  /** Connections end, and new ones are closed until {@link #heal}. */
+  /** Closes all connections and refuses new ones until {@link #heal}. */
   public void refuse() {
     refuses = true;
     reset();
   }
 
-  /** No byte gets through any more, and nobody is told, until {@link #heal}. */
+  /** Silently drops all traffic until {@link #heal}. */
   public void blackhole() {
     vanishes = true;
   }
 
   public void heal() {
     if (vanishes) {
-      reset(); // what lost bytes is of no use to anybody
+      reset(); // a connection that has lost bytes is unusable
     }
     vanishes = false;
     refuses = false;
   }
 
-  /** Requests but pings, so far. */
+  /** The number of requests so far, without pings. */
   public long requests() {
     return requests.get();
   }
@@ -160,7 +160,7 @@ public final class FaultProxy implements AutoCloseable {
     return writes.get();
   }
 
-  /** Watches fired, so far. */
+  /** The number of watch events so far. */
   public long events() {
     return events.get();
   }
@@ -200,7 +200,7 @@ public final class FaultProxy implements AutoCloseable {
     return new Socket(server.substring(0, colon), Integer.parseInt(server.substring(colon + 1)));
   }
 
-  /** The fault of that message, if this is the occurrence that it waits for. */
+  /** Returns the fault that is due at this message, if there is one. */
   private @Nullable Fault due(ClientMessage message) {
     synchronized (faults) {
       for (Fault fault : faults) {
@@ -254,7 +254,7 @@ public final class FaultProxy implements AutoCloseable {
     throw new IllegalArgumentException("no reply to wait for: " + message);
   }
 
-  /** A client's connection and the one to the server that belongs to it. */
+  /** A client connection and the matching connection to the server. */
   private final class Connection {
     private final Socket client;
     private final Socket server;
@@ -303,7 +303,7 @@ public final class FaultProxy implements AutoCloseable {
       }
     }
 
-    /** Whether the message goes on to the server. */
+    /** Starts the fault. Returns whether the message is forwarded to the server. */
     private boolean begins(Fault fault, ClientMessage message) throws IOException {
       switch (fault.verb) {
         case DROP_REQUEST -> {
@@ -331,7 +331,8 @@ public final class FaultProxy implements AutoCloseable {
           vanishes = true;
           fault.happened.complete(null);
         }
-        // Before the request leaves: its reply may reach the client before this thread goes on.
+        // Complete before forwarding, because the reply may reach the client before this thread
+        // continues.
         case RESET -> fault.happened.complete(null);
       }
       return true;
@@ -372,7 +373,7 @@ public final class FaultProxy implements AutoCloseable {
       }
     }
 
-    /** A cable that was cut does not tell either that the other end hung up. */
+    /** Like a cut cable, a blackhole also hides that the other side has closed the connection. */
     private void close() {
       if (!vanishes) {
         end();
@@ -399,7 +400,7 @@ public final class FaultProxy implements AutoCloseable {
     try {
       socket.close();
     } catch (IOException e) {
-      return; // as good as closed
+      return; // treat it as closed
     }
   }
 

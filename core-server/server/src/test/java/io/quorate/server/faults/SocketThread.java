@@ -2,12 +2,12 @@ package io.quorate.server.faults;
 
 import java.io.IOException;
 
-/** Work on a socket, on a thread of its own; it ends with the socket. */
+/** Runs socket I/O on its own thread, which ends when the socket is closed. */
 @FunctionalInterface
 public interface SocketThread {
   void run() throws IOException;
 
-  /** Returns the thread, for whoever waits for its end. */
+  /** Starts the thread and returns it, so that the caller can join it. */
   static Thread start(String name, SocketThread work) {
     Thread thread =
         new Thread(

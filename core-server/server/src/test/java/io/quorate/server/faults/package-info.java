@@ -1,2 +1,2 @@
-/** Connections that fail as networks do. */
+/** Proxies that inject network faults. */
 package io.quorate.server.faults;

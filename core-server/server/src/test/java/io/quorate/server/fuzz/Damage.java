@@ -5,9 +5,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Damages valid bytes. Everything follows from one number, so that a case can be run again. */
+/** Corrupts valid input. One seed determines all choices, so that a case can be repeated. */
 public final class Damage {
-  /** Numbers that lengths, counts and kinds were not made for. */
+  /** Boundary values for lengths, counts and kinds. */
   private static final long[] ODD_NUMBERS = {
     0,
     1,
@@ -39,7 +39,7 @@ public final class Damage {
     random = new SplittableRandom(caseSeed);
   }
 
-  /** For what a target chooses itself. */
+  /** The random source for a target's own choices. */
   public SplittableRandom random() {
     return random;
   }
@@ -48,7 +48,7 @@ public final class Damage {
     return from.get(random.nextInt(from.size()));
   }
 
-  /** One of them, damaged; now and then with a part of another. */
+  /** Picks one input and corrupts it, sometimes by splicing in a part of another. */
   public byte[] of(List<byte[]> valid) {
     return of(pick(valid), valid);
   }
@@ -99,14 +99,14 @@ public final class Damage {
     return bytes;
   }
 
-  /** Somewhere; rather not amid the zeros that fill most of some files. */
+  /** Picks an offset, avoiding the zeros that fill most of some files. */
   private int place(byte[] bytes) {
     int at = random.nextInt(bytes.length + 1);
     if (at < bytes.length && bytes[at] == 0 && random.nextInt(4) > 0) {
       while (at < bytes.length && bytes[at] == 0) {
         at++;
       }
-      // Else it would nearly always be the same byte, the first one after many zeros.
+      // Otherwise it would nearly always pick the first byte after a long run of zeros.
       at = Math.min(bytes.length, at + random.nextInt(AFTER_ZEROS_MAX));
     }
     return at;
@@ -135,7 +135,7 @@ public final class Damage {
     System.arraycopy(part, 0, bytes, other, length);
   }
 
-  /** The first {@code end} bytes of one, then the other from {@code start} on. */
+  /** Joins the first {@code end} bytes of {@code head} with {@code tail} from {@code start} on. */
   private static byte[] splice(byte[] head, int end, byte[] tail, int start) {
     byte[] whole = Arrays.copyOf(head, end + tail.length - start);
     System.arraycopy(tail, start, whole, end, tail.length - start);

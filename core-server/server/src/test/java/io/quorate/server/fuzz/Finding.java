@@ -1,13 +1,13 @@
 package io.quorate.server.fuzz;
 
-/** A case in which something came of damaged bytes that is not promised. */
+/** A case in which corrupted input caused undocumented behaviour. */
 public record Finding(String target, long caseSeed, Throwable problem) {
-  /** The command that shows it again. */
+  /** The command that reproduces this case. */
   public String replay() {
     return "samples/bin/dev fuzz --target %s --case 0x%x".formatted(target, caseSeed);
   }
 
-  /** Cases that fail alike have the same. */
+  /** A key that is equal for cases that fail in the same way. */
   String kind() {
     Throwable cause = problem;
     while (cause.getCause() != null && cause instanceof AssertionError) {

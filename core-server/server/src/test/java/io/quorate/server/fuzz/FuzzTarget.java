@@ -1,28 +1,31 @@
 package io.quorate.server.fuzz;
 
-/** Something that reads bytes which somebody else wrote. Used by one thread. */
+/** A decoder of untrusted input that the fuzzer can test. Confined to one thread. */
 public interface FuzzTarget {
-  /** What a case of a codec may allocate: far more than any input here accounts for. */
+  /**
+   * The allocation limit for one case of a codec. It is far more than any of these inputs needs.
+   */
   long SMALL_BYTES = 16 << 20;
 
-  /** As the command line has it. */
+  /** The name of the target on the command line. */
   String name();
 
-  /** How many cases every build runs: a fraction of a second. */
+  /** The number of cases in each build. They should take a fraction of a second. */
   default int casesInBuild() {
     return 3_000;
   }
 
-  /** Most bytes that one case may allocate, the making of its input included. */
+  /**
+   * The maximum number of bytes that one case may allocate, including the creation of its input.
+   */
   default long allocatedBytesMax() {
     return SMALL_BYTES;
   }
 
   /**
-   * One case: takes a valid input, damages it, has it read, and throws if anything comes of it that
-   * is not promised.
+   * Runs one case: corrupts a valid input and decodes it. Throws on any undocumented behaviour.
    *
-   * @return whether it was taken; false if it was refused in the documented way
+   * @return true if the input was accepted, false if it was rejected in the documented way
    */
   boolean run(Damage damage) throws Exception;
 }

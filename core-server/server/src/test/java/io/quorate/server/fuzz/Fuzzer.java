@@ -11,8 +11,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs cases of one target on a thread of its own, and sees to it that each ends in time and
- * allocates no more than it may.
+ * Runs the cases of one target on a separate thread, and checks the time and the allocations of
+ * each case.
  */
 public final class Fuzzer {
   private static final int CASE_MILLIS_MAX = 20_000;
@@ -26,7 +26,7 @@ public final class Fuzzer {
   private long taken;
   private long refused;
 
-  /** Of the case that runs; volatile for who watches. */
+  /** The seed of the running case. It is volatile for the watchdog. */
   private volatile long caseSeed;
 
   private volatile long caseBegunNanos;
@@ -41,7 +41,7 @@ public final class Fuzzer {
     this.caseMillisMax = caseMillisMax;
   }
 
-  /** Cases that were taken. */
+  /** The number of cases whose input was accepted. */
   public long taken() {
     return taken;
   }
@@ -51,12 +51,12 @@ public final class Fuzzer {
     return refused;
   }
 
-  /** One of each kind. */
+  /** Returns one finding of each kind. */
   public synchronized List<Finding> findings() {
     return new ArrayList<>(findings.values());
   }
 
-  /** The cases that follow from a seed, as long as more are wanted; or the one that hangs. */
+  /** Runs the cases of a seed while {@code more} is true. Stops if a case hangs. */
   public void run(long seed, BooleanSupplier more) throws InterruptedException {
     SplittableRandom seeds = new SplittableRandom(seed);
     watched(
@@ -67,7 +67,7 @@ public final class Fuzzer {
         });
   }
 
-  /** Only this case. */
+  /** Runs a single case. */
   public void runOne(long onlyCase) throws InterruptedException {
     watched(() -> runCase(onlyCase));
   }
@@ -76,7 +76,7 @@ public final class Fuzzer {
     caseBegunNanos = System.nanoTime();
     caseBegunCpuNanos = 0;
     Thread worker = new Thread(cases, "fuzz-" + target.name());
-    worker.setDaemon(true); // one that hangs must not keep the process
+    worker.setDaemon(true); // a hanging case must not keep the JVM alive
     worker.start();
     while (worker.isAlive()) {
       worker.join(LOOK_MILLIS);
@@ -90,7 +90,9 @@ public final class Fuzzer {
     }
   }
 
-  /** By processor time, as others may want the processors, too; by the clock for one that waits. */
+  /**
+   * Uses processor time, because the machine may be busy. A blocked case is caught by elapsed time.
+   */
   private boolean isTooLong(long cpuNanos) {
     long nanosMax = TimeUnit.MILLISECONDS.toNanos(caseMillisMax);
     return cpuNanos > nanosMax || System.nanoTime() - caseBegunNanos > WAITING_FACTOR * nanosMax;
@@ -102,7 +104,7 @@ public final class Fuzzer {
     caseBegunCpuNanos = memory.getCurrentThreadCpuTime();
     Throwable problem = attempt(seed, true);
     if (problem instanceof AllocatedTooMuch) {
-      problem = attempt(seed, false); // now without what loading classes takes
+      problem = attempt(seed, false); // repeat it without the cost of class loading
     }
     if (problem != null) {
       note(new Finding(target.name(), seed, problem));

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Goal: the mistakes that the fuzzer is for are found, each in a reader that makes it. */
+/** Goal: the fuzzer finds each kind of bug that it looks for, in a reader that has this bug. */
 class FuzzerTest {
   private static final int CASES = 2_000;
 
-  /** A length and that many bytes. */
+  /** Reads a length and then that many bytes. */
   private interface Reader {
     void read(ByteBuffer in);
   }

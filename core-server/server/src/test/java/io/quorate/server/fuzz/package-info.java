@@ -1,8 +1,8 @@
 /**
- * Damaged bytes for everything that reads what somebody else wrote: files, peers, clients. Each
- * {@link io.quorate.server.fuzz.FuzzTarget} lives beside what it feeds.
+ * Feeds corrupted input to all decoders of files, peer messages and client messages. Each {@link
+ * io.quorate.server.fuzz.FuzzTarget} is in the package of the code that it tests.
  *
- * <p>Starting points: {@link io.quorate.server.fuzz.Fuzzer}, {@link io.quorate.server.fuzz.Damage}.
+ * <p>Start with {@link io.quorate.server.fuzz.Fuzzer} and {@link io.quorate.server.fuzz.Damage}.
  */
 @NullMarked
 package io.quorate.server.fuzz;

@@ -14,21 +14,21 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
 /**
- * A deliberate mistake in one source file of the product.
+ * A deliberate bug in one source file of the product.
  *
- * <p>That file alone is compiled, and its classes come before the right ones on the class path of a
- * JVM of its own. The product has no hook for it. See ADR 0010.
+ * <p>Only that file is compiled. A separate JVM gets its classes ahead of the real ones on the
+ * class path, so the product needs no hook. See ADR 0010.
  *
- * @param name as the commands spell it
- * @param file path below the root of the repository
- * @param edits what makes the mistake; mostly one
+ * @param name the name on the command line
+ * @param file the path from the root of the repository
+ * @param edits the replacements that cause the bug; usually one
  */
 public record Mutant(String name, String file, List<Edit> edits) {
   /**
    * One replacement.
    *
-   * @param right text that occurs once in the file
-   * @param wrong what takes its place
+   * @param right text that occurs exactly once in the file
+   * @param wrong the text that replaces it
    */
   private record Edit(String right, String wrong) {
     String in(String source, Mutant mutant) {
@@ -41,15 +41,15 @@ public record Mutant(String name, String file, List<Edit> edits) {
     }
   }
 
-  /** In a JVM with a mistake, the name of the mistake. */
+  /** The system property that names the mutant of this JVM. */
   private static final String NAME_PROPERTY = "quorate.mutant";
 
-  /** A mistake of one edit. */
+  /** Creates a mutant with one edit. */
   public Mutant(String name, String file, String right, String wrong) {
     this(name, file, List.of(new Edit(right, wrong)));
   }
 
-  /** The same with another edit of the file. */
+  /** Returns a copy with one more edit of the same file. */
   public Mutant and(String right, String wrong) {
     List<Edit> more = new ArrayList<>(edits);
     more.add(new Edit(right, wrong));
@@ -160,12 +160,17 @@ public record Mutant(String name, String file, List<Edit> edits) {
     return java(classes, all).inheritIO().start().waitFor();
   }
 
-  /** Of the tests; that of this JVM may name one jar that names all others. */
+  /**
+   * The class path of the tests. This JVM's own class path may be a single jar that refers to the
+   * others.
+   */
   private static String classPath() {
     return System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
   }
 
-  /** Tests run in a module, commands mostly in the root. */
+  /**
+   * Finds the root of the repository. Tests run in a module, and commands usually run in the root.
+   */
   private static Path root() {
     Path directory = Path.of("").toAbsolutePath();
     while (directory != null && !Files.isDirectory(directory.resolve("core-server/server/src"))) {

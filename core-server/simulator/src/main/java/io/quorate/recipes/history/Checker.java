@@ -2,14 +2,14 @@ package io.quorate.recipes.history;
 
 import java.util.List;
 
-/** Says what in a history can't be if one promise is kept. */
+/** Finds the violations of one guarantee in a history. */
 public interface Checker {
   /**
    * @param history in the order of {@link Entry#nanos}
    */
   List<Violation> check(List<Entry> history);
 
-  /** All there are. */
+  /** Returns all checkers. */
   static List<Checker> all() {
     return List.of(
         new GrantChecker(),

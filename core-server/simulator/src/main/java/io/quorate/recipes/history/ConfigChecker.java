@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A configuration is one line of values: no handle goes back, no two see another value in the same
- * place, each update counts once, and at the end all have the last one. Keys that are written
- * together are seen together.
+ * Checks that a configuration has a single sequence of values. No handle goes back, all handles see
+ * the same value at the same version, and each update counts once. At the end, all handles have the
+ * last value. Keys that are written together are seen together.
  */
 final class ConfigChecker implements Checker {
   @Override

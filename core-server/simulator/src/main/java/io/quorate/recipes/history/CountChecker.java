@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Numbers are counted once and given out once: no two get the same sum or id, and at the end the
- * sum is what was counted for certain, and at most what may have been besides.
+ * Checks that no two clients get the same sum or id. The final sum must include all confirmed
+ * increments, and may include those with an unknown outcome.
  */
 final class CountChecker implements Checker {
   @Override

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * At the end each item has one owner, and no member two more than another. That none had two at any
- * time is for the {@link GrantChecker}.
+ * Checks that each item has one owner at the end, and that the members' item counts differ by at
+ * most one. {@link GrantChecker} checks that no item ever had two owners.
  */
 final class DivisionChecker implements Checker {
   @Override

@@ -4,24 +4,24 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thing that happened, as somebody saw it.
+ * One event of a history.
  *
- * @param nanos when it was noted, by the machine's monotonic clock: all processes have the same
- * @param who one incarnation of one client, or whoever else noted it; without blanks
- * @param kind says what the rest means
- * @param subject what it is about
+ * @param nanos when it was recorded, on the machine's monotonic clock, which all processes share
+ * @param who the client incarnation or other party that recorded it, without spaces
+ * @param kind defines the meaning of the other fields
+ * @param subject the lock, item or other object of the event
  * @param token a fencing token or zxid; 0 for none
- * @param value a number
- * @param text more
+ * @param value a number that depends on the kind
+ * @param text a text that depends on the kind
  */
 public record Entry(
     long nanos, String who, Kind kind, String subject, long token, long value, String text) {
-  /** Text of a write whose writer knows that it does not hold the grant any more. */
+  /** Marks a write whose writer knows that it has lost the grant. */
   public static final String LATE = "late";
 
   private static final int FIELDS = 7;
 
-  /** For a file; {@link #parse} reads it. */
+  /** Formats the entry as a line that {@link #parse} can read. */
   public String line() {
     return String.join(
         "\t",
@@ -34,7 +34,7 @@ public record Entry(
         text.replace('\t', ' ').replace('\n', ' '));
   }
 
-  /** Null for a line that a process did not finish before it died. */
+  /** Parses a line. Returns null if the process died before it finished the line. */
   public static @Nullable Entry parse(String line) {
     String[] fields = line.split("\t", -1);
     if (fields.length != FIELDS) {
@@ -50,7 +50,7 @@ public record Entry(
         fields[6]);
   }
 
-  /** For people. */
+  /** Returns a readable description. */
   @Override
   public String toString() {
     return String.format(

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Writes that carry a token take effect in the order of their tokens: those to a store outside, as
- * far as one ended before the other began, and those with a guard in the order of their zxids.
+ * Checks that fenced writes take effect in the order of their tokens. Writes to the external store
+ * are compared if one ended before the other began. Guarded writes are compared by zxid.
  */
 final class FenceChecker implements Checker {
   @Override

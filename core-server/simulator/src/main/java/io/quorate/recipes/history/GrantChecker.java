@@ -9,12 +9,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is granted at one moment never exceeds what there is, tokens grow, and a barrier that is
- * held lets nobody pass.
+ * Checks that concurrent grants never exceed the capacity, that tokens grow, and that nobody passes
+ * a held barrier.
  *
- * <p>A grant certainly lasts from the moment at which its holder noted it until the holder begins
- * to give it back, or until the end of what it was promised, whichever comes first. What overlaps
- * by this measure overlapped in truth; what does not may still have.
+ * <p>A grant is counted from the moment its holder recorded it. It ends when the holder starts to
+ * release it or at its safe deadline, whichever comes first. Grants that overlap by this measure
+ * really overlapped, but the check can miss other overlaps.
  */
 final class GrantChecker implements Checker {
   /** One grant. */
@@ -60,7 +60,7 @@ final class GrantChecker implements Checker {
     return found;
   }
 
-  /** Nobody gets past what somebody has kept closed all the time. */
+  /** Checks that no client passed a barrier that was held during its whole wait. */
   private static void passes(Entry passed, List<Hold> holds, List<Violation> found) {
     for (Hold hold : holds) {
       if (hold.granted.nanos() < passed.value() && hold.certainEndNanos() > passed.nanos()) {
@@ -123,7 +123,7 @@ final class GrantChecker implements Checker {
     }
   }
 
-  /** Whoever asks after somebody else was granted gets a greater token. */
+  /** Checks that a request which follows another client's grant gets a higher token. */
   private static void order(List<Hold> holds, List<Violation> found) {
     List<Hold> byWish = new ArrayList<>(holds);
     byWish.sort(Comparator.comparingLong(hold -> hold.granted.value()));

@@ -3,7 +3,7 @@ package io.quorate.recipes.history;
 import java.util.ArrayList;
 import java.util.List;
 
-/** At the end every client knows the instances that live, and no other. */
+/** Checks that at the end every client knows exactly the live instances. */
 final class InstanceChecker implements Checker {
   @Override
   public List<Violation> check(List<Entry> history) {

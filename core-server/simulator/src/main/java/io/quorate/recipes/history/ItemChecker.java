@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Each item that was put is acknowledged once in effect or among the dead letters; one of which it
- * is not known whether it was put, at most once; one that was not put, never.
+ * Checks that each item that was put is acknowledged exactly once or is a dead letter. An item
+ * whose put has an unknown outcome is acknowledged at most once. An item that was not put is never
+ * delivered.
  */
 final class ItemChecker implements Checker {
   @Override
@@ -30,7 +31,7 @@ final class ItemChecker implements Checker {
     long acked = count(entries, Kind.ACKED);
     long left = count(entries, Kind.LEFT);
     long dead = count(entries, Kind.DEAD);
-    // Neither done nor refused: the client died, or lost its session with the answer.
+    // The outcome is unknown if the client died or lost its session before the answer.
     long unknown = count(entries, Kind.ACKING) - acked - count(entries, Kind.ACK_REFUSED);
     if (acked > 1) {
       found.add(new Violation("item " + item + " was acknowledged " + acked + " times", entries));
@@ -57,7 +58,7 @@ final class ItemChecker implements Checker {
     return entries.stream().filter(entry -> entry.kind() == kind).count();
   }
 
-  /** No delivery twice with one token, and none after the acknowledgement. */
+  /** Checks that no token is delivered twice and that no delivery follows the acknowledgement. */
   private static void deliveries(String item, List<Entry> entries, List<Violation> found) {
     Map<Long, Entry> byToken = new HashMap<>();
     for (Entry entry : entries) {

@@ -1,32 +1,32 @@
 package io.quorate.recipes.history;
 
-/** What an entry says. {@code token} is the fencing token where nothing else is said. */
+/** The meaning of an entry. Unless stated otherwise, {@code token} is the fencing token. */
 public enum Kind {
   // ---- locks, permits, titles and items: whatever is granted
 
-  /** It was granted some time ago; value: when it was asked for, text: {@link Share}. */
+  /** The client has received a grant; value: the time of the request, text: {@link Share}. */
   GRANTED,
-  /** The holder was promised that nobody else gets it before; value: until when, text: share. */
+  /** The grant is guaranteed until a deadline; value: the deadline, text: share. */
   SAFE_UNTIL,
-  /** From now on the holder gives it back, or the title; text: share. */
+  /** The holder starts to release the grant or the leadership; text: share. */
   RELEASING,
-  /** The holder was told that it is over; text: share. */
+  /** The holder learned that it has lost the grant; text: share. */
   LOST,
 
-  /** Somebody stopped waiting for it, by an interrupt or by ending the future. */
+  /** A client stopped waiting, because of an interrupt or a cancelled future. */
   GIVEN_UP,
 
   // ---- writes that carry a token; text: {@link Entry#LATE} if the writer knew that it is late
 
-  /** A store outside of the ensemble took the write; value: when it was sent. */
+  /** The external store accepted the write; value: when it was sent. */
   STORED,
   /**
-   * The store let somebody in whose grant others share: compared, not recorded; value: as above.
+   * The store accepted the token of a shared grant without recording it; value: when it was sent.
    */
   COMPARED,
-  /** The store knew a greater token. */
+  /** The store refused the write, because it had seen a higher token. */
   STORE_REFUSED,
-  /** A multi with a guard was done; value: its zxid. */
+  /** A guarded multi succeeded; value: its zxid. */
   GUARDED,
   /** The ensemble refused the guard. */
   GUARD_REFUSED,
@@ -35,92 +35,95 @@ public enum Kind {
 
   /** A participant was told that it leads. */
   ELECTED,
-  /** A participant was told that it leads no more. */
+  /** A participant was told that it no longer leads. */
   DEPOSED,
 
   // ---- work; subject: the item
 
-  /** A producer is about to put it. */
+  /** A producer is about to put the item. */
   PUTTING,
-  /** It was put. */
+  /** The item was put. */
   PUT,
-  /** It was not put, for certain. */
+  /** The item was definitely not put. */
   PUT_REFUSED,
-  /** A consumer has it; value: attempt. */
+  /** A consumer has taken the item; value: the attempt. */
   TAKEN,
-  /** A consumer is about to acknowledge it; without a further word the outcome is unknown. */
+  /** A consumer is about to acknowledge the item. If no result follows, the outcome is unknown. */
   ACKING,
-  /** It was acknowledged. */
+  /** The item was acknowledged. */
   ACKED,
-  /** It was not acknowledged, for certain. */
+  /** The item was definitely not acknowledged. */
   ACK_REFUSED,
-  /** It is among the dead letters at the end. */
+  /** The item is a dead letter at the end. */
   DEAD,
-  /** It is still there at the end, though nothing kept anybody from taking it. */
+  /** The item is still in the queue at the end, although consumers could have taken it. */
   LEFT,
 
   // ---- configuration; subject: the path
 
-  /** Somebody is about to add one to the value. */
+  /** A client is about to increment the configuration value. */
   UPDATING,
-  /** Done; value: version. */
+  /** The update succeeded; value: version. */
   UPDATED,
-  /** Not done, for certain. */
+  /** The update definitely failed. */
   UPDATE_REFUSED,
-  /** A handle has a newer value; token: its zxid, value: the number, text: who wrote it. */
+  /** A handle has received a newer value; token: its zxid, value: the number, text: the writer. */
   APPLIED,
-  /** A picture of two keys that are always written together; text: both, with {@code =}. */
+  /**
+   * A snapshot of two keys that are always written together; text: both values, joined by {@code
+   * =}.
+   */
   PICTURE,
   /** The value at the end, read linearizably; value: the number. */
   COMMITTED,
-  /** What a handle has at the end; value: the number. */
+  /** The final value of a handle; value: the number. */
   SETTLED,
 
   // ---- discovery; subject: the service
 
-  /** Instances that live at the end; text: ids, separated by spaces, in order. */
+  /** The live instances at the end; text: sorted ids, separated by spaces. */
   LIVE,
-  /** Instances that a client knows at the end; text: as above. */
+  /** The instances that a client knows at the end; text: sorted ids, separated by spaces. */
   FOUND,
 
   // ---- a set that is divided; subject: the partitioner
 
-  /** A member takes part from now on. */
+  /** A member is about to join. */
   JOINING,
-  /** A member leaves by its own will. */
+  /** A member leaves voluntarily. */
   LEAVING,
-  /** What there is to divide at the end; text: names, separated by spaces, in order. */
+  /** The items to divide at the end; text: sorted names, separated by spaces. */
   TO_DIVIDE,
-  /** What a member owns at the end; text: as above. */
+  /** The items that a member owns at the end; text: sorted names, separated by spaces. */
   OWNING,
 
   // ---- numbers; subject: the counter
 
-  /** Somebody is about to add one. */
+  /** A client is about to increment the counter. */
   COUNTING,
-  /** Done; value: the sum. */
+  /** The increment succeeded; value: the sum. */
   COUNTED,
-  /** Not done, for certain. */
+  /** The increment definitely failed. */
   COUNT_REFUSED,
   /** The sum at the end; value: the sum. */
   TOTAL,
-  /** Somebody was given an id; value: the id. */
+  /** A client received an id; value: the id. */
   ID_TAKEN,
 
   // ---- barriers, which are kept closed by grants
 
-  /** Somebody who waited has passed; value: since when it waited. */
+  /** A client has passed the barrier; value: when it began to wait. */
   PASSED,
 
   // ---- the rest
 
-  /** A process of clients was killed. */
+  /** A client process was killed. */
   DIED,
 
   /** A client was told that its session is over. */
   SESSION_LOST,
-  /** A recipe failed in a way that it does not announce; text: how. */
+  /** A recipe failed in an undocumented way; text: the failure. */
   UNEXPECTED,
-  /** Something was broken on purpose; subject: kind, text: what and for how long. */
+  /** A fault was injected; subject: its kind, text: its target and duration. */
   FAULT
 }

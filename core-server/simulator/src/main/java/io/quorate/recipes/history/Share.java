@@ -1,10 +1,11 @@
 package io.quorate.recipes.history;
 
 /**
- * How much of a thing is granted: a reader one of a million, a writer all of them.
+ * The share of a resource that a grant takes. For example, a reader takes one of a million and a
+ * writer takes all.
  *
- * @param weight of this grant
- * @param capacity of the thing: what all grants that hold at one moment may weigh together
+ * @param weight the share of this grant
+ * @param capacity the maximum total weight of concurrent grants
  */
 public record Share(long weight, long capacity) {
   public static final Share ALL = new Share(1, 1);

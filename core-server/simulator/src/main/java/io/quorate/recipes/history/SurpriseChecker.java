@@ -3,7 +3,7 @@ package io.quorate.recipes.history;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Nothing fails in a way that its documentation does not announce. */
+/** Checks that no recipe fails in an undocumented way. */
 final class SurpriseChecker implements Checker {
   @Override
   public List<Violation> check(List<Entry> history) {

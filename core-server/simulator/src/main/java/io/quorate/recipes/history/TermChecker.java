@@ -5,7 +5,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A participant is elected and deposed strictly in turn, each time for the same term. */
+/**
+ * Checks that each participant is elected and deposed alternately, and that each pair has the same
+ * term.
+ */
 final class TermChecker implements Checker {
   @Override
   public List<Violation> check(List<Entry> history) {

@@ -3,10 +3,10 @@ package io.quorate.recipes.history;
 import java.util.List;
 
 /**
- * Something that must not be.
+ * A violated guarantee.
  *
- * @param problem what was promised and what was found
- * @param entries that show it
+ * @param problem what was expected and what was found
+ * @param entries the entries that show the violation
  */
 public record Violation(String problem, List<Entry> entries) {
   public Violation {

@@ -1,8 +1,8 @@
 /**
- * What clients and servers of a torture run went through, and whether it can be true. Pure: no
- * clock, no file, no thread.
+ * The history of a torture run and its checkers. The code is pure: it uses no clock, file or
+ * thread.
  *
- * <p>Starting points: {@link io.quorate.recipes.history.Entry}, {@link
+ * <p>Start with {@link io.quorate.recipes.history.Entry} and {@link
  * io.quorate.recipes.history.Checker}.
  */
 @NullMarked

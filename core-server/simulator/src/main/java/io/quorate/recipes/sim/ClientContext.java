@@ -24,7 +24,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** One process from its start to its end: its client, and what it does with the recipes. */
+/** One incarnation of a simulated process, with its client and its jobs. */
 final class ClientContext {
   private final Stage stage;
   private final Judge judge;
@@ -38,8 +38,8 @@ final class ClientContext {
   private boolean closing;
 
   /**
-   * @param program from 0, the same in each incarnation
-   * @param incarnation from 1
+   * @param program the number of the program, from 0; the same in each incarnation
+   * @param incarnation counted from 1
    */
   ClientContext(
       Stage stage,
@@ -77,7 +77,7 @@ final class ClientContext {
     found();
   }
 
-  /** Makes what is written with guards, unless it is there, and begins. */
+  /** Creates the znode for guarded writes if it is missing, and starts the jobs. */
   private void found() {
     then(
         client.createAsync(Held.GUARDED, new byte[0]),
@@ -93,7 +93,7 @@ final class ClientContext {
 
   // ---- for the run ------------------------------------------------------------------------------
 
-  /** Its jobs come to their end, and then it closes. */
+  /** Lets the jobs finish, and then closes the client. */
   void settle() {
     settling = true;
     jobs.forEach(Job::settle);
@@ -112,7 +112,7 @@ final class ClientContext {
     }
   }
 
-  /** Nobody can have what it holds, by what it knows. */
+  /** Whether the client still believes that the grants of this session are safe. */
   boolean reliesOn(long session) {
     return client.sessionId() == session && !client.safeUntil().hasPassed();
   }
@@ -151,7 +151,7 @@ final class ClientContext {
     return Quorate.on(client);
   }
 
-  /** Whether nothing new is to be begun. */
+  /** Whether the jobs must stop starting new work. */
   boolean isSettling() {
     return settling;
   }
@@ -160,12 +160,12 @@ final class ClientContext {
     return new Dice(stage.random(name + "/" + user));
   }
 
-  /** Goes on later, by its own clock; as a callback. */
+  /** Runs the task as a callback after a delay on this process's clock. */
   void after(long nanos, Runnable task) {
     var unused = client.scheduler().schedule(Duration.ofNanos(nanos), task);
   }
 
-  /** Goes on with an answer; an exception of what it does then is a bug, and found as one. */
+  /** Handles the result of a call. An exception in a handler is reported as a bug. */
   <T> void then(
       CompletableFuture<T> answer,
       Consumer<? super T> onValue,
@@ -173,12 +173,14 @@ final class ClientContext {
     Settled.then(answer, Runnable::run, onValue, onFailure);
   }
 
-  /** Goes on once that has ended, however it did. */
+  /** Runs {@code next} when the work has completed, normally or exceptionally. */
   void afterwards(CompletableFuture<?> work, Runnable next) {
     then(work, value -> next.run(), failure -> next.run());
   }
 
-  /** A caller that loses patience ends its future at any moment, in one of the ways to do so. */
+  /**
+   * Simulates an impatient caller, which ends the future at a random moment and in a random way.
+   */
   void losePatience(CompletableFuture<?> asked, Dice dice) {
     long nanos = dice.between(0, (dice.oneIn(2) ? 10 : 300) * Dice.MILLI);
     boolean cancels = dice.oneIn(2);
@@ -195,7 +197,7 @@ final class ClientContext {
         });
   }
 
-  /** Something that it sent arrives elsewhere, whatever becomes of it meanwhile. */
+  /** Delivers a message after a network delay, even if this process dies in the meantime. */
   void network(Runnable arrival) {
     stage.after(
         network.oneIn(10)
@@ -208,7 +210,7 @@ final class ClientContext {
     judge.note(program, name, kind, subject, token, value, text);
   }
 
-  /** A call failed: without a word if its documentation announces that. */
+  /** Records a failed call, unless the failure is documented. */
   void failed(String what, Throwable failure) {
     Throwable cause = Settled.unwrap(failure);
     boolean announced =

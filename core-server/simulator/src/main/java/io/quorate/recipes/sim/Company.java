@@ -9,11 +9,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some processes that use the recipes together while they, too, stand still, are cut off and die:
- * one run.
+ * One run in which several processes use the recipes together while they are paused, cut off and
+ * killed.
  */
 final class Company implements Application {
-  /** The job that has the stage for itself: members come and go all the time. */
+  /** This job runs alone, because its members join and leave all the time. */
   static final String PARTITION = "partition";
 
   private static final int PROGRAMS_MIN = 2;
@@ -23,7 +23,7 @@ final class Company implements Application {
   private final Judge judge;
   private final Dice dice;
 
-  /** What each process does. */
+  /** The jobs of each process. */
   private final List<Function<ClientContext, Job>> jobs;
 
   private final List<Program> programs = new ArrayList<>();
@@ -70,7 +70,7 @@ final class Company implements Application {
   }
 
   /**
-   * @param job the only one that they do; null for locks, leadership and queues together
+   * @param job the only job to run; null for locks, leadership and queues together
    */
   static Company of(Stage stage, @Nullable String job) {
     if (job == null) {

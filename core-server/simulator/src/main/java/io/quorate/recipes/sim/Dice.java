@@ -3,7 +3,7 @@ package io.quorate.recipes.sim;
 import io.quorate.server.base.RandomSource;
 import java.time.Duration;
 
-/** Chance from one stream of a run. */
+/** Random values from one stream of a run. */
 record Dice(RandomSource source) {
   static final long MILLI = 1_000_000L;
 
@@ -17,7 +17,7 @@ record Dice(RandomSource source) {
     return min + source.nextBelow(max - min + 1);
   }
 
-  /** True in one of so many cases. */
+  /** Returns true with a probability of 1 / {@code cases}. */
   boolean oneIn(int cases) {
     return below(cases) == 0;
   }

@@ -10,9 +10,12 @@ import io.quorate.recipes.history.Share;
 import io.quorate.recipes.internal.Settled;
 import java.util.concurrent.CompletableFuture;
 
-/** A grant whose holder notes what happens to it, and writes with it, also when it is late. */
+/**
+ * A grant whose events are recorded in the history. The holder writes with its token even after
+ * losing it.
+ */
 final class Held {
-  /** Written with guards. */
+  /** The znode for guarded writes. */
   static final String GUARDED = "/guarded";
 
   private final ClientContext context;
@@ -23,7 +26,7 @@ final class Held {
   private boolean lost;
 
   /**
-   * @param wishedNanos true time at which it was asked for, or before
+   * @param wishedNanos the true time of the request, or earlier
    */
   Held(ClientContext context, String subject, Share share, Grant grant, long wishedNanos) {
     this.context = context;
@@ -42,7 +45,7 @@ final class Held {
             context.judge().lostWithItsSession();
           }
           store();
-          // By then others had their turn.
+          // By then other clients have held the grant.
           context.after(context.client().sessionTimeout().toNanos(), this::writeLate);
         });
   }
@@ -50,7 +53,7 @@ final class Held {
   private void writeLate() {
     store();
     if (isExclusive()) {
-      var unused = guard(); // notes what comes of it
+      var unused = guard(); // it records its own result
     }
   }
 
@@ -70,17 +73,17 @@ final class Held {
     return share.weight() == share.capacity();
   }
 
-  /** Whether nobody else can have it at this instant, by what its holder could know. */
+  /** Whether the holder may assume that its grant is safe at this instant. */
   boolean isPromised() {
     return !releasing && !grant.safeUntil().hasPassed();
   }
 
-  /** Whether it was given back, or its holder was told of its end. */
+  /** Whether the grant was released or its holder was told of the loss. */
   boolean isOver() {
     return releasing || lost;
   }
 
-  /** As above; who stands still or is dead hears nothing. */
+  /** Like {@link #isOver}, but also true if the process is paused or dead and so cannot be told. */
   boolean knowsItsEnd() {
     return isOver() || !context.process().isAwake() || context.process().isOver();
   }
@@ -89,13 +92,13 @@ final class Held {
     context.note(kind, subject, token(), value, share.toString());
   }
 
-  /** Gives it back; the future never fails. */
+  /** Releases the grant. The future never fails. */
   CompletableFuture<Void> release() {
     releasing();
     return grant.releaseAsync();
   }
 
-  /** From now on others may have it. */
+  /** Records that other clients may get the grant from now on. */
   void releasing() {
     if (!releasing) {
       releasing = true;
@@ -107,7 +110,7 @@ final class Held {
     return lost ? Entry.LATE : "";
   }
 
-  /** Writes to the store outside, where it arrives a little later, or much. */
+  /** Sends a write to the external store. It arrives after a short or a long delay. */
   void store() {
     String late = late();
     long sentNanos = context.judge().nowNanos();
@@ -119,7 +122,7 @@ final class Held {
         });
   }
 
-  /** Writes to the ensemble; completes when it is known what came of it. */
+  /** Sends a guarded write to the ensemble. The future completes when the outcome is known. */
   CompletableFuture<Void> guard() {
     String late = late();
     return context

@@ -1,10 +1,10 @@
 package io.quorate.recipes.sim;
 
-/** What one process does with one kind of recipe; on its callback thread. */
+/** The work of one process with one kind of recipe. It runs on the callback thread. */
 interface Job {
   void begin();
 
-  /** Begins its last piece of work, which has to come to its end. */
+  /** Starts the last piece of work, which must finish. */
   void settle();
 
   boolean isSettled();

@@ -13,11 +13,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the history of a run and what is held, and says what can't be: the one who sees all
- * processes at once. True time throughout.
+ * Observes all processes of a run at once. It records the history and the current grants, and
+ * reports violations. All times are true simulated time.
  */
 final class Judge {
-  /** For callbacks that get their turn late. */
+  /** Allows for callbacks that run late. */
   private static final long TOLD_WITHIN_NANOS = 200 * Dice.MILLI;
 
   private final Stage stage;
@@ -25,10 +25,10 @@ final class Judge {
   private final EnumMap<Kind, Integer> counts = new EnumMap<>(Kind.class);
   private final Map<String, List<Held>> held = new HashMap<>();
 
-  /** The greatest token that anybody held for certain, of what one holds at a time. */
+  /** The highest token that was certainly held, for each exclusive resource. */
   private final Map<String, Long> newest = new HashMap<>();
 
-  /** A store outside of the ensemble, which takes no token after a greater one. */
+  /** The external store, which refuses a token once it has seen a higher one. */
   private final Map<String, Long> fences = new HashMap<>();
 
   private int redeliveries;
@@ -39,7 +39,10 @@ final class Judge {
     this.stage = stage;
   }
 
-  /** What a callback throws is caught by whoever runs it: so this is kept, and thrown later. */
+  /**
+   * Saves a violation and throws it later, because an executor would swallow an exception from a
+   * callback.
+   */
   void accuse(String rule, int program, String message) {
     if (violation == null) {
       violation = stage.violation(rule, program, message);
@@ -70,7 +73,7 @@ final class Judge {
     lostWithSession++;
   }
 
-  /** Grants whose holder lived and was told that they ended with the session. */
+  /** The number of grants whose holder was alive and learned that it lost them with its session. */
   int lostWithSession() {
     return lostWithSession;
   }
@@ -84,7 +87,7 @@ final class Judge {
     return counts.getOrDefault(kind, 0);
   }
 
-  /** Somebody was told that he has it. */
+  /** Called when a client learns that it has a grant. */
   void granted(Held one) {
     List<Held> others = held.computeIfAbsent(one.subject(), subject -> new ArrayList<>());
     others.removeIf(Held::isOver);
@@ -97,7 +100,7 @@ final class Judge {
               "%s was granted with token 0x%x while program %d could count on it with 0x%x"
                   .formatted(one.subject(), one.token(), other.program(), other.token()));
         }
-        // This very instant is still his: the checker adds up what shares are out.
+        // The other grant is still valid at this instant. The checker adds up the shares.
         other.note(Kind.SAFE_UNTIL, stage.nowNanos() + 1);
       } else {
         requireTold(other);
@@ -131,7 +134,7 @@ final class Judge {
         });
   }
 
-  /** A write arrives at the store outside: whether it takes it. */
+  /** Handles a write at the external store, and returns whether the store accepts it. */
   boolean store(Held one) {
     long greatest = fences.getOrDefault(one.subject(), 0L);
     if (one.token() < greatest) {
@@ -150,7 +153,7 @@ final class Judge {
     return true;
   }
 
-  /** What the checkers of histories find. */
+  /** Runs the history checkers and reports their violations. */
   void judge() {
     for (Checker checker : Checker.all()) {
       List<Violation> found = checker.check(history);

@@ -7,7 +7,7 @@ import io.quorate.recipes.leader.Term;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Takes part in an election; at last it has to lead once more before it leaves. */
+/** Takes part in an election. At the end it must lead once more before it leaves. */
 final class LeaderJob implements Job {
   private static final String PATH = "/leader";
 
@@ -63,7 +63,7 @@ final class LeaderJob implements Job {
       if (context.isSettling() && latch.isLeader()) {
         leave();
       } else {
-        var unused = leading.guard(); // notes what comes of it
+        var unused = leading.guard(); // it records its own result
         if (dice.oneIn(15)) {
           latch.term().ifPresent(term -> context.afterwards(term.releaseAsync(), () -> {}));
         } else if (dice.oneIn(15)) {
@@ -84,7 +84,7 @@ final class LeaderJob implements Job {
 
   @Override
   public void settle() {
-    // The next step sees it.
+    // The next step notices that the run is settling.
   }
 
   @Override

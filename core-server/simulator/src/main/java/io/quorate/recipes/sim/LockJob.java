@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Takes locks, read-write locks and permits, one after the other, works a moment and gives them
- * back; at last each of them once, however long it takes.
+ * Acquires locks, read-write locks and permits in turn, works for a moment and releases them. At
+ * the end it must acquire each of them once, however long that takes.
  */
 final class LockJob implements Job {
   private static final String PLAIN = "/locks/plain";
@@ -31,7 +31,7 @@ final class LockJob implements Job {
   private static final int PERMITS = 3;
   private static final Duration WITHOUT_END = Duration.ofDays(1);
 
-  /** Asks for something, once. */
+  /** One request for a grant. */
   private interface Wish {
     void begin(Duration patience);
   }
@@ -42,7 +42,7 @@ final class LockJob implements Job {
   private final DistributedReadWriteLock catalog;
   private final DistributedSemaphore pool;
 
-  /** To be granted before it is over. */
+  /** The requests that must be granted before the job ends. */
   private final ArrayDeque<Wish> last = new ArrayDeque<>();
 
   private boolean settled;
@@ -71,7 +71,7 @@ final class LockJob implements Job {
 
   @Override
   public void settle() {
-    // Whatever is under way ends, and the next one sees it.
+    // The current request finishes, and the next one notices that the run is settling.
   }
 
   @Override
@@ -161,7 +161,7 @@ final class LockJob implements Job {
     return over;
   }
 
-  /** Works under a lock that is released by itself. */
+  /** Works under a lock that is released automatically. */
   private void call(Duration patience) {
     long wished = context.judge().nowNanos();
     CompletableFuture<Void> called =
@@ -242,7 +242,10 @@ final class LockJob implements Job {
     }
   }
 
-  /** Without a look whether it is still held: a process can stand still behind the look as well. */
+  /**
+   * Does not check that the grants are still held. The process could be paused right after such a
+   * check.
+   */
   private void work(List<Held> held, Supplier<CompletableFuture<?>> end) {
     held.forEach(Held::store);
     boolean guards = held.get(0).isExclusive() && dice.oneIn(2);

@@ -9,22 +9,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.LoggerFactory;
 
 /**
- * What is logged as an error is a bug, for instance an exception that a callback threw: no run may
- * have one. Warnings are not shown: a run has thousands of them. Each thread runs one seed at a
- * time.
+ * Fails a run that logs an error, for example for an exception from a callback. Warnings are
+ * hidden, because a run has thousands of them. Each thread runs one seed at a time.
  */
 final class LoggedErrors extends AppenderBase<ILoggingEvent> implements AutoCloseable {
   private final ConcurrentHashMap<Thread, Judge> judges = new ConcurrentHashMap<>();
   private final Logger logger = (Logger) LoggerFactory.getLogger("io.quorate");
 
-  /** Listens from now on. */
+  /** Starts listening to the log. */
   LoggedErrors() {
     logger.setLevel(Level.ERROR);
     logger.addAppender(this);
     start();
   }
 
-  /** Errors of this thread are for that judge. */
+  /** Sends the errors of the current thread to this judge. */
   void listenFor(Judge judge) {
     judges.put(Thread.currentThread(), judge);
   }

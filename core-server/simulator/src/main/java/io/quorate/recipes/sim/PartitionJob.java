@@ -14,22 +14,22 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes part in dividing a set, leaves, and joins again; at last all who are there have to divide
- * it completely and evenly before any of them leaves.
+ * Takes part in partitioning a set, leaves and rejoins. At the end, the members must divide the set
+ * completely and evenly before any of them leaves.
  */
 final class PartitionJob implements Job {
   static final String PATH = "/shards";
   private static final List<String> ITEMS =
       IntStream.range(0, 7).mapToObj(item -> "s" + item).toList();
 
-  /** All who take part, as only the run sees them. */
+  /** The global view of all members, which only the run has. */
   static final class Table {
     private final Map<Integer, PartitionJob> jobs = new TreeMap<>();
     private boolean divided;
 
     /**
-     * Whether each item has one owner who can count on it, and no member two more than another.
-     * Notes it, the first time.
+     * Whether each item has exactly one safe owner, and the members' item counts differ by at most
+     * one. Records the division the first time that this holds.
      */
     private boolean isDivided() {
       if (!divided) {
@@ -60,7 +60,7 @@ final class PartitionJob implements Job {
   private final Table table;
   private final Map<String, Held> held = new TreeMap<>();
 
-  /** When this process last had each item: it was not asked for before. */
+  /** When this process last owned each item. The next request for the item cannot be earlier. */
   private final Map<String, Long> wishedNanos = new HashMap<>();
 
   private final long begunNanos;
@@ -81,7 +81,9 @@ final class PartitionJob implements Job {
     step();
   }
 
-  /** With the id of its incarnations before, which the ensemble may not have missed yet. */
+  /**
+   * Joins with the same id as the earlier incarnations, whose sessions may not have expired yet.
+   */
   private void join() {
     context.note(Kind.JOINING, PATH, 0, 0, "");
     member =
@@ -112,7 +114,7 @@ final class PartitionJob implements Job {
     wishedNanos.put(item.name(), context.judge().nowNanos());
   }
 
-  /** Items that nobody else can have now, by what this process could know. */
+  /** The items that this process may assume to be safely its own at this instant. */
   private List<String> promised() {
     return held.entrySet().stream()
         .filter(each -> each.getValue().isPromised())
@@ -131,7 +133,7 @@ final class PartitionJob implements Job {
         return;
       }
     } else if (dice.oneIn(12)) {
-      var unused = leave(present); // goes on beside the next membership
+      var unused = leave(present); // overlaps with the next membership
       context.after(dice.between(20, 1_000) * Dice.MILLI, this::rejoin);
       return;
     } else if (!held.isEmpty() && dice.oneIn(4)) {
@@ -147,7 +149,7 @@ final class PartitionJob implements Job {
     return present.closeAsync();
   }
 
-  /** Also if the end of the last membership is not confirmed yet. */
+  /** Joins again, even if the end of the last membership is not confirmed yet. */
   private void rejoin() {
     member = null;
     step();
@@ -155,7 +157,7 @@ final class PartitionJob implements Job {
 
   @Override
   public void settle() {
-    // The next step sees it.
+    // The next step notices that the run is settling.
   }
 
   @Override

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Puts items, and works on those of everybody until none is left. */
+/** Puts items and consumes the items of all processes until the queue is empty. */
 final class QueueJob implements Job {
   private static final String PATH = "/queue";
   private static final int TAKERS = 2;
@@ -28,7 +28,7 @@ final class QueueJob implements Job {
           text -> text.getBytes(StandardCharsets.UTF_8),
           bytes -> new String(bytes, StandardCharsets.UTF_8));
 
-  /** What all who use the queue know of each other. */
+  /** The state that all users of the queue share. */
   static final class Crew {
     private final List<QueueJob> all = new ArrayList<>();
     private boolean deadAreNoted;
@@ -160,7 +160,7 @@ final class QueueJob implements Job {
     return held;
   }
 
-  /** Without a look whether it is still this taker's. */
+  /** Finishes the item without checking that this consumer still owns it. */
   private void finish(Item<String> item, Held held) {
     held.store();
     int luck = context.isSettling() ? 100 : dice.below(100);
@@ -170,7 +170,7 @@ final class QueueJob implements Job {
     } else if (luck < 10) {
       context.afterwards(held.release(), this::take);
     } else if (luck < 13) {
-      take(); // forgotten
+      take(); // abandon the item
     } else if (luck < 25) {
       Duration longer = dice.millis(100, 3_000);
       Runnable end =
@@ -220,14 +220,17 @@ final class QueueJob implements Job {
     return acked;
   }
 
-  /** A handler can't wait here: the item is acknowledged by the time it returns, or fails. */
+  /**
+   * A simulated handler cannot block. The item is acknowledged when the handler returns, or fails
+   * if it throws.
+   */
   private void handle(Item<String> item) {
     Held held = taken(item);
     if (!context.isSettling() && dice.oneIn(10)) {
       held.releasing();
       throw new IllegalStateException("this attempt fails");
     }
-    var unused = acknowledge(item, held); // notes what comes of it
+    var unused = acknowledge(item, held); // it records its own result
   }
 
   // ---- the end
@@ -273,7 +276,7 @@ final class QueueJob implements Job {
 
   @Override
   public void settle() {
-    // The producer sees it.
+    // The producer notices that the run is settling.
   }
 
   @Override

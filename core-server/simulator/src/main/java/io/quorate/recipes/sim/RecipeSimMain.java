@@ -60,7 +60,7 @@ public final class RecipeSimMain {
     System.exit(status);
   }
 
-  /** The same without the option, in a JVM that has the mistake. */
+  /** Repeats the command without the mutant option, in a JVM that has the mutant. */
   private static int runMutant(String name, String[] args)
       throws IOException, InterruptedException {
     List<String> others = new ArrayList<>(List.of(args));
@@ -201,7 +201,7 @@ public final class RecipeSimMain {
       return lostWithSession;
     }
 
-    /** How often somebody joined, left, died or lost its session. */
+    /** How often a process joined, left, died or lost its session. */
     synchronized long joinsAndLosses() {
       return Stream.of(Kind.JOINING, Kind.LEAVING, Kind.DIED, Kind.SESSION_LOST)
           .mapToLong(this::count)

@@ -7,12 +7,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A deliberate mistake in one source file of the client or the recipes, and a run that must find
- * it.
+ * A deliberate bug in one source file of the client or the recipes, and the run that must find it.
  *
- * @param job option of {@link RecipeSimMain}; null for the usual ones
- * @param preset under which it is looked for
- * @param seed the first one to try
+ * @param job the option for {@link RecipeSimMain}; null for the default jobs
+ * @param preset the preset of the run
+ * @param seed the first seed to try
  */
 record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
   private static final String RECIPES = "recipes/recipes/src/main/java/io/quorate/recipes/";
@@ -74,7 +73,9 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               "calm",
               0));
 
-  /** Those here, and those of the traps, which no run has to find. */
+  /**
+   * Finds a mutant of this class or of the traps. The simulator need not detect those of the traps.
+   */
   static Mutant ofName(String name) {
     return Stream.concat(
             ALL.stream().map(SimMutant::edit), RecipeMutant.ALL.stream().map(RecipeMutant::mutant))

@@ -17,13 +17,13 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One incarnation of one process in simulated time: an I/O thread and one for callbacks, a clock,
- * timers, connections. It can stand still, while its clock and the network go on, and die.
+ * One incarnation of a process in simulated time. It has an I/O thread, a callback thread, a clock,
+ * timers and connections. It can die, or be paused while its clock and the network keep running.
  */
 final class SimProcess implements SessionIo {
   private static final long MILLI = Dice.MILLI;
 
-  /** Longest time between two looks whether a timer is due: the clock may run fast, or leap. */
+  /** The longest time between two checks for due timers. The clock may run fast or jump. */
   private static final long LOOK_NANOS = 250 * MILLI;
 
   private record Timer(long dueNanos, long number, Runnable task) {}
@@ -78,8 +78,8 @@ final class SimProcess implements SessionIo {
   private boolean ending;
 
   /**
-   * @param number of the program in the simulated network
-   * @param clock of its machine
+   * @param number the number of the program in the simulated network
+   * @param clock the clock of its machine
    * @param afterEach called after each task, outside of the process
    */
   SimProcess(Stage stage, int number, Stage.Clock clock, Dice dice, Runnable afterEach) {
@@ -96,12 +96,12 @@ final class SimProcess implements SessionIo {
     return dead;
   }
 
-  /** Whether what it should have done by now is done. */
+  /** Whether the process has done all work that is due by now. */
   boolean isAwake() {
     return !dead && stage.nowNanos() >= pausedUntilNanos;
   }
 
-  /** Its client closed, so that nothing of it is left. */
+  /** Whether the client has closed, so that the process has nothing left to do. */
   boolean isOver() {
     return dead || ending;
   }
@@ -123,14 +123,14 @@ final class SimProcess implements SessionIo {
     work();
   }
 
-  /** The network loses its connections. */
+  /** Breaks all its connections. */
   void cut() {
     for (SimLink link : List.copyOf(links)) {
       link.cut();
     }
   }
 
-  /** Two threads that take turns as chance wills it. */
+  /** Interleaves the two threads at random. */
   private void work() {
     while (isAwake()) {
       lookAtTimers();
@@ -158,7 +158,8 @@ final class SimProcess implements SessionIo {
       }
       due.add(timers.remove().task());
     }
-    // After a pause, what has arrived may be heard before it is noticed how late it is, or after.
+    // After a pause, the process may handle the received messages before or after its overdue
+    // timers.
     if (!due.isEmpty() && !io.tasks.isEmpty() && dice.oneIn(2)) {
       due.addAll(io.tasks);
       io.tasks.clear();
@@ -183,7 +184,7 @@ final class SimProcess implements SessionIo {
 
   // ---- for the client ---------------------------------------------------------------------------
 
-  /** Runs callbacks: mostly at once, now and then when the thread gets its turn at last. */
+  /** Runs callbacks, usually at once and sometimes after a scheduling delay. */
   Executor callbacks() {
     return task ->
         callbacks.executeAfter(dice.oneIn(20) ? dice.between(0, 20 * MILLI) : 1_000, task);
@@ -268,7 +269,7 @@ final class SimProcess implements SessionIo {
 
     @Override
     public void read(boolean wanted) {
-      // What is simulated never fills the memory of a client.
+      // A simulated connection never fills the client's memory.
     }
 
     @Override

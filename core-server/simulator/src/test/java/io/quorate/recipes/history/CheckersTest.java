@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Each checker lets a right history pass, and finds what is wrong in a wrong one. */
+/** Each checker accepts a correct history and finds the violation in a wrong one. */
 class CheckersTest {
   private static final String ALL = Share.ALL.toString();
 
@@ -19,7 +19,7 @@ class CheckersTest {
     return this;
   }
 
-  /** Granted, promised for a while, and perhaps given back. */
+  /** Adds a grant, the time until which it is safe, and optionally its release. */
   private CheckersTest hold(
       String who, String subject, long token, long wished, long granted, long safe, long end) {
     return hold(who, subject, token, wished, granted, safe, end, ALL);
@@ -112,7 +112,7 @@ class CheckersTest {
   @Test
   void stores_thatTakeAnOlderToken_areFound() {
     at(20, "a", Kind.STORED, "/l", 5, 10, "");
-    at(21, "b", Kind.STORED, "/l", 4, 15, ""); // at the same time: may have been first
+    at(21, "b", Kind.STORED, "/l", 4, 15, ""); // concurrent, so it may have been first
     assertThat(violations()).isEmpty();
 
     at(40, "b", Kind.STORED, "/l", 4, 30, Entry.LATE);

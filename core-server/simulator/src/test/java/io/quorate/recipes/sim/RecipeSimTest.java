@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class RecipeSimTest {
   private record Run(long seed, String preset, @Nullable String job) {
-    /** For a JVM that runs the same. */
+    /** The arguments that repeat this run in another JVM. */
     List<String> arguments() {
       List<String> arguments = new ArrayList<>(List.of(RecipeSimMain.class.getName()));
       arguments.addAll(List.of("--seed", Long.toString(seed), "--preset", preset));
@@ -39,7 +39,10 @@ class RecipeSimTest {
     }
   }
 
-  /** Reaches all that is rare. After a change of the code it may not: then the next ones do. */
+  /**
+   * This seed reaches all rare situations. If a code change breaks that, the following seeds are
+   * tried.
+   */
   private static final Run FIRST = new Run(14, "clock", null);
 
   private static final int NEXT_MAX = 20;
@@ -95,7 +98,7 @@ class RecipeSimTest {
   @Test
   void g4_partitionerWhileMembersComeAndGo_noItemIsOwnedTwice_andAllAreInTheEnd() {
     try (Totals totals = new Totals()) {
-      // Of these presets most runs lose items with a session.
+      // With these presets, most runs lose items together with a session.
       for (long seed = 0; seed < 3; seed++) {
         run(totals, new Run(seed, "clock", Company.PARTITION));
         run(totals, new Run(seed, "session", Company.PARTITION));

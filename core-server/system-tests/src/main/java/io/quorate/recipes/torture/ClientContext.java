@@ -13,11 +13,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * One client from the start of its process to its end, with what its jobs need. Any thread.
+ * One incarnation of a client, with everything that its jobs need. Thread-safe.
  *
- * @param name of the client and its incarnation, {@code c2.1/3}
- * @param id of the client, the same in each incarnation
- * @param incarnation from 1
+ * @param name the client and its incarnation, for example {@code c2.1/3}
+ * @param id the client's id, which is the same in each incarnation
+ * @param incarnation counted from 1
  */
 record ClientContext(
     String name,
@@ -35,24 +35,24 @@ record ClientContext(
     history.note(name, kind, subject, token, value, text);
   }
 
-  /** Something that is true at this moment. */
+  /** Returns a history entry with the current time. */
   Entry entry(Kind kind, String subject, long value, String text) {
     return new Entry(System.nanoTime(), name, kind, subject, 0, value, text);
   }
 
-  /** Dice of its own for each user. */
+  /** Returns a separate random generator for each user. */
   SplittableRandom dice(String user) {
     return new SplittableRandom((name + user).hashCode());
   }
 
-  /** Something takes that long. */
+  /** Simulates work that takes the given time. */
   void spend(long millis) {
     LockSupport.parkNanos(Duration.ofMillis(millis).toNanos());
   }
 
   /**
-   * A failure of a call: without a word if calls may fail like this while a session or all servers
-   * are away.
+   * Records a failed call, unless such a failure is expected when the session is lost or no server
+   * is reachable.
    */
   void failed(String what, Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
@@ -65,7 +65,7 @@ record ClientContext(
     }
   }
 
-  /** Whether that failure leaves open what happened. */
+  /** Whether this failure leaves the outcome of the call unknown. */
   static boolean isUnknown(Throwable failure) {
     return failure instanceof OutcomeUnknownException
         || failure.getCause() instanceof OutcomeUnknownException;

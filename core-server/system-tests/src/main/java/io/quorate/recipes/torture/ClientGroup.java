@@ -13,9 +13,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/**
- * One process of clients through all its incarnations, as seen from outside. Confined to the run.
- */
+/** Controls one client process across its restarts. Confined to the run's thread. */
 final class ClientGroup implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
@@ -29,7 +27,7 @@ final class ClientGroup implements AutoCloseable {
     this.process = start();
   }
 
-  /** What its present incarnation was told. */
+  /** The arguments of the current incarnation. */
   Orders orders() {
     return new Orders(
         first.process(),
@@ -73,25 +71,25 @@ final class ClientGroup implements AutoCloseable {
     return started;
   }
 
-  /** SIGKILL; returns when it is gone. */
+  /** Sends SIGKILL and waits until the process has ended. */
   void kill() throws InterruptedException {
     process.destroyForcibly().waitFor();
   }
 
-  /** The next incarnation, unless the present one goes on. */
+  /** Starts the next incarnation, unless the current one is still running. */
   void restart() throws IOException {
     if (!process.isAlive()) {
       process = start();
     }
   }
 
-  /** Tells it something without waiting; each has to be followed by {@link #answer}. */
+  /** Sends a command without waiting. Call {@link #answer} after each command. */
   void tell(String command) throws IOException {
     process.getOutputStream().write((command + "\n").getBytes(StandardCharsets.UTF_8));
     process.getOutputStream().flush();
   }
 
-  /** What it printed, once it is done with what it was told. */
+  /** Waits until the command has finished and returns its output. */
   List<String> answer() throws InterruptedException {
     List<String> answer = new ArrayList<>();
     while (true) {

@@ -14,11 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A process of several clients, each of which does all seven jobs at once.
+ * A process with several clients, each of which runs all seven jobs at once.
  *
- * <p>It does as it is told on its standard input, and ends when that does: {@link #SETTLE} begins
- * nothing new, {@link #REPORT} prints what the clients have at that moment, as lines of a history.
- * Each ends with a line {@link #DONE}.
+ * <p>It reads commands from its standard input and exits when the input ends. After {@link #SETTLE}
+ * it starts no new work. {@link #REPORT} prints the clients' current state as history lines. The
+ * output of each command ends with the line {@link #DONE}.
  */
 public final class ClientProcess {
   static final String SETTLE = "settle";
@@ -26,14 +26,14 @@ public final class ClientProcess {
   static final String DONE = "done";
 
   /**
-   * What a process is told when it starts.
+   * The arguments of a process.
    *
-   * @param process which it is, from 1
-   * @param incarnation how often that one was started, from 1
-   * @param clients how many it has
-   * @param servers where it finds them
-   * @param store port of the store outside
-   * @param directory for its history
+   * @param process the number of the process, from 1
+   * @param incarnation how often this process has been started, from 1
+   * @param clients the number of its clients
+   * @param servers the connect string
+   * @param store the port of the external store
+   * @param directory the directory for its history
    */
   record Orders(
       int process,
@@ -65,7 +65,7 @@ public final class ClientProcess {
           Path.of(arguments[6]));
     }
 
-    /** Of a client in all its incarnations. */
+    /** Returns the id that a client keeps across all incarnations. */
     String clientId(int client) {
       return "c" + process + "." + client;
     }
@@ -76,7 +76,7 @@ public final class ClientProcess {
   public static void main(String[] args) throws IOException, InterruptedException {
     Orders orders = Orders.parse(args);
     PrintStream answers = System.out;
-    System.setOut(System.err); // what is logged is no answer
+    System.setOut(System.err); // keep log lines out of the answers
     List<Job> jobs = new ArrayList<>();
     HistoryFile history =
         new HistoryFile(

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-/** Counts up one value, writes two keys together, and follows both. */
+/** Increments one value, writes two keys atomically, and watches both. */
 final class ConfigJob implements Job {
   static final String COUNT = "/config/count";
   private static final String PAIR = "/config/pair";
@@ -18,8 +18,8 @@ final class ConfigJob implements Job {
   /**
    * The value of {@link #COUNT}.
    *
-   * @param number how many updates there were
-   * @param writer who did the last one, with a number of its own
+   * @param number the number of updates so far
+   * @param writer the client that made the last update, with its own sequence number
    */
   record Count(long number, String writer) {
     static final Count NONE = new Count(0, "nobody");
@@ -74,7 +74,7 @@ final class ConfigJob implements Job {
     try {
       Count now = count.update(before -> new Count(before.number() + 1, mark));
       context.note(Kind.UPDATED, COUNT, 0, now.number(), mark);
-    } catch (RuntimeException e) { // noted, and thrown on
+    } catch (RuntimeException e) { // recorded and rethrown
       if (!ClientContext.isUnknown(e)) {
         context.note(Kind.UPDATE_REFUSED, COUNT, 0, 0, mark);
       }

@@ -17,8 +17,8 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 
 /**
- * Counts with the others, takes ids, keeps a barrier closed or waits at it, and copies a tree; a
- * reaper runs beside it. A latch opens when two clients have begun.
+ * Increments a shared counter, takes ids, holds a barrier or waits at it, and caches a tree. It
+ * also runs a reaper. A latch opens when two clients have started.
  */
 final class CounterJob implements Job {
   static final String SUM = "/counters/sum";
@@ -27,7 +27,7 @@ final class CounterJob implements Job {
   private static final String CONFIG = "/config";
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-  /** Any number may keep it closed. */
+  /** Any number of clients may hold the barrier closed. */
   private static final Share ANY = new Share(1, 1_000);
 
   private final ClientContext context;
@@ -70,7 +70,7 @@ final class CounterJob implements Job {
     context.note(Kind.COUNTING, SUM, 0, 0, "");
     try {
       context.note(Kind.COUNTED, SUM, 0, sum.incrementAndGet(), "");
-    } catch (RuntimeException e) { // noted, and thrown on
+    } catch (RuntimeException e) { // recorded and rethrown
       if (!ClientContext.isUnknown(e)) {
         context.note(Kind.COUNT_REFUSED, SUM, 0, 0, "");
       }
@@ -86,7 +86,7 @@ final class CounterJob implements Job {
       held.promised();
       held.releasing();
     } catch (WaitTimeoutException | UnavailableException e) {
-      // No server for as long as a request may take.
+      // No server was reachable within the request timeout.
     }
   }
 
@@ -96,7 +96,7 @@ final class CounterJob implements Job {
       barrier.await(Duration.ofSeconds(1));
       context.note(Kind.PASSED, BARRIER, 0, beganNanos, "");
     } catch (WaitTimeoutException e) {
-      // It was closed, or no server told.
+      // The barrier was closed, or no server answered.
     }
   }
 
@@ -105,7 +105,7 @@ final class CounterJob implements Job {
     loop.stop();
     try {
       begun.await(PATIENCE);
-    } catch (RuntimeException e) { // noted
+    } catch (RuntimeException e) { // recorded
       context.failed("latch", e);
     }
   }
@@ -115,7 +115,7 @@ final class CounterJob implements Job {
     return List.of(context.entry(Kind.SETTLED, ConfigJob.COUNT, copied(), "tree cache"));
   }
 
-  /** The configuration's count as the tree cache has it; -1 before it has any. */
+  /** The configuration's count according to the tree cache, or -1 if it is not cached yet. */
   private long copied() {
     try {
       return config

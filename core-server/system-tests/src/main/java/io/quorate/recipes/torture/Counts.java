@@ -11,11 +11,11 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * How often everything happened that a run is there for: one in which something never happened has
- * shown nothing about it. Immutable.
+ * Counts the events that a run is meant to exercise. A run in which an event never happened proves
+ * nothing about it. Immutable.
  */
 record Counts(Map<String, Long> all) {
-  /** Takes a consumer that is late by a moment: a short run may have none. */
+  /** This needs a consumer that is slightly late, so it may not happen in a short run. */
   private static final String LUCK = "acknowledgements refused";
 
   static Counts of(List<Entry> history) {
@@ -68,7 +68,7 @@ record Counts(Map<String, Long> all) {
     return history.stream().filter(which).count();
   }
 
-  /** What never happened. */
+  /** Returns the required events that never happened. */
   List<String> missing() {
     List<String> missing = new ArrayList<>();
     all.forEach(

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 
-/** Registers one instance, which changes what it says now and then, and knows those of others. */
+/**
+ * Registers one instance, updates it now and then, and discovers the instances of the other
+ * clients.
+ */
 final class DiscoveryJob implements Job {
   static final String SERVICE = "torture";
 
@@ -29,7 +32,7 @@ final class DiscoveryJob implements Job {
     this.loop = new Loop(context, "discovery", this::step);
   }
 
-  /** Tells the incarnations of a client apart, which all have one id. */
+  /** Distinguishes the incarnations of a client, which all have the same id. */
   static int port(int incarnation) {
     return 1000 + incarnation;
   }

@@ -1,33 +1,36 @@
 package io.quorate.recipes.torture;
 
-/** What can go wrong. */
+/** The faults that a torture run injects. */
 enum FaultKind {
-  /** SIGKILL of the server that leads; started again later. */
+  /** SIGKILL for the leader, which is restarted later. */
   KILL_LEADER,
-  /** SIGKILL of a server that does not lead. */
+  /** SIGKILL for a follower. */
   KILL_FOLLOWER,
   /** SIGKILL of all servers at once. */
   KILL_ALL_SERVERS,
-  /** SIGSTOP of the server that leads, then SIGCONT. */
+  /** SIGSTOP for the leader, then SIGCONT. */
   STOP_LEADER,
-  /** SIGKILL of a process of clients; started again later, with the same ids. */
+  /** SIGKILL for a client process, which is restarted later with the same ids. */
   KILL_CLIENTS,
-  /** SIGSTOP of a process of clients, shorter than its sessions live. */
+  /** SIGSTOP for a client process, for less than the session timeout. */
   STOP_CLIENTS,
-  /** The same for longer than its sessions live. */
+  /** SIGSTOP for a client process, for longer than the session timeout. */
   STOP_CLIENTS_LONG,
-  /** A process of clients and one server do not reach each other. */
+  /** A client process and one server cannot reach each other. */
   CUT_CLIENTS_FROM_SERVER,
-  /** Requests of a process of clients vanish at one server, whose messages arrive. */
+  /**
+   * Requests from a client process to one server are dropped, but that server's messages still
+   * arrive.
+   */
   CUT_REQUESTS,
-  /** A process of clients reaches no server. */
+  /** A client process cannot reach any server. */
   CUT_CLIENTS,
   /** Two servers do not reach each other; both reach the third. */
   CUT_SERVERS,
-  /** Of two servers one does not reach the other. */
+  /** One direction between two servers is blocked. */
   CUT_SERVERS_ONE_WAY,
-  /** The server that leads reaches no other, but clients. */
+  /** The leader is cut off from the other servers, but not from the clients. */
   ISOLATE_LEADER,
-  /** All connections of a process of clients end. */
+  /** All connections of a client process are reset. */
   RESET_CLIENTS
 }

@@ -12,7 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/** Breaks things and repairs them, as a seed says. Confined to the run. */
+/** Injects and heals faults in an order that the seed decides. Confined to the run's thread. */
 final class Faults {
   /** A fault that has begun. */
   record Begun(FaultKind kind, Broken broken) {}
@@ -37,7 +37,7 @@ final class Faults {
     this.dice = dice;
   }
 
-  /** The next kind: each comes once before any comes again. */
+  /** Returns the next kind of fault. Every kind occurs once before any kind repeats. */
   FaultKind next() {
     if (deck.isEmpty()) {
       deck.addAll(List.of(FaultKind.values()));
@@ -47,7 +47,7 @@ final class Faults {
   }
 
   /**
-   * @param leader that led when all was whole
+   * @param leader the server that led before the current faults began
    */
   Begun begin(FaultKind kind, int leader) throws IOException, InterruptedException {
     int follower = breakage.other(leader);

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * A store outside of the ensemble that knows of it only the tokens: for each subject it refuses
- * whoever comes with a lower one than the greatest that it recorded. No fault is done to it.
+ * An external store that checks fencing tokens. For each subject, it refuses a write whose token is
+ * lower than the highest recorded one. No faults are injected into it.
  */
 final class FencedStore implements AutoCloseable {
   private final ServerSocket listener;
@@ -65,7 +65,7 @@ final class FencedStore implements AutoCloseable {
     return true;
   }
 
-  /** How many tokens it recorded so far. */
+  /** The number of tokens recorded so far. */
   synchronized long written() {
     return written;
   }
@@ -78,7 +78,7 @@ final class FencedStore implements AutoCloseable {
     }
   }
 
-  /** A client's way to the store. Any thread, one at a time. */
+  /** A client's connection to the store. Calls from several threads are serialized. */
   static final class Access {
     private final Socket socket;
     private final DataInputStream in;
@@ -92,9 +92,9 @@ final class FencedStore implements AutoCloseable {
     }
 
     /**
-     * Whether the store took it.
+     * Returns whether the store accepted the write.
      *
-     * @param records whether the token counts from now on; false for a grant that others share
+     * @param records whether the store records the token; false for a shared grant
      */
     synchronized boolean write(String subject, long token, boolean records) throws IOException {
       out.writeBoolean(records);

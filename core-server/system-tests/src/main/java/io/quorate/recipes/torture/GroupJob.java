@@ -18,14 +18,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Is a member of a group and knows the others; takes part in dividing a set, writes for what it
- * owns, and leaves and joins now and then.
+ * Joins a group and watches its members. It also takes part in partitioning a set, writes for the
+ * items that it owns, and leaves and rejoins now and then.
  */
 final class GroupJob implements Job {
   static final String PATH = "/shards";
   static final String MEMBERS = "/members";
 
-  /** In order. */
+  /** The items, sorted. */
   static final String ITEMS =
       IntStream.range(10, 22).mapToObj(item -> "s" + item).collect(Collectors.joining(" "));
 
@@ -33,7 +33,7 @@ final class GroupJob implements Job {
   private final SplittableRandom dice;
   private final Map<Long, Held> held = new ConcurrentHashMap<>();
 
-  /** When this process last had each item: it was not asked for before. */
+  /** When this process last owned each item. The next request for the item cannot be earlier. */
   private final Map<String, Long> wishedNanos = new ConcurrentHashMap<>();
 
   private final long begunNanos = System.nanoTime();
@@ -45,7 +45,7 @@ final class GroupJob implements Job {
     this.context = context;
     this.dice = context.dice("partition");
     this.member = join();
-    // What it says tells its incarnations apart, as that of an instance does.
+    // The member's value distinguishes its incarnations, like the port of an instance.
     String value = Integer.toString(DiscoveryJob.port(context.incarnation()));
     this.group = context.recipes().group(MEMBERS, Codec.TEXT).join(context.id(), value).start();
     this.loop = new Loop(context, "partition", this::step);
@@ -106,7 +106,9 @@ final class GroupJob implements Job {
         context.entry(Kind.OWNING, PATH, 0, owned), context.entry(Kind.FOUND, MEMBERS, 0, known));
   }
 
-  /** Whether all clients together have each item once, and none two more than another. */
+  /**
+   * Whether each item has exactly one owner, and the members' item counts differ by at most one.
+   */
   static boolean isDivided(List<Entry> reports) {
     List<List<String>> shares =
         reports.stream()

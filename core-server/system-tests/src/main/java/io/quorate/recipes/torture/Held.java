@@ -15,14 +15,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * A grant whose holder notes everything about it, and writes with it: also when it is lost, which
- * is what fences are for. Any thread.
+ * A grant whose events are recorded in the history. The holder writes with its token even after
+ * losing it, to test fencing. Thread-safe.
  */
 final class Held {
-  /** Below it, a znode for each subject that is written with a guard. */
+  /** The parent of the znodes for guarded writes, one for each subject. */
   static final String GUARDED = "/guarded";
 
-  /** Before the names of items, which share one znode. */
+  /** The prefix of the subjects for queue items, which share one znode. */
   static final String ITEMS = "/items/";
 
   private final ClientContext context;
@@ -32,7 +32,7 @@ final class Held {
   private volatile boolean lost;
 
   /**
-   * @param wishedNanos not before it was asked for; 0 if that is not known
+   * @param wishedNanos the time of the request or earlier; 0 if unknown
    */
   Held(ClientContext context, String subject, Share share, Grant grant, long wishedNanos) {
     this.context = context;
@@ -46,7 +46,8 @@ final class Held {
           lost = true;
           note(Kind.LOST, 0);
           writeLate();
-          // By then the ensemble has ended the session, too, and others had their turn.
+          // By then the ensemble has expired the session too, and other clients have held the
+          // grant.
           context.client().scheduler().schedule(context.client().sessionTimeout(), this::writeLate);
         });
   }
@@ -54,7 +55,7 @@ final class Held {
   private void writeLate() {
     store();
     if (share.equals(Share.ALL)) {
-      var unused = guard(); // notes what comes of it
+      var unused = guard(); // it records its own result
     }
   }
 
@@ -62,7 +63,7 @@ final class Held {
     context.note(kind, subject, grant.fencingToken(), value, share.toString());
   }
 
-  /** Notes until when nobody else can have it. */
+  /** Records the time until which the grant is guaranteed to be exclusive. */
   void promised() {
     Deadline until = grant.safeUntil();
     if (!until.hasPassed()) {
@@ -70,7 +71,7 @@ final class Held {
     }
   }
 
-  /** Before it is given back. */
+  /** Call this before releasing the grant. */
   void releasing() {
     note(Kind.RELEASING, 0);
   }
@@ -79,7 +80,7 @@ final class Held {
     return lost ? Entry.LATE : "";
   }
 
-  /** Writes to the store outside; whether that took it. */
+  /** Writes to the external store and returns whether it accepted the write. */
   boolean store() {
     boolean records = share.weight() == share.capacity();
     String late = late();

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Where one process notes what happens to it. Each entry is with the operating system when the call
- * returns, so a process that is killed loses none. Any thread.
+ * The history file of one process. Each entry reaches the operating system before the call returns,
+ * so a killed process loses none. Thread-safe.
  */
 final class HistoryFile implements AutoCloseable {
   private static final String SUFFIX = ".history";
@@ -27,7 +27,7 @@ final class HistoryFile implements AutoCloseable {
     out = new FileOutputStream(directory.resolve(name + SUFFIX).toFile(), true);
   }
 
-  /** Notes it with the time of this moment. */
+  /** Appends an entry with the current time. */
   void note(String who, Kind kind, String subject, long token, long value, String text) {
     write(new Entry(System.nanoTime(), who, kind, subject, token, value, text));
   }
@@ -43,7 +43,7 @@ final class HistoryFile implements AutoCloseable {
     }
   }
 
-  /** All histories below {@code directory}, as one in the order of time. */
+  /** Merges all histories below {@code directory}, sorted by time. */
   static List<Entry> readAll(Path directory) throws IOException {
     List<Entry> all = new ArrayList<>();
     List<Path> files;

@@ -10,17 +10,17 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Makes callers stop waiting at random moments: before, after and in the very instant of the grant.
- * Confined to the thread that waits.
+ * Cancels waits at random moments: before, after and exactly at the grant. Confined to the waiting
+ * thread.
  */
 final class Impatience {
-  /** One wait in so many ends early. */
+  /** One of this many waits is cancelled. */
   private static final int ONE_IN = 6;
 
   private static final int SOON_MICROS = 4_000;
   private static final int LATE_MICROS = 200_000;
 
-  /** Waits for something. */
+  /** A blocking call that acquires a grant. */
   interface Acquiring<G> {
     G acquire() throws InterruptedException;
   }
@@ -37,7 +37,7 @@ final class Impatience {
     return dice.nextInt(dice.nextInt(3) == 0 ? LATE_MICROS : SOON_MICROS);
   }
 
-  /** Waits; now and then an interrupt arrives meanwhile. */
+  /** Waits for the grant, and sometimes interrupts the wait. */
   <G> G await(String what, Acquiring<G> acquiring) throws InterruptedException {
     if (dice.nextInt(ONE_IN) != 0) {
       return acquiring.acquire();
@@ -65,7 +65,7 @@ final class Impatience {
     }
   }
 
-  /** Waits for a future that ends by a timeout of the caller, mostly too early. */
+  /** Waits for a future with a timeout that is usually too short. */
   <G> G timeOut(String what, CompletableFuture<G> asked) throws InterruptedException {
     try {
       return asked.orTimeout(micros(), TimeUnit.MICROSECONDS).get();

@@ -3,12 +3,12 @@ package io.quorate.recipes.torture;
 import io.quorate.recipes.history.Entry;
 import java.util.List;
 
-/** One of the seven jobs, as one client does it from its construction on. */
+/** One of the seven jobs of a client. It starts in its constructor. */
 interface Job {
-  /** Begins nothing new from now on; returns when what was begun is over. */
+  /** Stops starting new work, and waits until the current work has finished. */
   void settle() throws InterruptedException;
 
-  /** What it has now, if others can compare that. */
+  /** Returns the job's current state, if it can be compared with that of other clients. */
   default List<Entry> report() {
     return List.of();
   }

@@ -17,7 +17,7 @@ final class LeaderJob implements Job {
   private final Loop loop;
   private volatile @Nullable Held held;
 
-  /** When it queued at the earliest. */
+  /** The earliest time at which this participant can have joined the queue. */
   private volatile long queuedNanos = System.nanoTime();
 
   LeaderJob(ClientContext context) {

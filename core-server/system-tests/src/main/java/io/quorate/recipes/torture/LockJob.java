@@ -17,17 +17,17 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
-/** Takes locks, read-write locks and permits, works a moment, and gives them back. */
+/** Acquires locks, read-write locks and permits, works for a moment, and releases them. */
 final class LockJob implements Job {
-  /** Nobody holds it for long, whether he gives it back or not. */
+  /** A lock with a short maximum hold time. It ends even if the holder does not release it. */
   private static final String SHORT = "/locks/short";
 
   private static final String DELAYED = "/locks/delayed";
 
-  /** Those that one client holds at a time. */
+  /** The exclusive locks. */
   static final List<String> LOCKS = List.of("/locks/a", "/locks/b", SHORT, DELAYED);
 
-  /** What nobody may hold once all have stopped. */
+  /** The paths that must be free when all clients have stopped. */
   static final List<String> PATHS =
       Stream.concat(LOCKS.stream(), Stream.of("/locks/catalog", "/locks/pool")).sorted().toList();
 
@@ -107,9 +107,10 @@ final class LockJob implements Job {
     Held held = new Held(context, subject, share, grant, wished);
     boolean exclusive = share.equals(Share.ALL);
     for (int left = dice.nextInt(4); left >= 0; left--) {
-      // Now and then for longer than a lock with an end can be held.
+      // Sometimes work for longer than the maximum hold time.
       context.spend(dice.nextInt(40) == 0 ? 300 : dice.nextInt(10));
-      // Without a look whether it is still held: a process can be stopped behind the look as well.
+      // Do not check that the lock is still held. The process could be paused right after such a
+      // check.
       held.store();
       if (exclusive && dice.nextBoolean()) {
         context.client().join(held.guard());
@@ -134,8 +135,8 @@ final class LockJob implements Job {
   }
 
   /**
-   * Holds a lock for longer than it may, until the next one has written: so that there are stale
-   * writes in every run, however short, and not only when a process is stopped in the right moment.
+   * Keeps using a lock beyond its maximum hold time, until the next holder has written. This causes
+   * stale writes in every run, even if no process is paused at the right moment.
    */
   private void overstay(long wished) throws InterruptedException {
     DistributedLock lock = lock(SHORT);

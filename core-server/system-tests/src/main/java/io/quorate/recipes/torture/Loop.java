@@ -1,8 +1,8 @@
 package io.quorate.recipes.torture;
 
-/** Does one thing again and again, on a thread of its own, until it is told to stop. */
+/** Repeats a step on its own thread until it is stopped. */
 final class Loop {
-  /** Once. */
+  /** One iteration of the loop. */
   @FunctionalInterface
   interface Step {
     void run() throws InterruptedException;
@@ -23,13 +23,13 @@ final class Loop {
         step.run();
       } catch (InterruptedException e) {
         return;
-      } catch (RuntimeException e) { // noted, and it goes on
+      } catch (RuntimeException e) { // recorded, and the loop continues
         context.failed(name, e);
       }
     }
   }
 
-  /** Waits for the end of what it is doing. */
+  /** Stops the loop and waits for the current step. */
   void stop() throws InterruptedException {
     stopping = true;
     thread.join();

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executors;
 
-/** Puts items and works on those of everybody; goes on with the latter to the end. */
+/** Puts items and consumes the items of all clients. It keeps consuming until the run ends. */
 final class QueueJob implements Job {
   static final String PATH = "/queues/torture";
   static final Codec<String> TEXT =
@@ -78,7 +78,7 @@ final class QueueJob implements Job {
     try {
       target.putAll(items);
       note(Kind.PUT, items);
-    } catch (RuntimeException e) { // noted, and thrown on
+    } catch (RuntimeException e) { // recorded and rethrown
       if (!ClientContext.isUnknown(e)) {
         note(Kind.PUT_REFUSED, items);
       }

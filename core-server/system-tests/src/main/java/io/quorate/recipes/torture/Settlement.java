@@ -22,8 +22,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /**
- * What is there when the dust has settled: nothing fails any more, nobody begins anything new, and
- * whatever was begun has to come to its end. Notes it. Confined to the run.
+ * Records the final state of a run. At this point no faults occur, no new work starts, and all
+ * pending work must finish. Confined to the run's thread.
  */
 final class Settlement {
   private static final String WHO = "run";
@@ -74,7 +74,7 @@ final class Settlement {
     return lines;
   }
 
-  /** Nobody works any more, so a lock that is still taken has been left behind. */
+  /** All jobs have stopped, so a lock that is still held has leaked. */
   private void requireFreeLocks(QuorateClient client) throws IOException, InterruptedException {
     for (String path : LockJob.PATHS) {
       if (!soon(() -> places(client, path).isEmpty())) {
@@ -94,7 +94,7 @@ final class Settlement {
     }
   }
 
-  /** Those who consume go on: whatever was put, they have to get. */
+  /** The consumers are still running and must receive every item that was put. */
   private void emptyQueue(QuorateClient client) throws IOException, InterruptedException {
     WorkQueue<String> queue = QueueJob.open(Quorate.on(client));
     if (!empties(queue)) {
@@ -110,7 +110,7 @@ final class Settlement {
     }
   }
 
-  /** Whether it becomes empty; not if nothing leaves it for too long. */
+  /** Waits until the queue is empty. Returns false if it makes no progress for too long. */
   private static boolean empties(WorkQueue<String> queue) throws IOException, InterruptedException {
     for (long there = waiting(queue); there > 0; there = waiting(queue)) {
       long before = there;
@@ -126,7 +126,9 @@ final class Settlement {
     return sizes.ready() + sizes.inFlight() + sizes.delayed();
   }
 
-  /** All clients come to have the same; what they have at last is noted, the same or not. */
+  /**
+   * Waits until all clients report the same state. Records their last reports even if they differ.
+   */
   private void compare(QuorateClient client) throws IOException, InterruptedException {
     Znode count = client.join(client.getAsync(ConfigJob.COUNT, Consistency.LINEARIZABLE));
     byte[] data = Objects.requireNonNull(count.data(), "data");
@@ -157,7 +159,7 @@ final class Settlement {
     reports.forEach(history::write);
   }
 
-  /** The instances of all clients, as {@link DiscoveryJob} tells them. */
+  /** The instances of all clients, in the format of {@link DiscoveryJob}. */
   private String live() {
     List<String> live = new ArrayList<>();
     for (ClientGroup group : groups) {
@@ -169,12 +171,12 @@ final class Settlement {
     return live.stream().sorted().collect(Collectors.joining(" "));
   }
 
-  /** Something that has to come true. */
+  /** A condition to wait for. */
   private interface Condition {
     boolean holds() throws IOException, InterruptedException;
   }
 
-  /** Whether it comes true in time. */
+  /** Returns whether the condition becomes true before the timeout. */
   private static boolean soon(Condition condition) throws IOException, InterruptedException {
     long endNanos = System.nanoTime() + PATIENCE.toNanos();
     while (!condition.holds()) {

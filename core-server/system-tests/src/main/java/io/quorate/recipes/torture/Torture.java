@@ -20,32 +20,32 @@ import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Goal: what the recipes promise holds whatever is killed, stopped or cut off. Method: servers and
- * clients as processes, all seven jobs at once, faults by a seed; everybody notes what happens to
- * it, and afterwards the whole history is judged.
+ * Goal: the recipes keep their guarantees when processes are killed, paused or cut off. Method:
+ * servers and clients run as processes, with all seven jobs at once and with faults from a seed.
+ * Each process records its events, and checkers examine the merged history afterwards.
  *
- * <p>The seed gives the faults, their order and how long they last. Processes, disks and sockets
- * are real, so a run is not repeated exactly.
+ * <p>The seed decides the faults, their order and their duration. Processes, disks and sockets are
+ * real, so a run cannot be repeated exactly.
  */
 final class Torture {
   /**
-   * How large a run is.
+   * The size of a run.
    *
-   * @param lasts time of the faults at least; they go on while something that has to happen did not
-   *     yet, until each kind came three times; beginning and end come on top
-   * @param processes of clients
-   * @param clients in each of them
+   * @param lasts the minimum duration of the fault phase. It is extended while a required event is
+   *     missing, until each kind of fault has occurred three times.
+   * @param processes the number of client processes
+   * @param clients the number of clients in each process
    */
   record Size(Duration lasts, int processes, int clients, Duration sessionTimeout) {
     static final Size FULL = new Size(Duration.ofMinutes(10), 5, 4, Duration.ofSeconds(3));
   }
 
-  /** At most so many violations of one checker are shown. */
+  /** The maximum number of violations that are shown for one checker. */
   private static final int SHOWN_MAX = 10;
 
   private static final int FAULTS_AT_ONCE_MAX = 3;
 
-  /** Counts faults and not time: on a busy machine everybody needs longer between two of them. */
+  /** This limits faults rather than time, because recovery takes longer on a busy machine. */
   private static final int FAULTS_MAX = 3 * FaultKind.values().length;
 
   private static final Duration PATIENCE = Duration.ofMinutes(3);
@@ -64,7 +64,7 @@ final class Torture {
     this.dice = new Random(seed);
   }
 
-  /** Returns what is not as promised, and what did not happen though it should have. */
+  /** Returns the violated guarantees and the required events that did not happen. */
   List<String> run() throws IOException, InterruptedException {
     try (ServerProcesses servers =
             new ServerProcesses(
@@ -125,7 +125,7 @@ final class Torture {
     }
   }
 
-  /** Whether everything happened that has to. */
+  /** Whether all required events have happened. */
   private boolean isComplete() throws IOException {
     return Counts.of(HistoryFile.readAll(directory)).missing().isEmpty();
   }
@@ -142,7 +142,7 @@ final class Torture {
     }
   }
 
-  /** Some faults at once, each until its end; returns how many. */
+  /** Injects several faults at once and waits until they end. Returns their number. */
   private int act(Faults faults, int leader, HistoryFile history)
       throws IOException, InterruptedException {
     long startNanos = System.nanoTime();
@@ -163,9 +163,9 @@ final class Torture {
   }
 
   /**
-   * Nothing is broken any more: sometimes what begins to recover is hit again soon, mostly
-   * everybody has to get to work before. That it comes to that at all is a promise, too; returns
-   * whether it was kept.
+   * Waits for the recovery after the faults have ended. Usually all jobs must make progress first,
+   * but sometimes the next fault hits during the recovery. Returns false if the jobs did not
+   * recover.
    */
   private boolean recover(FencedStore store, HistoryFile history) {
     long some = dice.nextInt(3) == 0 ? 0 : 5L * size.processes() * size.clients();
@@ -189,7 +189,7 @@ final class Torture {
     out.printf(Locale.ROOT, "%6.1fs  %s%n", seconds, String.format(Locale.ROOT, format, arguments));
   }
 
-  /** What is wrong with the histories in {@code directory}; prints what happened how often. */
+  /** Returns the violations in the histories in {@code directory}, and prints the event counts. */
   static List<String> judge(Path directory, PrintStream out) throws IOException {
     List<Entry> history = HistoryFile.readAll(directory);
     List<String> problems = new ArrayList<>();

@@ -1,10 +1,10 @@
 /**
- * The recipes under torture: three servers and many clients as processes, all seven jobs at once,
- * killed, stopped and cut off by a plan from a seed, and judged afterwards by what all of them
- * noted.
+ * The torture run of the recipes. Three servers and many clients run as processes, with all seven
+ * jobs at once. A seed decides when they are killed, paused and cut off. Checkers then examine the
+ * recorded history.
  *
- * <p>Starting points: {@link io.quorate.recipes.torture.Torture} runs it, {@link
- * io.quorate.recipes.torture.ClientProcess} is one process of clients.
+ * <p>Start with {@link io.quorate.recipes.torture.Torture}, which drives the run, and {@link
+ * io.quorate.recipes.torture.ClientProcess}, which is one client process.
  */
 @NullMarked
 package io.quorate.recipes.torture;

@@ -232,7 +232,7 @@ public final class AdversaryMain implements Callable<Integer> {
     return chain;
   }
 
-  /** Returns the longest wait that the machine does not explain. */
+  /** Returns the longest wait that a stall of the machine does not explain. */
   private long judge(List<Bystander.Wait> taken) {
     waits.addAll(taken);
     taken.stream()
@@ -300,7 +300,10 @@ public final class AdversaryMain implements Callable<Integer> {
     }
   }
 
-  /** Measures nothing itself. Too much memory ends a server, and too much work delays others. */
+  /**
+   * An arena of server processes. It measures nothing, because too much memory kills a server and
+   * too much work delays the bystanders.
+   */
   private static final class Remote extends Arena {
     private final ServerProcesses servers;
     private final Random random;

@@ -36,7 +36,10 @@ abstract class Arena {
    */
   abstract void strike(String name, LongSupplier requests);
 
-  /** The servers now hold what an attack has left. It must be counted, and within the budget. */
+  /**
+   * Checks that the memory which an attack has left on the servers is accounted for and within the
+   * budget.
+   */
   abstract void checkHeap(String name);
 
   /** Runs requests whose memory must be counted even while their entry is applied. */

@@ -173,7 +173,10 @@ final class Attacker implements AutoCloseable {
 
   // --- operations --------------------------------------------------------------------------------
 
-  /** Returns a multi that repeats an operation as often as fits; null if it cannot be in one. */
+  /**
+   * Returns a multi that repeats an operation as often as fits. Returns null if a multi cannot
+   * contain it.
+   */
   @Nullable Object repeated(Object op, int countMax) {
     if (op instanceof ZooKeeperRequest request) {
       int bytes = ClientFrames.encode(0, request).length;
@@ -246,7 +249,7 @@ final class Attacker implements AutoCloseable {
     return (ZooKeeperRequest) op;
   }
 
-  /** Closes the connection without the end of the session. */
+  /** Closes the connection without ending the session. */
   void drop() {
     try {
       if (socket != null) {

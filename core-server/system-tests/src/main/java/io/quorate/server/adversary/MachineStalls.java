@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 final class MachineStalls implements AutoCloseable {
   private static final long PAUSE_NANOS = Duration.ofMillis(10).toNanos();
 
-  /** A round of a control that takes longer counts as a stall, by the excess. */
+  /** If a round of a control takes longer than this, the excess counts as a stall. */
   private static final long USUAL_NANOS = Duration.ofMillis(50).toNanos();
 
   /** The sums of the stalls so far. */

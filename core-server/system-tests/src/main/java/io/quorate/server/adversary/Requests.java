@@ -142,7 +142,7 @@ final class Requests {
   static List<Named> withFieldsAtLimits(Named usual, String path) {
     List<Named> all = new ArrayList<>();
     if (usual.op() instanceof WriteOp.Create create && create.inheritsAcl()) {
-      return all; // it has the fields of the other create, but can have no list
+      return all; // it has the same fields as the other create, but no list
     }
     RecordComponent[] fields = usual.op().getClass().getRecordComponents();
     for (int i = 0; i < fields.length; i++) {

@@ -81,7 +81,7 @@ final class SocketAttacks {
     }
   }
 
-  /** Takes a few seconds, in which the bystanders meet the attack. */
+  /** Runs for a few seconds, so that the bystanders' requests overlap with the attack. */
   private static void keepBusy(Attacker client) {
     for (int i = 0; i < 300; i++) {
       Attacks.require(client, List.of(new WriteOp.SetData(ROOT, null, -1)));

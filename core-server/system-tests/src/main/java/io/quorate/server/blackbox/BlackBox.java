@@ -24,21 +24,21 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Goal: real servers keep, over real sockets, files and threads, what the simulator shows of their
- * core. Method: three processes, clients in this one; what goes between them goes through wires
- * that can be cut. At the end all must come to rest; then the logs of the servers say what
- * happened, and the reference model what every client should have heard.
+ * Goal: servers with real sockets, files and threads keep the guarantees that the simulator checks
+ * for their core. Method: three server processes serve clients in this process, over links that can
+ * be cut. At the end, the reference model replays the servers' logs to compute what each client
+ * should have received.
  *
- * <p>The seed gives the faults and the calls. Processes, disks and sockets are real, so a run is
- * not repeated exactly.
+ * <p>The seed decides the faults and the calls. Processes, disks and sockets are real, so a run
+ * cannot be repeated exactly.
  */
 final class BlackBox {
   /**
-   * How large a run is.
+   * The size of a run.
    *
-   * @param lasts time of the faults, at least until each came once
-   * @param faults names of those that are wanted; empty for all
-   * @param namespaces whether {@link Namespaces} are cut off from each other, not {@link Network}
+   * @param lasts the duration of the fault phase, extended until each fault has occurred once
+   * @param faults the names of the faults to inject; empty for all
+   * @param namespaces whether to cut links with {@link Namespaces} instead of {@link Network}
    */
   record Size(
       Duration lasts,
@@ -47,7 +47,7 @@ final class BlackBox {
       List<String> faults,
       boolean namespaces) {}
 
-  /** What every run has to bring about besides its faults. */
+  /** The events that every run must cause, in addition to its faults. */
   private static final List<String> EXPECTED =
       List.of(
           "writes",
@@ -64,7 +64,7 @@ final class BlackBox {
           "one-shot watches",
           "sessions moved");
 
-  /** After it a session has to expire. */
+  /** A session must expire after this fault. */
   private static final String END_CLIENT = "end client";
 
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -72,7 +72,7 @@ final class BlackBox {
   private static final int ANSWERS_BETWEEN_FAULTS = 30;
   private static final int SHOWN_MAX = 20;
 
-  /** What can go wrong; the name is what is counted. */
+  /** A fault that can be injected. It is counted by its name. */
   private interface Fault {
     Broken begin(int leader) throws IOException, InterruptedException;
   }
@@ -85,7 +85,7 @@ final class BlackBox {
   private final AtomicLong knownZxid = new AtomicLong();
   private final long beginNanos = System.nanoTime();
 
-  /** By place; a client that ended is followed by another one in its place. */
+  /** The clients by slot. When a client ends, a new one takes its slot. */
   private final List<RecordingClient> clients = new ArrayList<>();
 
   private final List<RecordingClient> ended = new ArrayList<>();
@@ -100,7 +100,7 @@ final class BlackBox {
     this.dice = new Random(seed);
   }
 
-  /** Returns what is not as promised, and what did not happen though it should have. */
+  /** Returns the violated guarantees and the required events that did not happen. */
   List<String> run() throws IOException, InterruptedException {
     List<Path> data = new ArrayList<>();
     List<ServerStatus> last;
@@ -109,7 +109,7 @@ final class BlackBox {
             new ServerProcesses(
                 directory,
                 List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"),
-                // The whole log is the witness.
+                // Keep the whole log, because the checks replay it.
                 ServerProcesses.hurried(size.sessionTimeout()) + "log.kept.bytes = 1000GiB\n",
                 namespaces == null ? Network::peerHost : namespaces);
         Links network = namespaces == null ? new Network(servers) : namespaces.join(servers)) {
@@ -199,7 +199,7 @@ final class BlackBox {
     return faults;
   }
 
-  /** Another client takes the place; the old one's session is closed, or left to expire. */
+  /** Replaces the client in this slot. The old session is closed or left to expire. */
   private Broken replace(int place, boolean closes) throws InterruptedException {
     RecordingClient old = clients.get(place);
     if (closes) {
@@ -211,7 +211,10 @@ final class BlackBox {
     return new Broken("client " + place, Duration.ZERO, () -> {});
   }
 
-  /** One or two faults at a time, all kinds in turn; between them everybody gets to work. */
+  /**
+   * Injects all kinds of faults in turn, one or two at a time. The clients make progress in
+   * between.
+   */
   private void breakThings(ServerProcesses servers, Links network)
       throws IOException, InterruptedException {
     TreeMap<String, Fault> faults = faults(servers, network);
@@ -248,7 +251,7 @@ final class BlackBox {
     moveSessions(network);
   }
 
-  /** Moves every session at least once, even if no server failed that had a client. */
+  /** Moves every session at least once, even if none of the failed servers had a client. */
   private static void moveSessions(Links network) {
     for (int group = 1; group <= GROUPS && network.canReset(); group++) {
       for (int server = 1; server <= ServerProcesses.SERVERS; server++) {
@@ -266,7 +269,10 @@ final class BlackBox {
 
   // --- the end -----------------------------------------------------------------------------------
 
-  /** Every call ends, every session is closed or expires, and the servers are equal. */
+  /**
+   * Waits until all calls have ended, all sessions are closed or expired, and the servers have the
+   * same state.
+   */
   private List<ServerStatus> settle(ServerProcesses servers) throws InterruptedException {
     awaitWork();
     for (RecordingClient client : clients) {

@@ -4,15 +4,15 @@ import io.quorate.client.session.SessionRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something a client asks for.
+ * One call of a client.
  *
- * @param number counts the calls of a client
- * @param knownZxid the greatest zxid that any client had been answered or told when this was called
- * @param watch what it leaves if it is answered; null for nothing
+ * @param number the client's sequence number
+ * @param knownZxid the highest zxid that any client had seen when this call was made
+ * @param watch the watch that the call sets if it is answered, or null
  */
 record Call(long number, SessionRequest request, long knownZxid, @Nullable Watch watch) {
 
-  /** Whether its answer has to show all that was known before. */
+  /** Whether the answer must reflect everything up to {@code knownZxid}. */
   boolean isLinearizable() {
     return request instanceof SessionRequest.Sync
         || (request instanceof SessionRequest.Read read && read.linearizable());

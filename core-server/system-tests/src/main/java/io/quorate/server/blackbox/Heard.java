@@ -4,7 +4,7 @@ import io.quorate.client.session.SessionOutput.Reason;
 import io.quorate.data.OpResult;
 import io.quorate.data.WatchEvent;
 
-/** What a client hears; its history is a list of these, in that order. */
+/** An event that a client receives. The client's history is a list of these events. */
 sealed interface Heard {
   /** A call is answered. */
   record Answered(Call call, long session, OpResult result, long zxid) implements Heard {}
@@ -12,12 +12,12 @@ sealed interface Heard {
   /** A call ended without an answer. */
   record Unanswered(Call call, Reason reason) implements Heard {}
 
-  /** A watch is told of a change; {@code last} for the last one of its entry. */
+  /** A watch received an event. */
   record Told(Watch watch, WatchEvent event) implements Heard {}
 
-  /** A watch is told that changes may have been missed. */
+  /** A watch received a RESYNC, so it may have missed changes. */
   record Resynced(Watch watch) implements Heard {}
 
-  /** A session is over for the client. */
+  /** The client learned that its session has ended. */
   record SessionEnded(long session, String reason) implements Heard {}
 }

@@ -18,9 +18,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Judges what clients heard by the log that the servers agreed on: every answer carries the zxid at
- * which it has to be right, so nothing is searched for. The rules are those of the simulator's
- * checkers, by the same names; see {@code docs/invariants.md}.
+ * Checks the clients' histories against the log that the servers agreed on. Every answer carries
+ * the zxid at which it must be correct, so no search is needed. The rules and their names are those
+ * of the simulator's checkers. See {@code docs/invariants.md}.
  */
 final class HistoryJudge {
   private final HistoryModel model = new HistoryModel();
@@ -29,7 +29,7 @@ final class HistoryJudge {
   private final Tally tally;
   private final List<String> problems = new ArrayList<>();
 
-  /** Times that a create or a set with those data happened. */
+  /** How often a create or a set with the given data took effect. */
   private final Map<String, Integer> happened = new HashMap<>();
 
   /** Digest of the state at the end of the log. */
@@ -41,7 +41,7 @@ final class HistoryJudge {
     this.tally = tally;
   }
 
-  /** What is not as promised. */
+  /** Returns the violations. */
   List<String> judge() {
     answersMatchTheModel();
     digest = model.digest();
@@ -118,7 +118,7 @@ final class HistoryJudge {
     }
   }
 
-  /** A refusal by a server, before the log, has no state to be compared with. */
+  /** A server that refuses a call before the log gives no state to compare with. */
   private static boolean isOfTheLog(Heard.Answered answered) {
     if (answered.zxid() == 0) {
       return false;

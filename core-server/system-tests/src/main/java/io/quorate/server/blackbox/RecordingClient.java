@@ -22,9 +22,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client: the real session, its I/O thread and its sockets, without the facade, so that the
- * zxid of every answer is seen. Keeps calling, and notes what it hears. Everything runs on the I/O
- * thread; other threads read the history once the client has ended.
+ * A client that makes calls in a loop and records what it receives. It uses the real session, I/O
+ * thread and sockets without the facade, so that it sees the zxid of every answer. Everything runs
+ * on the I/O thread. Other threads read the history after the client has ended.
  */
 final class RecordingClient implements SessionDriver.Sink {
   private static final int OUTSTANDING_MAX = 6;
@@ -50,7 +50,7 @@ final class RecordingClient implements SessionDriver.Sink {
   private boolean ended;
 
   /**
-   * @param knownZxid shared by all clients: the greatest that anybody was answered or told
+   * @param knownZxid the highest zxid that any client has seen; shared by all clients
    */
   RecordingClient(
       String name,
@@ -91,7 +91,7 @@ final class RecordingClient implements SessionDriver.Sink {
         });
   }
 
-  /** Answers so far. Any thread. */
+  /** The number of answers so far. Thread-safe. */
   long answers() {
     return answers.get();
   }
@@ -183,7 +183,10 @@ final class RecordingClient implements SessionDriver.Sink {
 
   // --- the end -----------------------------------------------------------------------------------
 
-  /** Calls nothing new, lets every call end and closes the session; whether it came to that. */
+  /**
+   * Stops calling, waits for the pending calls and closes the session. Returns whether that
+   * succeeded in time.
+   */
   boolean close(Duration patience) throws InterruptedException {
     io.execute(
         () -> {
@@ -193,7 +196,7 @@ final class RecordingClient implements SessionDriver.Sink {
     return closed.await(patience.toMillis() * 2, TimeUnit.MILLISECONDS);
   }
 
-  /** Ends the I/O thread, as it were the process; the session is left to expire. */
+  /** Stops the I/O thread as if the process had died. The session is left to expire. */
   void end() {
     CountDownLatch still = new CountDownLatch(1);
     io.execute(
@@ -210,12 +213,12 @@ final class RecordingClient implements SessionDriver.Sink {
     io.shutDown();
   }
 
-  /** Calls without an end, once the client has ended. */
+  /** The number of unfinished calls. Valid after the client has ended. */
   int outstanding() {
     return outstanding;
   }
 
-  /** Once the client has ended. */
+  /** The recorded events. Valid after the client has ended. */
   List<Heard> history() {
     return history;
   }

@@ -13,15 +13,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Reads what stopped servers have in their logs. */
+/** Reads the logs of stopped servers. */
 final class ServerLogs {
   private static final int READ_BYTES = 1 << 20;
 
   private ServerLogs() {}
 
   /**
-   * The log that all of them have; adds to {@code problems} if it is not the same, not whole, or
-   * the checker of {@code quorate check} finds damage.
+   * Returns the log that all servers share. Adds to {@code problems} if the logs differ or are
+   * incomplete, or if {@code quorate check} finds damage.
    */
   static List<LogEntry> common(List<Path> directories, List<String> problems) {
     List<LogEntry> common = new ArrayList<>();

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
 
-/** How often everything happened: a run in which something never did has shown nothing about it. */
+/** Counts the events of a run. A run in which an event never happened proves nothing about it. */
 final class Tally {
-  /** Begins the name of what a short run need not have. */
+  /** The prefix of events that are optional in a short run. */
   static final String LUCK = "perhaps: ";
 
   private final TreeMap<String, Long> counts = new TreeMap<>();
@@ -16,12 +16,12 @@ final class Tally {
     counts.merge(what, 1L, Long::sum);
   }
 
-  /** Something has to happen. */
+  /** Declares events that must happen. */
   void expect(List<String> names) {
     names.forEach(what -> counts.putIfAbsent(what, 0L));
   }
 
-  /** What never happened. */
+  /** Returns the required events that never happened. */
   List<String> missing() {
     List<String> missing = new ArrayList<>();
     counts.forEach(

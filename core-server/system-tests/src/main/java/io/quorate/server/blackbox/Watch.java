@@ -4,11 +4,11 @@ import io.quorate.data.WatchEvent;
 import io.quorate.server.tree.ZnodeChange;
 
 /**
- * A watch of a client: a persistent one on all below a path, or a one-shot one on the data of a
- * znode that is never deleted.
+ * A watch of a client. It is either a persistent watch on a subtree, or a one-shot watch on the
+ * data of a znode that is never deleted.
  */
 record Watch(long id, String path, boolean persistent) {
-  /** Whether it has to be told of that change. */
+  /** Whether the watch must receive this change. */
   boolean covers(ZnodeChange change) {
     if (!persistent) {
       return change.path().equals(path) && change.type() == WatchEvent.Type.NODE_DATA_CHANGED;

@@ -13,19 +13,19 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * W1, W4: a watch is told each change that it looks at, once, in order, and before any answer that
- * shows it, also after a move to another server.
+ * W1, W4: a watch receives each matching change once, in order, and before any answer that shows
+ * the change. This also holds after a move to another server.
  *
- * <p>After a RESYNC nobody outside knows from where on a watch is told again: it is judged from its
- * next event on.
+ * <p>After a RESYNC, the client cannot know at which zxid the events resume. The check then
+ * restarts at the watch's next event.
  */
 final class WatchJudge {
-  /** How far a watch has been told. */
+  /** The progress of one watch. */
   private static final class State {
-    /** All up to here was told; negative if that is not known. */
+    /** All events up to this zxid were received. Negative if unknown. */
     long toldZxid;
 
-    /** Events told of the entry after that, so far. */
+    /** The events of the next entry that were received so far. */
     final List<WatchEvent> partly = new ArrayList<>();
 
     State(long toldZxid) {
@@ -85,7 +85,7 @@ final class WatchJudge {
       if (!fired.add(watch)) {
         problem("%s fires twice: %s", watch, event);
       }
-      // Null if it fires before the answer that left it is heard: then nothing is known of it.
+      // Null if the watch fires before the answer that set it has arrived.
       State state = held.remove(watch);
       if (state != null && due(watch, state.toldZxid, event.zxid()).isEmpty()) {
         problem("%s, left at 0x%x, fires without a reason: %s", watch, state.toldZxid, event);

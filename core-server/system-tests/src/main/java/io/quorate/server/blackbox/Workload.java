@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * What one client asks for: few znodes that all clients want, so that every refusal comes to be.
- * Data are unique, so that each create and set can be counted in the log.
+ * Generates the calls of one client. All clients share a few znodes, so that every kind of refusal
+ * occurs. The data is unique, so that each create and set can be counted in the log.
  */
 final class Workload {
   static final String ROOT = "/box";
@@ -33,7 +33,7 @@ final class Workload {
     this.dice = dice;
   }
 
-  /** Made before anybody begins. */
+  /** The znodes that are created before the clients start. */
   static List<String> prepared() {
     List<String> paths = new ArrayList<>(List.of(ROOT, REGISTERS, QUEUE, PRESENT));
     for (int i = 0; i < REGISTER_COUNT; i++) {
@@ -60,7 +60,7 @@ final class Workload {
     };
   }
 
-  /** A sequential znode of its own was created. */
+  /** Records a sequential znode that this client has created. */
   void created(String path) {
     if (path.startsWith(QUEUE + "/")) {
       queued.add(path);
@@ -88,12 +88,12 @@ final class Workload {
     return new WriteOp.SetData(register(), tag(), expectedVersion);
   }
 
-  /** Mostly its own, sometimes that of a neighbour. */
+  /** Returns a znode of this client, or sometimes one of a neighbour. */
   private String own() {
     return PRESENT + "/" + (dice.nextInt(4) == 0 ? client + 1 : client);
   }
 
-  /** Two registers change together, or neither: the check holds only now and then. */
+  /** Returns a multi that changes two registers or neither. Its check succeeds only sometimes. */
   private WriteOp multi() {
     WriteOp check =
         dice.nextBoolean()

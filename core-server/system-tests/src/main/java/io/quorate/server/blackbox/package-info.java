@@ -1,8 +1,8 @@
 /**
- * Real servers under faults, seen by real clients from outside; what they were told is judged by
- * the reference model of the simulator, entry by entry of the log.
+ * Runs real servers under faults and observes them through real clients. The simulator's reference
+ * model replays the log and checks the clients' answers.
  *
- * <p>Starting points: {@link io.quorate.server.blackbox.BlackBox}, {@link
+ * <p>Start with {@link io.quorate.server.blackbox.BlackBox} and {@link
  * io.quorate.server.blackbox.HistoryJudge}.
  */
 @NullMarked

@@ -61,7 +61,7 @@ public final class FuzzMain {
     return 0;
   }
 
-  /** All targets in turn, a slice each, until the time is over. */
+  /** Gives each target a time slice in turn, until the time is over. */
   private int run(List<FuzzTarget> targets, long seed, long nanos) throws InterruptedException {
     long begun = System.nanoTime();
     long slice = Math.min(SLICE_NANOS_MAX, nanos / targets.size());

@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** The ways to break servers and links, each with its end. Durations and details by dice. */
+/**
+ * Injects faults into servers and links, and provides the actions that end them. Durations and
+ * details are random.
+ */
 public final class Breakage {
   /** How a fault ends. */
   @FunctionalInterface
@@ -16,10 +19,10 @@ public final class Breakage {
   }
 
   /**
-   * Something is broken.
+   * An active fault.
    *
-   * @param text what, for people
-   * @param lasts until it is to end
+   * @param text a readable description
+   * @param lasts the time until the fault should end
    */
   public record Broken(String text, Duration lasts, End end) {}
 
@@ -29,7 +32,7 @@ public final class Breakage {
   private final Random dice;
 
   /**
-   * @param sessionTimeout what durations are multiples of
+   * @param sessionTimeout the unit of all durations
    */
   public Breakage(ServerProcesses servers, Links network, Duration sessionTimeout, Random dice) {
     this.servers = servers;
@@ -38,18 +41,18 @@ public final class Breakage {
     this.dice = dice;
   }
 
-  /** Any server but that one. */
+  /** Returns a random server other than the given one. */
   public int other(int server) {
     return 1 + (server + dice.nextInt(ServerProcesses.SERVERS - 1)) % ServerProcesses.SERVERS;
   }
 
-  /** Between so many session timeouts. */
+  /** Returns a random duration between {@code least} and {@code most} session timeouts. */
   public Duration lasts(double least, double most) {
     double times = least + dice.nextDouble() * (most - least);
     return Duration.ofMillis((long) (times * sessionTimeout.toMillis()));
   }
 
-  /** SIGKILL; they are started again at the end. */
+  /** Kills the servers with SIGKILL. They are restarted when the fault ends. */
   public Broken kill(List<Integer> ids) throws InterruptedException {
     for (int id : ids) {
       servers.kill(id);
@@ -66,14 +69,14 @@ public final class Breakage {
         });
   }
 
-  /** SIGSTOP of a process, for between so many session timeouts. */
+  /** Pauses a process with SIGSTOP for between {@code least} and {@code most} session timeouts. */
   public Broken stop(String what, long pid, double least, double most)
       throws IOException, InterruptedException {
     Signal.STOP.send(pid);
     return new Broken(what, lasts(least, most), () -> Signal.CONT.send(pid));
   }
 
-  /** All links in both directions, or all in the same one. */
+  /** Cuts all links, either in both directions or all in the same direction. */
   public Broken cut(String what, List<? extends Link> links, boolean bothWays) {
     Direction direction = !bothWays && dice.nextBoolean() ? Direction.BACK : Direction.FORTH;
     boolean resets = network.canReset() && dice.nextBoolean();
@@ -89,7 +92,7 @@ public final class Breakage {
         () -> links.forEach(link -> link.heal(resets)));
   }
 
-  /** A server reaches no other, but clients. */
+  /** Cuts a server off from the other servers, but not from the clients. */
   public Broken isolate(int server) {
     List<Link> links = new ArrayList<>();
     for (int id = 1; id <= ServerProcesses.SERVERS; id++) {
@@ -100,7 +103,7 @@ public final class Breakage {
     return cut("server " + server, links, true);
   }
 
-  /** All that a process of clients has to the servers. */
+  /** Returns the links between a client process and all servers. */
   public List<Link> linksOfClients(int process) {
     List<Link> links = new ArrayList<>();
     for (int id = 1; id <= ServerProcesses.SERVERS; id++) {

@@ -14,10 +14,10 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Goal: what is acknowledged is there exactly once, whatever is killed and when. Method: three
- * server processes under a pipelined load of sequential creates that carry (client, number) and of
- * unversioned sets; in each round SIGKILL of the leader, of a follower, or of all three at once, at
- * a random moment; then everything that was acknowledged is counted.
+ * Goal: every acknowledged write takes effect exactly once, whichever server is killed and when.
+ * Method: three server processes get a pipelined load of unversioned sets and of sequential creates
+ * that carry (client, number). Each round kills the leader, a follower or all three with SIGKILL at
+ * a random moment. Then the acknowledged writes are counted.
  *
  * <p>Arguments of {@link #main}: number of rounds (default 20), seed (default random, printed).
  */
@@ -45,7 +45,7 @@ public final class KillRounds {
     System.exit(problems.isEmpty() ? 0 : 1);
   }
 
-  /** Returns what is not as promised. */
+  /** Returns the violated guarantees. */
   List<String> run(Path directory, int rounds) throws IOException, InterruptedException {
     try (ServerProcesses servers = new ServerProcesses(directory)) {
       servers.leader();
@@ -85,7 +85,7 @@ public final class KillRounds {
   }
 
   private void round(ServerProcesses servers, int round) throws IOException, InterruptedException {
-    // All three, or the next kill would take the quorum and not the leader.
+    // Wait for all three, or the next kill would destroy the quorum instead of just the leader.
     servers.awaitAllServing();
     int leader = servers.leader();
     awaitProgress(50);
@@ -140,7 +140,7 @@ public final class KillRounds {
     return all;
   }
 
-  /** Every client gets so many more writes acknowledged. */
+  /** Waits until every client has had this many more writes acknowledged. */
   private void awaitProgress(int writes) {
     for (LoadClient client : clients) {
       long before = client.acknowledged();

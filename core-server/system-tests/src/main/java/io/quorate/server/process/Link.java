@@ -1,12 +1,12 @@
 package io.quorate.server.process;
 
-/** What connects two parties, and can be cut in either direction. */
+/** A link between two parties that can be cut in either direction. */
 public interface Link {
-  /** Seen from whoever opens connections. */
+  /** A direction, as seen from the side that opens connections. */
   enum Direction {
-    /** From the one who opens connections to the one who accepts them. */
+    /** From the connecting side to the accepting side. */
     FORTH,
-    /** The answers. */
+    /** From the accepting side to the connecting side. */
     BACK
   }
 
@@ -15,8 +15,8 @@ public interface Link {
   /**
    * Ends the cuts.
    *
-   * @param resets whether the connections that there are end instead of going on with what was held
-   *     back; only where {@link Links#canReset} says so
+   * @param resets whether to reset the existing connections instead of delivering the held-back
+   *     data; only if {@link Links#canReset} allows it
    */
   void heal(boolean resets);
 }

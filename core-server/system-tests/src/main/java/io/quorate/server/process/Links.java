@@ -2,9 +2,9 @@ package io.quorate.server.process;
 
 import java.io.IOException;
 
-/** All that goes between servers, and between servers and groups of clients. */
+/** All links between servers, and between servers and groups of clients. */
 public interface Links extends AutoCloseable {
-  /** Between the servers and one more group of clients; returns what that connects to. */
+  /** Adds links for another group of clients, and returns the group's connect string. */
   String connectClients(int group) throws IOException;
 
   Link betweenServers(int one, int other);

@@ -12,11 +12,11 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One client under load: keeps a window of sequential creates that carry (client, number), and of
- * unversioned sets, in flight, and remembers what it was told of each.
+ * A client that keeps a window of writes in flight and records the outcome of each. The writes are
+ * unversioned sets, and sequential creates that carry (client, number).
  */
 final class LoadClient {
-  /** What is known of one write. */
+  /** The outcome of one write. */
   enum Told {
     NOTHING,
     ACKNOWLEDGED,

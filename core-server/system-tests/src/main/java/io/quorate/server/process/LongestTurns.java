@@ -8,14 +8,14 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The longest turn of each server's node thread, sampled while this is open: the meter forgets a
- * maximum after some minutes.
+ * Samples the longest turn of each server's node thread until it is closed. Sampling is needed
+ * because the meter forgets its maximum after a few minutes.
  */
 final class LongestTurns implements AutoCloseable {
   private static final long EVERY_MILLIS = 2_000;
   private static final String TURN = "quorate_server_turn_seconds_max";
 
-  /** Of processor time: without pauses of the collector, and without waiting for a processor. */
+  /** The meter for processor time, which excludes collector pauses and waits for a processor. */
   private static final String PROCESSOR = "quorate_server_turn_cpu_seconds";
 
   private static final String PAUSE = "jvm_gc_pause_seconds_max";
@@ -28,7 +28,7 @@ final class LongestTurns implements AutoCloseable {
   private final double[] worked = new double[ServerProcesses.SERVERS + 1];
   private final double[] paused = new double[ServerProcesses.SERVERS + 1];
 
-  /** Turns by their processor time, per server, when this was opened or printed last. */
+  /** Each server's histogram of turns by processor time, as of the start or the last print. */
   private final Map<Integer, NavigableMap<Double, Double>> before = new TreeMap<>();
 
   private final Thread thread = new Thread(this::run, "longest-turns");
@@ -62,7 +62,7 @@ final class LongestTurns implements AutoCloseable {
         worked[id] = Math.max(worked[id], meters.value(port, PROCESSOR + "_max"));
         paused[id] = Math.max(paused[id], meters.value(port, PAUSE));
       } catch (IOException | IllegalArgumentException e) {
-        // Killed just now, or no collection yet; the next sample sees it.
+        // The server was just killed or has had no collection yet. The next sample will see it.
         longest[id] = Math.max(longest[id], 0);
       }
     }

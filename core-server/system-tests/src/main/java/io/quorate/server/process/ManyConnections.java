@@ -11,12 +11,12 @@ import java.util.Locale;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Ten thousand connections with a session each: what they cost while they idle, and how soon all of
- * them hear of one change.
+ * Measures ten thousand connections with one session each: their cost while idle, and how soon all
+ * of them receive one change.
  *
- * <p>Arguments of {@link #main}: number of connections (default 10,000), which needs as many open
- * files for this process ({@code ulimit -n}) and for one server; seconds to idle (default 30);
- * number of changes (default 20).
+ * <p>Arguments of {@link #main}: number of connections (default 10,000), seconds to idle (default
+ * 30), number of changes (default 20). This process and one server each need an open file for each
+ * connection ({@code ulimit -n}).
  */
 public final class ManyConnections {
 
@@ -67,7 +67,7 @@ public final class ManyConnections {
       ServerProcesses servers, QuorateClient client, RawSessions sessions, int count, Duration idle)
       throws IOException, InterruptedException {
     ScrapedMeters meters = new ScrapedMeters();
-    // All at one server, a follower: the hardest case for a node thread.
+    // Connect all of them to one follower, which is the hardest case for a node thread.
     int server = servers.leader() == 1 ? 2 : 1;
     long before = meters.liveHeapBytes(servers.pid(server));
     long start = System.nanoTime();

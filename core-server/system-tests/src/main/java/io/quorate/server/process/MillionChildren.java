@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A million children under one znode: created one by one, paged through in name order, deleted.
+ * Measures a million children under one znode. It creates them one by one, pages through them by
+ * name, and deletes them.
  *
  * <p>Argument of {@link #main}: number of children (default 1,000,000).
  */

@@ -15,8 +15,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a million znodes of 100 bytes cost three server processes: heap, the time of a snapshot, the
- * longest turn of the node thread meanwhile, and the time to serve again after SIGKILL.
+ * Measures three server processes with a million znodes of 100 bytes. It reports the heap, the
+ * duration of a snapshot, the longest turn of the node thread during it, and the time to serve
+ * again after SIGKILL.
  *
  * <p>Argument of {@link #main}: number of znodes (default 1,000,000).
  */
@@ -26,7 +27,7 @@ public final class MillionZnodes {
   private static final int PER_MULTI = 50;
   private static final int WINDOW = 200;
 
-  /** So long a meter remembers its maximum. */
+  /** How long a meter remembers its maximum. */
   private static final Duration FORGETTING = Duration.ofSeconds(125);
 
   private final ScrapedMeters meters = new ScrapedMeters();
@@ -45,7 +46,7 @@ public final class MillionZnodes {
     int count = args.length > 0 ? Integer.parseInt(args[0]) : 1_000_000;
     Path directory = Files.createTempDirectory("quorate-million-znodes");
     System.out.println("data in " + directory);
-    // A snapshot comes of the writes that follow the load.
+    // The writes after the initial load trigger a snapshot.
     String configuration =
         "snapshot.every.commands = %d%nsnapshot.every.bytes = 16GiB%n"
             .formatted(count / PER_MULTI + count / 20);
@@ -127,7 +128,7 @@ public final class MillionZnodes {
         PER_MULTI);
   }
 
-  /** Sets, one after the other, until each server has written a snapshot. */
+  /** Sends sets until each server has written a snapshot. */
   private void snapshot(QuorateClient client) throws IOException, InterruptedException {
     long[] zxids = new long[ServerProcesses.SERVERS + 1];
     for (int id = 1; id <= ServerProcesses.SERVERS; id++) {
@@ -139,7 +140,7 @@ public final class MillionZnodes {
     long longest = 0;
     boolean all = false;
     for (long n = 0; !all; n++) {
-      // Most writes only push the log on; every hundredth is waited for and measured.
+      // Most writes only fill the log. Every hundredth is awaited and measured.
       if (n % 100 == 0) {
         long start = System.nanoTime();
         client.set("/load/0/0", data);
@@ -176,7 +177,7 @@ public final class MillionZnodes {
     }
   }
 
-  /** Some znode that was loaded, in some order. */
+  /** Returns the path of a loaded znode, in a scattered order. */
   private String spread(long n) {
     return "/load/"
         + n % Math.max(1, Math.min(7, count / CHILDREN))

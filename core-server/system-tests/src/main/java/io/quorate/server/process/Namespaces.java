@@ -9,27 +9,28 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /**
- * Servers in network namespaces of their own, on one bridge, as if each were a machine. What is cut
- * loses its packets: no end of a connection hears of it, and nobody can connect. The kernels of
- * both sides notice as they would between machines, unlike with a {@link Wire}.
+ * Runs each server in its own network namespace on one bridge, as if it were a separate machine. A
+ * cut drops packets silently and prevents new connections. Unlike with a {@link Wire}, both kernels
+ * react as they would between real machines.
  *
  * <p>Linux only. This process has to be in a namespace that it may change: {@code samples/bin/dev
  * blackbox --net namespaces} sees to that. All ends with the process.
  *
- * <p>A direction is cut where its packets begin: they are addressed to a card that nobody has.
+ * <p>A direction is cut at the sender, by addressing its packets to a network card that does not
+ * exist.
  */
 public final class Namespaces implements Links, ServerProcesses.Hosts {
   private static final String BRIDGE = "quorate";
   private static final String CARD = "eth0";
   private static final String NO_CARD = "02:00:00:00:00:01";
 
-  /** Servers among themselves; each group of clients has a network of its own. */
+  /** The network between the servers. Each group of clients has its own network. */
   private static final int PEERS = 0;
 
   private static final int GROUPS_MAX = 2;
   private static final int CLIENTS = 254;
 
-  /** Each keeps a namespace alive, until this process ends. */
+  /** Each of these processes keeps a namespace alive until this process ends. */
   private final List<Process> keepers = new ArrayList<>();
 
   private final List<Integer> clientPorts = new ArrayList<>();
@@ -104,14 +105,14 @@ public final class Namespaces implements Links, ServerProcesses.Hosts {
     return List.of("nsenter", "--net=/proc/" + keepers.get(server - 1).pid() + "/ns/net");
   }
 
-  /** What servers beyond loopback need. */
+  /** The settings that servers need on addresses other than loopback. */
   @Override
   public String configuration() {
     return "insecure = yes%nclient.bind = 0.0.0.0%npeer.bind = 0.0.0.0%npeer.secret = only-for-this-test%n"
         .formatted();
   }
 
-  /** What is between them. */
+  /** Returns the links between the servers. */
   public Links join(ServerProcesses servers) {
     for (int id = 1; id <= ServerProcesses.SERVERS; id++) {
       clientPorts.add(servers.clientPort(id));
@@ -121,7 +122,7 @@ public final class Namespaces implements Links, ServerProcesses.Hosts {
 
   // --- links -------------------------------------------------------------------------------------
 
-  /** One direction: packets of {@code from} to an address. */
+  /** One direction of a link: the packets from {@code from} to an address. */
   private record Way(List<String> from, String card, String to) {
     void cut() {
       neighbour("replace " + to + " lladdr " + NO_CARD + " nud permanent dev " + card);
@@ -162,7 +163,7 @@ public final class Namespaces implements Links, ServerProcesses.Hosts {
     return addresses.toString();
   }
 
-  /** The one with the greater id opens the connection. */
+  /** The server with the higher id opens the connection. */
   @Override
   public Link betweenServers(int one, int other) {
     int dialler = Math.max(one, other);

@@ -13,21 +13,24 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that goes between servers, and between servers and processes of clients, goes through here:
- * one {@link Wire} for each pair.
+ * A proxy for all traffic between servers, and between servers and client processes. Each pair has
+ * one {@link Wire}.
  *
- * <p>Servers look for each other at addresses of their own on loopback, where this listens and
- * passes on. Who dials is read from the first bytes, see {@code docs/protocol-peer.md}.
+ * <p>Each server has its own loopback address, on which this proxy listens and forwards. The proxy
+ * reads the dialler's id from the first bytes. See {@code docs/protocol-peer.md}.
  */
 public final class Network implements Links {
-  /** Preamble, length, checksum, kind of the message; then comes the id of the dialler. */
+  /**
+   * The offset of the dialler's id, after the preamble, the length, the checksum and the message
+   * kind.
+   */
   private static final int DIALLER_AT = 4 + 4 + 4 + 1;
 
   private final ServerProcesses servers;
   private final List<ServerSocket> listeners = new ArrayList<>();
   private final Map<String, Wire> wires = new TreeMap<>();
 
-  /** Between the servers. */
+  /** Creates the wires between the servers. */
   public Network(ServerProcesses servers) throws IOException {
     this.servers = servers;
     for (int id = 1; id <= ServerProcesses.SERVERS; id++) {
@@ -41,7 +44,7 @@ public final class Network implements Links {
     }
   }
 
-  /** Where the peers of a server look for it. */
+  /** The address at which the peers of a server connect to it. */
   public static String peerHost(int server) {
     return "127.0.1." + server;
   }
@@ -54,7 +57,7 @@ public final class Network implements Links {
     return "clients " + process + "-server " + server;
   }
 
-  /** What is done with a new connection. */
+  /** Handles a new connection. */
   private interface OnConnection {
     void accepted(Socket socket) throws IOException;
   }

@@ -5,7 +5,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps so many calls in flight, and fails with the first that fails. Used by one thread. */
+/**
+ * Keeps a fixed number of calls in flight, and fails as soon as one call fails. Confined to one
+ * thread.
+ */
 final class Pipeline {
   private final int width;
   private final Semaphore free;
@@ -16,7 +19,7 @@ final class Pipeline {
     this.free = new Semaphore(width);
   }
 
-  /** Waits for a free place; call it before the call is made. */
+  /** Waits for a free slot. Call this before each call. */
   void enter() throws InterruptedException {
     free.acquire();
     check();
@@ -33,7 +36,7 @@ final class Pipeline {
             });
   }
 
-  /** Waits for all. */
+  /** Waits until all calls have completed. */
   void drain() throws InterruptedException {
     free.acquire(width);
     free.release(width);

@@ -28,8 +28,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thousands of connections, each with a session that does nothing but ping, on one thread: so many
- * clients of the library would take as many threads.
+ * Runs thousands of connections on one thread, each with a session that only pings. Library clients
+ * would need one thread each.
  */
 final class RawSessions implements AutoCloseable {
   private static final int OPENING_MAX = 100;
@@ -46,7 +46,7 @@ final class RawSessions implements AutoCloseable {
   private final AtomicLong lastHeardNanos = new AtomicLong();
   private final AtomicReference<@Nullable String> problem = new AtomicReference<>();
 
-  /** Opens so many sessions, spread over the ports; returns when all are open. */
+  /** Opens {@code count} sessions, spread over the ports, and waits until all are open. */
   void open(int count, int[] ports) throws InterruptedException {
     Bootstrap bootstrap =
         new Bootstrap().group(loop).channel(NioSocketChannel.class).handler(new Pipeline());
@@ -63,7 +63,7 @@ final class RawSessions implements AutoCloseable {
     await("sessions", opened, before + count);
   }
 
-  /** Leaves a watch on each connection; returns when all are left. */
+  /** Sets a watch on each connection, and waits until all are set. */
   void watchAll(String path) throws InterruptedException {
     int before = answered.get();
     for (Channel channel : channels) {
@@ -72,7 +72,10 @@ final class RawSessions implements AutoCloseable {
     await("watches", answered, before + channels.size());
   }
 
-  /** Waits until every connection heard of a change; returns when the last one did. */
+  /**
+   * Waits until every connection has received the change. Returns the time at which the last one
+   * did.
+   */
   long awaitHeard(int times) throws InterruptedException {
     await("events", heard, channels.size() * times);
     return lastHeardNanos.get();

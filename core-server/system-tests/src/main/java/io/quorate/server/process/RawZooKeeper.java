@@ -12,7 +12,8 @@ import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A socket that speaks ZooKeeper's protocol and keeps no rule: it need not read, nor end a frame.
+ * A socket that speaks ZooKeeper's protocol but may break its rules, for example by not reading or
+ * not finishing a frame.
  */
 final class RawZooKeeper implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 20_000;
@@ -65,7 +66,7 @@ final class RawZooKeeper implements AutoCloseable {
     }
   }
 
-  /** Asks, and never reads the answer. */
+  /** Sends a read and never reads the answer. */
   void get(String path) throws IOException {
     read(GET_DATA, path, false);
   }
@@ -101,11 +102,11 @@ final class RawZooKeeper implements AutoCloseable {
     try {
       out.write(bytes);
     } catch (IOException e) {
-      open = false; // the server has had enough of it
+      open = false; // the server has closed the connection
     }
   }
 
-  /** Whether the server has not closed the connection, as far as writing has shown. */
+  /** Whether the connection is still open, judging by the last write. */
   boolean isOpen() {
     return open;
   }

@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Reads the meters of a server process at its admin port, and its live heap by the JDK's tool. */
+/** Reads the meters of a server process from its admin port, and its live heap with a JDK tool. */
 final class ScrapedMeters {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

@@ -2,15 +2,15 @@ package io.quorate.server.process;
 
 import java.io.IOException;
 
-/** What a process is told by the operating system. */
+/** The POSIX signals that tests send to processes. */
 public enum Signal {
-  /** It is not scheduled any more; its clocks and its connections go on without it. */
+  /** Pauses the process. Its clocks keep running and its connections stay open. */
   STOP,
-  /** It goes on. */
+  /** Resumes the process. */
   CONT,
-  /** It is asked to end. */
+  /** Asks the process to end. */
   TERM,
-  /** It ends at once. */
+  /** Ends the process at once. */
   KILL;
 
   /** Does nothing to a process that is gone. */

@@ -58,7 +58,7 @@ public final class Sizing {
     int heapMib = args.length > 0 ? Integer.parseInt(args[0]) : 512;
     Path directory = Files.createTempDirectory("quorate-sizing");
     System.out.println("data in " + directory);
-    // The heap is resident from the start, to show how much memory comes on top.
+    // The heap is resident from the start, to show how much memory the JVM needs in addition.
     List<String> jvm =
         List.of("-Xms" + heapMib + "m", "-Xmx" + heapMib + "m", "-XX:+AlwaysPreTouch");
     try (ServerProcesses servers = new ServerProcesses(directory, jvm, "", new Distribution())) {

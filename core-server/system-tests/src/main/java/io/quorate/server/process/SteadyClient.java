@@ -185,7 +185,7 @@ abstract class SteadyClient {
         acknowledgedSets++;
         return true;
       } catch (KeeperException.SessionExpiredException e) {
-        return true; // nobody must wait for this client, and finish() reports the loss
+        return true; // do not block the caller; finish() reports the loss
       } catch (KeeperException e) {
         failed++;
         return false;

@@ -9,9 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What connects two parties, and can be cut in either direction. What is sent into a cut is held
- * back, as TCP sends it again and again; also that a connection ended is not told through a cut.
- * Any thread.
+ * A proxied link that can be cut in either direction. Data that is sent during a cut is held back,
+ * as if TCP kept retransmitting it. A cut also hides that a connection was closed. Thread-safe.
  */
 public final class Wire implements Link {
   private static final int CHUNK_BYTES = 16 * 1024;
@@ -21,7 +20,7 @@ public final class Wire implements Link {
   private boolean forthCut;
   private boolean backCut;
 
-  /** How often the connections were ended from outside. */
+  /** How often the connections have been reset. */
   private int resets;
 
   Wire(String name) {
@@ -47,7 +46,7 @@ public final class Wire implements Link {
     notifyAll();
   }
 
-  /** Ends all connections, which both sides hear of. */
+  /** Resets all connections. Both sides notice. */
   public synchronized void reset() {
     resets++;
     open.forEach(Wire::end);
@@ -56,10 +55,10 @@ public final class Wire implements Link {
   }
 
   /**
-   * Connects {@code dialler} with the accepting side, once nothing is cut: nobody is connected
-   * through half a wire. Returns at once.
+   * Connects {@code dialler} to the accepting side as soon as neither direction is cut. Returns at
+   * once.
    *
-   * @param begin what was read from the dialler already
+   * @param begin the bytes that were already read from the dialler
    */
   void connect(Socket dialler, byte[] begin, int port) {
     SocketThread.start(name + " connects", () -> connectWhenWhole(dialler, begin, port));
@@ -119,7 +118,10 @@ public final class Wire implements Link {
     open.remove(socket);
   }
 
-  /** Waits until nothing is cut in that direction; false if the connection was ended meanwhile. */
+  /**
+   * Waits until this direction is not cut. Returns false if the connection was reset in the
+   * meantime.
+   */
   private synchronized boolean awaitWhole(Direction direction, int generation) {
     try {
       while (generation == resets && (direction == Direction.FORTH ? forthCut : backCut)) {
@@ -136,7 +138,7 @@ public final class Wire implements Link {
     try {
       socket.close();
     } catch (IOException e) {
-      return; // as good as closed
+      return; // treat it as closed
     }
   }
 }

@@ -1,7 +1,8 @@
 /**
- * Servers as processes of their own, killed while clients write: the promises, seen from outside.
+ * Tests that run servers as separate processes, kill them while clients write, and check the
+ * guarantees from outside.
  *
- * <p>Starting point: {@link io.quorate.server.process.KillRounds}.
+ * <p>Start with {@link io.quorate.server.process.KillRounds}.
  */
 @NullMarked
 package io.quorate.server.process;

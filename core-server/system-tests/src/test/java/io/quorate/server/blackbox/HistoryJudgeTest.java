@@ -22,7 +22,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a right history passes, and each kind of lie in it is found under its rule. */
+/** Goal: a correct history passes, and each kind of wrong answer is reported under its rule. */
 class HistoryJudgeTest {
   private static final String BOX = "/box";
   private static final String REGISTER = "/box/r";
@@ -140,7 +140,10 @@ class HistoryJudgeTest {
     assertFound("C1");
   }
 
-  /** Right for its zxid, and too old: the set before was answered already. */
+  /**
+   * The answer is correct for its zxid but stale, because the previous set was already
+   * acknowledged.
+   */
   @Test
   void staleLinearizableRead_isFound() {
     HistoryModel before = new HistoryModel();

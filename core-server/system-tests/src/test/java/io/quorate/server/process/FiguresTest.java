@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Goal: the commands behind docs/figures.md go on working; their figures are nobody's promise.
+ * Goal: the commands behind docs/figures.md keep working. Their results are not checked.
  *
- * <p>Method: each runs to its end at a thousandth of its size, all of them at the same three server
- * processes; they check what they count themselves.
+ * <p>Method: each command runs at a thousandth of its size, against the same three server
+ * processes. The commands check their own counts.
  */
 class FiguresTest {
 

@@ -18,8 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Goal: no client can end a server by what it makes the server remember, and the other clients go
- * on working.
+ * Goal: no client can kill a server by making it hold too much, and the other clients keep working.
  *
  * <p>Method: one server process with a small heap and few file descriptors. Each test attacks it
  * over plain sockets, without credentials, and then creates a znode as another client.
@@ -82,7 +81,9 @@ class HostileClientsTest {
     assertThat(server.isAlive(1)).as("the server is alive; its log:%n%s", server.log(1)).isTrue();
   }
 
-  /** With patience for a server that has to collect garbage on a busy machine. */
+  /**
+   * Returns a client with long timeouts, because the server may collect garbage on a busy machine.
+   */
   private static QuorateClient client() {
     return QuorateClient.builder(server.connectString())
         .sessionTimeout(Duration.ofSeconds(30))
@@ -96,7 +97,7 @@ class HostileClientsTest {
     return attacker;
   }
 
-  /** A lock of another client, for example. */
+  /** Checks that another client can still work, for example take a lock. */
   private static void otherClientWorks() throws InterruptedException {
     String path = other.create("/other-", null, CreateMode.EPHEMERAL_SEQUENTIAL).path();
     other.delete(path);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Cuts really cut, in the direction meant, and hold back what was sent. */
+/** A cut blocks only the given direction, and holds back the data that was sent. */
 @Timeout(20)
 class WireTest {
   private static final int SILENCE_MILLIS = 200;

@@ -20,7 +20,7 @@ import io.quorate.server.zookeeper.ZooKeeperPortTarget;
 import io.quorate.server.zookeeper.ZooKeeperProtocol;
 import java.util.List;
 
-/** Everything that reads what somebody else wrote. */
+/** Lists all decoders of untrusted input. */
 final class FuzzTargets {
   private FuzzTargets() {}
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: whatever bytes come, each reader takes them or refuses them as documented.
+ * Goal: each decoder either accepts any given input or rejects it as documented.
  *
  * <p>Method: the first cases of each target, always the same; {@code samples/bin/dev fuzz} runs for
  * longer.
@@ -31,7 +31,8 @@ class FuzzTest {
     fuzzer.run(SEED, () -> left.getAndDecrement() > 0);
 
     assertThat(fuzzer.findings()).isEmpty();
-    // Else the damage is too small or too great to show anything.
+    // If all cases are accepted or all rejected, the damage is too small or too large to prove
+    // anything.
     assertThat(fuzzer.taken()).as("taken").isPositive();
     assertThat(fuzzer.refused()).as("refused").isPositive();
   }

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A mistake that others made in recipes, and the test that must turn red with it.
+ * A bug that other recipe libraries have had, and the test that must fail with it.
  *
  * @param test a method below {@code io.quorate}, or a trap of a contract
  */
 public record RecipeMutant(Mutant mutant, String test) {
-  /** For one test, with the start of its servers. */
+  /** The time limit for one test, including the start of its servers. */
   private static final int SECONDS_MAX = 120;
 
   private static final String RECIPES = "recipes/recipes/src/main/java/io/quorate/recipes/";
@@ -114,10 +114,10 @@ public record RecipeMutant(Mutant mutant, String test) {
   }
 
   /**
-   * How it went.
+   * The result of a hunt.
    *
-   * @param found whether the test ran, failed, and came to an end
-   * @param text for people
+   * @param found whether the test ran to its end and failed
+   * @param text a readable description
    */
   record Outcome(boolean found, String text) {}
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("slow")
 class RecipeMutantsTest {
-  /** Names of those to look for, with commas; empty for all. */
+  /** The comma-separated names of the mutants to hunt; empty for all. */
   private static final String WANTED = System.getProperty("quorate.mutants", "");
 
   @TempDir private Path work;

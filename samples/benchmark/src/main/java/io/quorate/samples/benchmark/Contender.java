@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A client library, in the words of its users. Each call does what the documentation of the library
- * recommends, with its defaults.
+ * The operations of one client library. Each call does what the library's documentation recommends,
+ * with the default settings.
  */
 interface Contender extends AutoCloseable {
 
@@ -35,7 +35,7 @@ interface Contender extends AutoCloseable {
     void release() throws Exception;
   }
 
-  /** Something that ends. */
+  /** A resource that must be closed. */
   interface Handle extends AutoCloseable {
     @Override
     void close() throws Exception;

@@ -6,7 +6,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Several clients at the same time, each with one operation after the other. */
+/** Runs several clients concurrently. Each runs one operation at a time. */
 final class Crowd {
   /** Does one operation. */
   @FunctionalInterface

@@ -162,7 +162,7 @@ class CuratorContender implements Contender {
 
           @Override
           public void stateChanged(CuratorFramework client, ConnectionState newState) {
-            // Nobody cuts the connection here.
+            // This benchmark never cuts the connection.
           }
         });
     cache.start();
@@ -195,7 +195,7 @@ class CuratorContender implements Contender {
     return discovery;
   }
 
-  /** With a lock path: without one, an item whose consumer dies is lost. */
+  /** Uses a lock path, because otherwise an item is lost when its consumer dies. */
   @Override
   public Queue queue(String path, Consumer<String> onItem) throws Exception {
     DistributedQueue<String> producer =
@@ -230,7 +230,7 @@ class CuratorContender implements Contender {
 
     @Override
     public void stateChanged(CuratorFramework client, ConnectionState newState) {
-      // Nobody cuts the connection here.
+      // This benchmark never cuts the connection.
     }
   }
 

@@ -293,7 +293,7 @@ final class Ensemble implements AutoCloseable {
     }
   }
 
-  /** Ends a process that ends with its standard input. */
+  /** Ends a process by closing its standard input. */
   static void end(Process process) throws IOException, InterruptedException {
     process.getOutputStream().close();
     if (!process.waitFor(ENDING_SECONDS, TimeUnit.SECONDS)) {

@@ -20,9 +20,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The least work for a replicated write on this machine. Three processes write the bytes of each
- * request to a file. The leader answers when two of them have synced it. All requests that arrive
- * during a sync share the next one.
+ * Measures the minimum work for a replicated write on this machine. Three processes write the bytes
+ * of each request to a file. The leader answers when two of them have synced it. All requests that
+ * arrive during a sync share the next one.
  *
  * <p>Nothing is decoded, checked or kept in memory. A real service does all this as well, so it is
  * slower.

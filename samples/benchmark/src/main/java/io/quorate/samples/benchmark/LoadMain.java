@@ -59,7 +59,7 @@ final class LoadMain {
               TimeUnit.MILLISECONDS.toNanos(Long.parseLong(order[2])),
               Arrays.stream(order).skip(3).map(Long::valueOf).toList());
       return DONE + round.withCpu(workload.run(round)).toLine();
-    } catch (Exception e) { // The other process reports it, whatever it is.
+    } catch (Exception e) { // The parent process reports any failure.
       e.printStackTrace();
       return e.toString();
     }

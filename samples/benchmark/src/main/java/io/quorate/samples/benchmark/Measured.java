@@ -29,7 +29,7 @@ record Measured(
     return count * (double) TimeUnit.SECONDS.toNanos(1) / nanos;
   }
 
-  /** Returns the result if each operation stands for several. */
+  /** Scales the result for operations that each stand for {@code factor} operations. */
   Measured times(int factor) {
     return new Measured(
         count * factor, failed, nanos, medianNanos, slowNanos, longestNanos, cpuNanos);

@@ -164,7 +164,7 @@ final class QuorateContender implements Contender {
 
       @Override
       public void close() {
-        // A put that failed has to show.
+        // Report any put that failed.
         puts.forEach(CompletableFuture::join);
         consumer.close();
         executor.shutdown();

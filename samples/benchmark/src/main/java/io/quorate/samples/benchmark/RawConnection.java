@@ -46,7 +46,7 @@ final class RawConnection implements AutoCloseable {
   private final ByteBuffer out = ByteBuffer.allocateDirect(1 << 16);
   private final ByteBuffer in = ByteBuffer.allocateDirect(1 << 16);
 
-  /** When the requests without an answer were sent, as a ring. */
+  /** The send times of the unanswered requests, as a ring buffer. */
   private final long[] sentNanos;
 
   private int sent;

@@ -7,8 +7,8 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 
 /**
- * Requests in ZooKeeper's protocol, without a client library: so the result shows the speed of the
- * servers, and all get the same bytes.
+ * Workloads that send ZooKeeper's protocol without a client library. They measure only the servers,
+ * and all sides receive the same bytes.
  */
 final class RawWorkloads {
   /** The percentage of reads and of updates. The other requests create znodes. */
@@ -80,7 +80,7 @@ final class RawWorkloads {
               round -> run(round, writes, few, FEW, shape[0], shape[1])));
     }
     Records many = new Records("/ycsb", MANY, 64);
-    // The rounds are spread over the growth from none to all.
+    // Each round adds an equal share of the znodes.
     all.add(
         new Workload(
             Group.YCSB,

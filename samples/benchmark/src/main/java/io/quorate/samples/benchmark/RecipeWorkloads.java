@@ -13,7 +13,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The jobs that most applications have for a coordination service. */
+/** Workloads for the most common uses of a coordination service. */
 final class RecipeWorkloads {
   private static final long PATIENCE_SECONDS = 30;
 

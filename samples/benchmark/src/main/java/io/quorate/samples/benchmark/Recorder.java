@@ -22,12 +22,12 @@ final class Recorder {
     total += took;
   }
 
-  /** Returns the result of operations one after the other. The time between them does not count. */
+  /** Returns the result of sequential operations. The time between them does not count. */
   Measured measured() {
     return measured(nanos, total);
   }
 
-  /** Returns the result of operations at the same time. */
+  /** Returns the result of concurrent operations. */
   static Measured together(List<Recorder> recorders, long elapsedNanos) {
     Histogram all = new Histogram(LONGEST_NANOS, 3);
     recorders.forEach(each -> all.add(each.nanos));

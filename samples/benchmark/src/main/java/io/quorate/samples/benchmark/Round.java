@@ -44,7 +44,7 @@ final class Round {
     return nanos;
   }
 
-  /** Says that the preparation is over. What the servers did for it does not count. */
+  /** Marks the end of the preparation. The servers' processor time until now does not count. */
   void prepared() {
     cpuBefore = cpuNanos();
   }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What is compared: a client library and the servers that it uses. In the order of the tables'
+ * One contestant: a client library and its servers. The constants are in the order of the table
  * columns.
  */
 enum Side {
@@ -34,7 +34,7 @@ enum Side {
     return this == QUORATE_TLS || this == ZOOKEEPER_TLS;
   }
 
-  /** Returns the side that has the servers of this one. */
+  /** Returns the side whose servers this side uses. */
   Side servers() {
     return switch (this) {
       case CURATOR -> ZOOKEEPER;
@@ -77,7 +77,8 @@ enum Side {
 
   private boolean mayUse(String entry) {
     String normal = entry.replace('\\', '/');
-    // ZooKeeper wants to see a Netty, though by default it uses none: ours is there for that.
+    // ZooKeeper needs Netty on its class path even though it does not use it by default, so it gets
+    // ours.
     if (this == QUORATE || this == QUORATE_TLS || this == LIMIT) {
       return !normal.contains("/org/apache/");
     }

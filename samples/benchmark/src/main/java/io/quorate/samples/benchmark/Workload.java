@@ -97,7 +97,7 @@ final class Workload {
                             ALL.stream().map(each -> each.id).collect(Collectors.joining(" ")))));
   }
 
-  /** Returns the sides to measure. Only for writes, the limit is one of them. */
+  /** Returns the sides to measure. The limit is included only for writes. */
   List<Side> sides() {
     return id.startsWith("writes-")
         ? Stream.concat(group.sides.stream(), Stream.of(Side.LIMIT)).toList()

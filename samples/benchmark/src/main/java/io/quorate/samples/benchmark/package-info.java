@@ -1,10 +1,9 @@
 /**
  * Quorate beside ZooKeeper and Curator, in one run: {@code samples/bin/dev benchmark}.
  *
- * <p>Among the tests because ZooKeeper and Curator are allowed only there. {@link
- * io.quorate.samples.benchmark.BenchmarkMain} lets the {@linkplain
- * io.quorate.samples.benchmark.Side sides} work in turn. Each has a process for its clients, with a
- * class path without the other sides.
+ * <p>{@link io.quorate.samples.benchmark.BenchmarkMain} runs the {@linkplain
+ * io.quorate.samples.benchmark.Side sides} in turn. Each side has its own client process, whose
+ * class path excludes the other sides.
  */
 @NullMarked
 package io.quorate.samples.benchmark;

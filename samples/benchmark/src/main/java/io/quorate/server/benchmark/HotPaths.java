@@ -117,7 +117,7 @@ public class HotPaths {
     return apply(write(new WriteOp.SetData(PATH, DATA, -1)));
   }
 
-  /** As above, with the entry in the journal. */
+  /** Applies a set and also records it in the journal. */
   @Benchmark
   public void applyAndRecordSet() {
     Command set = write(new WriteOp.SetData(PATH, DATA, -1));
@@ -178,7 +178,7 @@ public class HotPaths {
     return ReplyCodec.encode(new ReplyCodec.Header(1, 2, 0), reply);
   }
 
-  /** For each znode. */
+  /** Loads a snapshot. The time is reported per znode. */
   @Benchmark
   @OperationsPerInvocation(ZNODES)
   public StateMachine loadSnapshot() {
@@ -187,7 +187,7 @@ public class HotPaths {
     return loader.finish();
   }
 
-  /** For each znode. */
+  /** Writes a snapshot. The time is reported per znode. */
   @Benchmark
   @OperationsPerInvocation(ZNODES)
   public long writeSnapshot() {

@@ -70,7 +70,7 @@ class BenchmarkTest {
         .toList();
   }
 
-  /** What it measures in such short rounds means nothing. */
+  /** The rounds are too short for meaningful results. */
   @Test
   @Tag("long")
   void workloadsOfAllGroups_runOnAllSides(@TempDir Path directory) throws Exception {
