@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
  * The architecture rules A1 to A12, and the arrows of {@code docs/arrows.txt}, for the main classes
  * of the module whose test extends this class.
  *
- * <p>A rule that finds nothing to look at passes: most packages come later than their rule.
+ * <p>A rule passes if the module has no classes that it applies to.
  */
 public abstract class ArchitectureContract extends TestCodeContract {
   /** Same inputs, same outputs: they know no clock, thread, file, socket, logger or metric. */
@@ -56,7 +56,7 @@ public abstract class ArchitectureContract extends TestCodeContract {
     "io.quorate.server.divergence",
   };
 
-  /** What puts the parts together. */
+  /** The packages that wire the other packages together. */
   private static final String[] COMPOSITION = {
     "io.quorate.server",
     "io.quorate.server.console",
@@ -181,7 +181,7 @@ public abstract class ArchitectureContract extends TestCodeContract {
                                     nameMatching(
                                         "java\\.util\\.(Random|SplittableRandom|UUID|Timer|TimerTask)"))))
                     .or(nameMatching("java\\.util\\.zip\\.(CRC32C|Checksum)"))
-                    // A hash is a function of its bytes.
+                    // A hash is deterministic.
                     .or(nameMatching("java\\.security\\.(MessageDigest|NoSuchAlgorithmException)"))
                     .as("belong to the short list for pure packages"))
             .as("A2: pure packages depend on values and collections only")

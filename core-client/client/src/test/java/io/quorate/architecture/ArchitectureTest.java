@@ -1,4 +1,4 @@
 package io.quorate.architecture;
 
-/** The rules, for quorate-client's own packages. */
+/** Checks the architecture rules for the packages of quorate-client. */
 class ArchitectureTest extends ArchitectureContract {}

@@ -18,7 +18,7 @@ final class Arrows {
   private static final Set<String> TOP =
       Set.of("data", "protocol", "tls", "client", "recipes", "spring", "samples", "server");
 
-  /** What puts the rest together: outside the order that the other rows must form. */
+  /** These packages wire the others together, so they are exempt from the layering. */
   private static final Set<String> UNORDERED = Set.of("server", "embedded", "cli");
 
   private final Map<String, List<String>> rows;
@@ -85,7 +85,9 @@ final class Arrows {
         .anyMatch(pattern -> matches(pattern, to));
   }
 
-  /** A cycle among the rows, or nothing; a row that may import everything is left out. */
+  /**
+   * Returns a cycle among the rows, if there is one. Rows that may import everything are ignored.
+   */
   Optional<List<String>> cycle() {
     Set<String> done = new LinkedHashSet<>();
     for (String start : rows.keySet()) {

@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Where the module under test keeps its sources and classes.
+ * The locations of the sources and classes of the module under test.
  *
- * @param directory the one with the module's pom.xml
- * @param output where its classes and test classes are
+ * @param directory the directory with the module's pom.xml
+ * @param output the directory with its classes and test classes
  */
 record Module(Path directory, Path output) {
 
@@ -62,7 +62,10 @@ record Module(Path directory, Path output) {
     }
   }
 
-  /** Classes whose source is in {@code src/main/java}: what the protobuf compiler wrote is not. */
+  /**
+   * Matches the classes with a source in {@code src/main/java}, which excludes generated protobuf
+   * code.
+   */
   DescribedPredicate<JavaClass> handwritten() {
     return DescribedPredicate.describe(
         "are written by hand",
@@ -78,7 +81,7 @@ record Module(Path directory, Path output) {
                 .isPresent());
   }
 
-  /** A file of the repository, looked for from the module's directory upwards. */
+  /** Finds a file of the repository by searching upwards from the module's directory. */
   Path repositoryFile(String name) {
     for (Path at = directory; at != null; at = at.getParent()) {
       if (Files.exists(at.resolve(name))) {

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
-/** What a rule reads where the class file no longer tells: source without comments and literals. */
+/** Source code without comments and literals, for rules that cannot be checked on class files. */
 final class SourceText {
   private static final Pattern NOISE =
       Pattern.compile(

@@ -1,9 +1,9 @@
 /**
- * The rules that the packages of every module keep, as tests.
+ * Tests for the architecture rules of all modules.
  *
- * <p>A module has a class {@code ArchitectureTest} that extends {@link
- * io.quorate.architecture.ArchitectureContract}; which arrows between packages are allowed is
- * listed in {@code docs/arrows.txt}. The package travels in quorate-client's test jar.
+ * <p>Each module has an {@code ArchitectureTest} that extends {@link
+ * io.quorate.architecture.ArchitectureContract}. {@code docs/arrows.txt} lists the allowed
+ * dependencies between packages. This package is part of quorate-client's test jar.
  */
 @NullMarked
 package io.quorate.architecture;

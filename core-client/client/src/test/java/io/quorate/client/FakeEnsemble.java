@@ -146,7 +146,7 @@ final class FakeEnsemble implements AutoCloseable {
     return sessions.size();
   }
 
-  /** A change from elsewhere. */
+  /** Changes a znode as another client would. */
   synchronized void setFromElsewhere(String path, byte[] data) {
     apply(new WriteOp.SetData(path, data, WriteOp.ANY_VERSION), 0);
   }

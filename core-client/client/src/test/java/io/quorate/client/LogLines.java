@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
 
-/** What a class logs while this is open, as {@code LEVEL text}. */
+/** Captures the log lines of a class as {@code LEVEL text} until it is closed. */
 public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoCloseable {
   private final Logger logger;
   private final List<String> lines = new CopyOnWriteArrayList<>();
@@ -24,7 +24,7 @@ public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoC
     return List.copyOf(lines);
   }
 
-  /** Those that contain a text. */
+  /** Returns the lines that contain the text. */
   public List<String> lines(String text) {
     return lines.stream().filter(line -> line.contains(text)).toList();
   }

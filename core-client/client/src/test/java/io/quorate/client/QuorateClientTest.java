@@ -35,7 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The client over sockets, against servers that are strict about what it sends. */
+/** Tests the client over sockets, against fake servers that check every message strictly. */
 final class QuorateClientTest {
   private FakeEnsemble ensemble;
   private QuorateClient client;
@@ -329,7 +329,7 @@ final class QuorateClientTest {
     }
   }
 
-  /** A read may be the one that hears of the lost session. */
+  /** Retries a read, because it may be the call that discovers the lost session. */
   private static <T> T retried(Callable<T> read) throws Exception {
     try {
       return read.call();
@@ -654,7 +654,7 @@ final class QuorateClientTest {
 
   @Test
   void waitingOnACallbackThread_throwsAndSaysWhatToDo() throws Exception {
-    // A listener: what is chained to a future that is done already runs on this thread.
+    // Use a listener, because a stage chained to a completed future would run on this thread.
     CompletableFuture<Object> inside = new CompletableFuture<>();
     client
         .watch(

@@ -18,12 +18,12 @@ import javax.tools.ToolProvider;
 /**
  * A block of Java code in a page.
  *
- * @param heading what it stands below
+ * @param heading the heading above the block
  */
 public record JavaBlock(String heading, String code) {
   private static final String CLASS = "Page";
 
-  /** All of a page in Markdown, in order. */
+  /** Returns all Java blocks of a Markdown page, in order. */
   public static List<JavaBlock> of(String page) {
     List<JavaBlock> blocks = new ArrayList<>();
     String heading = "";
@@ -47,11 +47,11 @@ public record JavaBlock(String heading, String code) {
   }
 
   /**
-   * Compiles blocks, each as the body of a method, with the class path of the tests.
+   * Compiles each block as the body of a method, with the class path of the tests.
    *
-   * @param helpers members of the class around them: what the blocks leave out
-   * @param classes where the classes go
-   * @return what the compiler has against them, with the lines concerned; empty if all compile
+   * @param helpers members for the enclosing class, which declare what the blocks omit
+   * @param classes the output directory
+   * @return the compiler's errors with their lines; empty if all blocks compile
    */
   public static List<String> problems(
       List<JavaBlock> blocks, String imports, String helpers, Path classes) {

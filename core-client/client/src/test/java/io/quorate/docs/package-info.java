@@ -1,4 +1,4 @@
-/** For tests of pages: takes the Java blocks out of a page and compiles them. */
+/** Extracts the Java blocks from documentation pages and compiles them. */
 @NullMarked
 package io.quorate.docs;
 

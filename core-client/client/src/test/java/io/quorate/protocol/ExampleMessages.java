@@ -28,7 +28,7 @@ public final class ExampleMessages {
 
   private ExampleMessages() {}
 
-  /** What clients say. */
+  /** Messages that clients send. */
   public static Stream<ClientMessage> ofClients() {
     List<WriteOp> ops =
         List.of(
@@ -92,7 +92,7 @@ public final class ExampleMessages {
     return messages.stream();
   }
 
-  /** What servers say. */
+  /** Messages that servers send. */
   public static Stream<ServerMessage> ofServers() {
     List<OpResult> results = new ArrayList<>();
     results.add(new OpResult.Created("/a0000000001", STAT));

@@ -124,7 +124,10 @@ final class NativeCodecTest {
     assertThat(body.position()).isZero();
   }
 
-  /** Each row: a valid message in protobuf's text format, a part of it, and what to put there. */
+  /**
+   * Each row has a valid message in protobuf's text format, a part of it, and the replacement for
+   * that part.
+   */
   static Stream<Arguments> outOfRange() {
     String check = "check_version { path: '/a' }";
     String ops = "ops { " + check + " }";

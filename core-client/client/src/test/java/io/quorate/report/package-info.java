@@ -1,4 +1,4 @@
-/** Says at the end of a module's tests what they took; travels in quorate-client's test jar. */
+/** Reports the duration of a module's tests. This package is part of quorate-client's test jar. */
 @NullMarked
 package io.quorate.report;
 

@@ -1,4 +1,4 @@
-/** Where tests get their random numbers from; part of quorate-client's test jar. */
+/** Provides the seeds of randomized tests. This package is part of quorate-client's test jar. */
 @NullMarked
 package io.quorate.seeds;
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Files as OpenSSL and keytool write them. */
+/** Reads files in the formats that OpenSSL and keytool write. */
 class CertificatesTest {
   @TempDir private Path directory;
 

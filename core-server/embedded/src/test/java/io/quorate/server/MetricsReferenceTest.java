@@ -27,10 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Goal: the page on metrics shows the meters that there are. Method: a server and a client register
- * theirs, and the page is compared with what they say of themselves; {@code mvn test
- * -Dtest=MetricsReferenceTest -Dquorate.test.jvmArgs=-Dquorate.rewrite=true} writes the tables
- * anew.
+ * Goal: the metrics page lists exactly the existing meters. Method: a server and a client register
+ * their meters, and the page is compared with their descriptions. {@code mvn test
+ * -Dtest=MetricsReferenceTest -Dquorate.test.jvmArgs=-Dquorate.rewrite=true} regenerates the
+ * tables.
  */
 class MetricsReferenceTest {
   private static final Path PAGE = Path.of("../../docs/operations/metrics.md");

@@ -9,7 +9,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: the connections of all ports together leave a reserve, with any limit of the process. */
+/**
+ * Goal: the connections of all ports together leave spare file descriptors, whatever the limit of
+ * the process is.
+ */
 class FileDescriptorsTest {
   private static final int OPEN = 60;
 

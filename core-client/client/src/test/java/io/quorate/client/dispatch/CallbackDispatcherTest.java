@@ -24,7 +24,7 @@ final class CallbackDispatcherTest {
     dispatcher.execute(owner, () -> ran.add(what));
   }
 
-  /** A task that has begun, and runs until the latch is released. */
+  /** Starts a task that runs until the latch is released. */
   private CountDownLatch stuck(String owner) throws InterruptedException {
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch release = new CountDownLatch(1);

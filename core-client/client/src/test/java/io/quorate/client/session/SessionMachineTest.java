@@ -171,7 +171,7 @@ final class SessionMachineTest {
     return writes.get(0).xid();
   }
 
-  /** Handle to the reason, or to OK, of everything completed so far. */
+  /** Maps the handle of each completed request to its failure reason, or to OK. */
   private Map<Object, Object> completed() {
     Map<Object, Object> completed = new LinkedHashMap<>();
     for (SessionOutput output : all) {
@@ -292,7 +292,7 @@ final class SessionMachineTest {
     assertThat(machine.safeUntilNanos()).isEqualTo(sentAt + SAFE);
   }
 
-  /** The order that the random bits of this test lead to. */
+  /** The servers in the order that this test's random bits produce. */
   private List<String> servers() {
     List<String> order = new ArrayList<>();
     SessionMachine twin = machine(List.of("a:1", "b:1", "c:1"));
@@ -353,7 +353,7 @@ final class SessionMachineTest {
   void sessionOpenedTooLateToBeSafe_isEndedAndNotUsed() {
     tick();
     connected();
-    // The attempt gives up long before; so let the answer and the deadline meet in one step.
+    // The attempt would time out much earlier, so deliver the answer and the deadline in one step.
     machine = new SessionMachine(new SessionConfig(List.of("a:1"), 100, "me", List.of()), () -> 7L);
     tick();
     connected();
@@ -420,7 +420,7 @@ final class SessionMachineTest {
   void answerThatThisThreadWasTooLateToRead_isWaitedForOnceMore() {
     tick();
     connected();
-    now = machine.nextTickNanos() + 500 * MILLI; // it loaded classes, or stood still
+    now = machine.nextTickNanos() + 500 * MILLI; // as after class loading or a pause
     tick();
     assertThat(last).isEmpty();
     receive(opened());
@@ -479,7 +479,7 @@ final class SessionMachineTest {
         new SessionConfig(List.of("a:1", "b:1"), 10_000, "me", held), () -> 7L);
   }
 
-  /** What was sent last, in order, with credentials as their text; without pings. */
+  /** The messages that were sent last, in order and without pings. Credentials appear as text. */
   private List<String> sentInOrder() {
     List<String> sent = new ArrayList<>();
     for (SessionOutput.Send send : of(SessionOutput.Send.class)) {
@@ -689,7 +689,7 @@ final class SessionMachineTest {
                 .filter(message -> !(message instanceof ClientMessage.Ping))
                 .limit(3))
         .isEqualTo(before);
-    // The first answer, of an entry older than the attach, is accepted.
+    // The first answer is accepted, although its entry is older than the attach.
     receive(new ServerMessage.Response(first, 101, new OpResult.Deleted()));
     assertThat(completed()).containsEntry("w1", "OK");
   }
@@ -778,7 +778,7 @@ final class SessionMachineTest {
     receive(new ServerMessage.Pong(ping.pingId() + 1, zxid, 0));
     assertThat(machine.safeUntilNanos()).isEqualTo(before);
     receive(new ServerMessage.Pong(ping.pingId(), zxid, 0));
-    // The unknown pong has taken the ping off the list: nothing is claimed for it.
+    // The unknown pong has removed the ping from the list, so the safe deadline does not advance.
     assertThat(machine.safeUntilNanos()).isEqualTo(before);
     now = machine.nextTickNanos();
     tick();
@@ -935,7 +935,7 @@ final class SessionMachineTest {
   }
 
   /**
-   * Its caller needs a definite result, and the servers can't tell it while their disks are full.
+   * The caller needs a definite result, which the servers cannot give while their disks are full.
    */
   @Test
   void unknownOutcomeOfAWriteWithoutDeadline_endsTheSession() {
@@ -1071,7 +1071,8 @@ final class SessionMachineTest {
         .containsExactly(
             new ClientMessage.Registration(1, "/p1", WatchKind.PERSISTENT),
             new ClientMessage.Registration(2, "/a", WatchKind.DATA));
-    // A pong before the watches are back moves nothing: the next resume starts at the same point.
+    // A pong before the watches are restored changes nothing. The next resume starts at the same
+    // zxid.
     long ping = sent(ClientMessage.Ping.class).get(0).pingId();
     receive(new ServerMessage.Pong(ping, 125, 0));
     disconnect();
@@ -1082,7 +1083,7 @@ final class SessionMachineTest {
     receive(
         new ServerMessage.Events(
             131, List.of(new ServerMessage.Fired(2, WatchEvent.Type.NODE_DATA_CHANGED, "/a"))));
-    assertThat(notices()).isEmpty(); // told with the answer
+    assertThat(notices()).isEmpty(); // delivered with the answer
     zxid = 131;
     resumed(resume.xid(), true);
     assertThat(notices())
@@ -1114,7 +1115,7 @@ final class SessionMachineTest {
         "listener" + id, new WatchEvent(WatchEvent.Type.NODE_DATA_CHANGED, "/p" + id, eventZxid));
   }
 
-  /** Holds so many persistent watches, with ids from 1. */
+  /** Adds {@code count} persistent watches, with ids from 1. */
   private void hold(int count) {
     for (int id = 1; id <= count; id++) {
       watch("add" + id, id);
@@ -1320,7 +1321,7 @@ final class SessionMachineTest {
     List<Long> pauses = new ArrayList<>();
     for (int i = 0; i < 12; i++) {
       attach();
-      // Whatever else it answers, the server is of no use.
+      // The client leaves this server, whatever else it answers.
       long ping = sent(ClientMessage.Ping.class).get(0).pingId();
       final long xid = sent(ClientMessage.ResumeWatches.class).get(0).xid();
       receive(new ServerMessage.Pong(ping, zxid, 0));
@@ -1520,7 +1521,7 @@ final class SessionMachineTest {
       fired.add(new ServerMessage.Fired(1, WatchEvent.Type.NODE_CREATED, path));
     }
     receive(new ServerMessage.Events(125, fired));
-    disconnect(); // nothing was told, and all is to come again
+    disconnect(); // nothing was delivered, so all events come again
     zxid = 130;
     attach();
     ClientMessage.ResumeWatches resume = sent(ClientMessage.ResumeWatches.class).get(0);
@@ -1588,7 +1589,7 @@ final class SessionMachineTest {
     assertThat(completed()).containsEntry("w", Reason.CLOSED);
   }
 
-  /** No connection comes up any more. */
+  /** Fails every connection attempt until the session is closed. */
   private void failUntilClosed() {
     while (count(SessionOutput.Closed.class) == 0) {
       if (count(SessionOutput.Connect.class) > 0) {
@@ -1650,7 +1651,7 @@ final class SessionMachineTest {
     assertThat(sent(ClientMessage.CloseSession.class)).isEmpty();
     assertThat(machine.state()).isEqualTo(SessionState.CONNECTED);
     answer(2 - 1);
-    // From the moment it is sent, nothing is safe.
+    // The session is no longer safe once the close request is sent.
     ClientMessage.CloseSession close = sent(ClientMessage.CloseSession.class).get(0);
     assertThat(machine.state()).isEqualTo(SessionState.LOST);
     assertThat(machine.safeUntilNanos()).isEqualTo(now);

@@ -41,10 +41,10 @@ final class SessionWatchesTest {
   @ParameterizedTest
   @CsvSource({
     "    1,   10,  1",
-    " 1024,   10,  1", // a message holds so many
+    " 1024,   10,  1", // the maximum for one message
     " 1025,   10,  2",
     "10000,   10, 10",
-    "  256, 1024,  1", // a quarter of a million characters, not yet more than that
+    "  256, 1024,  1", // exactly the limit of characters
     "  258, 1024,  2",
     " 2570, 1024, 10", // each message counts its own characters only
   })

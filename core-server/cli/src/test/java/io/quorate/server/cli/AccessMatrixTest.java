@@ -61,8 +61,8 @@ import picocli.CommandLine;
 
 /**
  * Follows {@code docs/security.md}, and then lets each kind of client try every recipe, command,
- * console view and four-letter word on the data of the application billing. A new one fails this
- * test until it has a row. Needs bash and OpenSSL.
+ * console view and four-letter word on the data of the application billing. This test fails if one
+ * of them has no row. Needs bash and OpenSSL.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
@@ -89,7 +89,7 @@ class AccessMatrixTest {
     }
   }
 
-  /** The clients that may do something. All are on loopback. */
+  /** The clients that are allowed to perform an operation. All connect over loopback. */
   private enum Allowed {
     ALL,
     IDENTIFIED,
@@ -256,8 +256,9 @@ class AccessMatrixTest {
   }
 
   /**
-   * @param name of the method of {@link Quorate}
-   * @param uses the first one leaves the owner's znodes in place for the others to attack
+   * @param name the name of the method in {@link Quorate}
+   * @param uses the operations to try. The first one leaves the owner's znodes in place for the
+   *     others to attack.
    */
   private record Recipe(String name, List<Map.Entry<Allowed, Use>> uses) {}
 

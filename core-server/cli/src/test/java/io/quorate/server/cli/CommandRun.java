@@ -27,7 +27,7 @@ public final class CommandRun {
     return withInput("", connect, args);
   }
 
-  /** As above, with that on standard input. */
+  /** Runs the command with the given standard input. */
   static CommandRun withInput(String input, String connect, String... args) {
     return withInput(input.getBytes(UTF_8), connect, args);
   }
@@ -38,14 +38,14 @@ public final class CommandRun {
     return run;
   }
 
-  /** Runs it beside the test until {@link #stop}. */
+  /** Runs the command in the background until {@link #stop}. */
   static CommandRun begin(String connect, String... args) {
     CommandRun run = new CommandRun(connect);
     new Thread(() -> run.execute(new byte[0], args), "command").start();
     return run;
   }
 
-  /** Prepares it as a process of its own. */
+  /** Prepares to run the command as a separate process. */
   static ProcessBuilder process(String... args) {
     List<String> command =
         new ArrayList<>(
@@ -74,7 +74,7 @@ public final class CommandRun {
     stop.finished(exitCode);
   }
 
-  /** Ends it as a signal would. */
+  /** Stops the command as a signal would. */
   CommandRun stop() throws InterruptedException {
     stop.requestAndAwait(Duration.ofSeconds(20));
     return this;

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: what people write of access, quotas and credentials. Method: text in, values out. */
+/** Goal: the command line parses access control lists, quotas and credentials correctly. */
 class CommandTextsTest {
 
   @Test

@@ -29,7 +29,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: what scripts rely on: output, exit codes, one line per failure. Method: in this JVM. */
+/**
+ * Goal: commands have the output and exit codes that scripts rely on, and print one line per
+ * failure. Method: runs them in this JVM.
+ */
 @QuorateEnsemble(servers = 1)
 class CommandsTest {
   private static final String NOBODY = "127.0.0.1:1";
@@ -331,12 +334,13 @@ class CommandsTest {
     }
   }
 
-  /** Until the socket is closed. */
+  /** Refuses every client until the socket is closed. */
   private static void refuseAll(ServerSocket socket, ErrorCode code) {
     byte[] body = NativeCodec.encode(new ServerMessage.Refused(code, "because of the test"));
     while (!socket.isClosed()) {
       try (Socket client = socket.accept()) {
-        // The magic, the length, and then the whole opening: closed earlier, it would be a reset.
+        // Read the magic, the length and the whole opening message. Closing earlier would cause a
+        // reset.
         DataInputStream in = new DataInputStream(client.getInputStream());
         in.readInt();
         in.readNBytes(in.readInt());
@@ -347,7 +351,7 @@ class CommandsTest {
         client.shutdownOutput();
         assertThat(in.read()).isEqualTo(-1);
       } catch (IOException e) {
-        // It is the next one's turn.
+        // Continue with the next connection.
       }
     }
   }

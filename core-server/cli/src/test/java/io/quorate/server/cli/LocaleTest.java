@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Goal: text survives the way through a command line in every locale. Method: the script of the
- * distribution runs a real JVM; a shell writes the arguments byte by byte.
+ * Goal: command-line arguments keep their text in every locale. Method: the start script runs a
+ * real JVM, and a shell passes the arguments byte by byte.
  */
 @QuorateEnsemble(servers = 1)
 @Tag("slow")
@@ -36,7 +36,7 @@ class LocaleTest {
     this.ensemble = ensemble;
   }
 
-  /** A distribution whose only jar leads to the class path of this test. */
+  /** Creates a distribution whose only jar points to the class path of this test. */
   @BeforeEach
   void install() throws IOException {
     Files.copy(SCRIPT, Files.createDirectory(home.resolve("bin")).resolve("quorate"));

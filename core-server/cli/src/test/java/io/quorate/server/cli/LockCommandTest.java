@@ -28,7 +28,8 @@ import org.junit.jupiter.api.TestInstance;
 
 /**
  * Goal: {@code quorate lock} runs its command only while it holds the lock. Method: real processes
- * against a real ensemble; the test plays the recipes' part with znodes of their names.
+ * against a real ensemble; the test stands in for the recipes by creating znodes with the same
+ * names.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
@@ -171,7 +172,7 @@ class LockCommandTest {
     try (BufferedReader output = process.inputReader(UTF_8)) {
       commandOf(output);
 
-      process.toHandle().destroy(); // which, unlike the process, leaves its output open
+      process.toHandle().destroy(); // unlike Process, this keeps the output open
 
       assertThat(output.readLine()).isEqualTo("cleaned");
     }
@@ -242,7 +243,7 @@ class LockCommandTest {
       List<ProcessHandle> commands =
           List.of(commandOf(output), commandOf(output), commandOf(output));
 
-      process.toHandle().destroyForcibly(); // which, unlike the process, leaves its output open
+      process.toHandle().destroyForcibly(); // unlike Process, this keeps the output open
 
       for (ProcessHandle command : commands) {
         command.onExit().get(60, TimeUnit.SECONDS);
@@ -251,7 +252,7 @@ class LockCommandTest {
     }
   }
 
-  /** As when SIGKILL comes between the start of the command's process and the next step. */
+  /** Simulates a SIGKILL right after the command's process has started. */
   @Test
   void commandThatTheWatchdogDoesNotKnow_neverBegins() throws IOException {
     try (Watchdog watchdog = Watchdog.start()) {

@@ -29,8 +29,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Goal: real processes keep what they acknowledged over SIGKILL, and none is left behind. Method:
- * {@code quorate ensemble} and {@code quorate server} as a user runs them, from the class path.
+ * Goal: server processes keep acknowledged writes after SIGKILL, and no process is left behind.
+ * Method: runs {@code quorate ensemble} and {@code quorate server} from the class path, as a user
+ * would.
  */
 @Tag("slow")
 class ProcessesTest {
@@ -87,7 +88,7 @@ class ProcessesTest {
     }
   }
 
-  /** Of one server in an ensemble of its own. */
+  /** Writes the configuration of a single-server ensemble. */
   private Path configuration(int peerPort) throws IOException {
     return Files.writeString(
         directory.resolve("q.conf"),
@@ -103,8 +104,8 @@ class ProcessesTest {
   }
 
   /**
-   * ZOOKEEPER-2247: a thread that others needed had ended, and the process went on as if it were
-   * well. Method: an entry of the log is damaged, so that the node stops itself.
+   * ZOOKEEPER-2247: a critical thread ended, but the process kept running. Method: damages a log
+   * entry, so that the node stops itself.
    */
   @Test
   void serverThatCanNotGoOn_endsAsAWhole() throws IOException, InterruptedException {

@@ -21,7 +21,9 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Goal: the commands show and change what the recipes do. Method: real recipes beside them. */
+/**
+ * Goal: the commands show and change the state of recipes. Method: runs them against real recipes.
+ */
 @QuorateEnsemble(servers = 1)
 class RecipeCommandsTest {
   private static final Duration PATIENCE = EmbeddedEnsemble.PATIENCE;
@@ -187,7 +189,7 @@ class RecipeCommandsTest {
     assertThat(run("config", "rollback", "/app/limits", "999").err()).contains("no version 999");
   }
 
-  /** Requests a lock, and waits until so many requests are in its queue. */
+  /** Requests a lock, and waits until its queue has the given number of requests. */
   private void enqueue(Acquirable<?> lock, String path, int requests) {
     var unused = lock.acquireAsync(Duration.ofHours(1));
     ensemble.await("request " + requests, () -> ann.requestsAsync(path).join().size() == requests);

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The exit code of {@code quorate status} judges all members, whichever server it asks. */
+/** The exit code of {@code quorate status} reflects all members, whichever server it asks. */
 class StatusCommandTest extends BackupFixture {
   private String address(int id) {
     return "127.0.0.1:" + server(id).clientAddress().getPort();

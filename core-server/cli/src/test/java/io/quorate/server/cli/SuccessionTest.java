@@ -29,9 +29,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Goal: the commands of docs/operations/migrate-from-zookeeper.md take servers of ZooKeeper over.
- * Method: as a user has them, with what a real one left in {@code dataDir}, and its own client. All
- * servers are on one machine and say nothing of the admin port, which only one of them can have.
+ * Goal: the commands in docs/operations/migrate-from-zookeeper.md take over ZooKeeper servers.
+ * Method: runs them on the {@code dataDir} of a real ZooKeeper, and checks the result with
+ * ZooKeeper's client. All servers share one machine and the default admin port, which only one of
+ * them can open.
  */
 @Tag("slow")
 class SuccessionTest {
@@ -44,7 +45,7 @@ class SuccessionTest {
     return CommandRun.of("", Stream.of(args).map(String::valueOf).toArray(String[]::new));
   }
 
-  /** What ZooKeeper's files hold. */
+  /** Returns the contents of ZooKeeper's files. */
   private static TreeMap<String, String> files(Path dataDir) throws IOException {
     TreeMap<String, String> found = new TreeMap<>();
     try (Stream<Path> files = Files.list(dataDir.resolve("version-2"))) {
@@ -154,7 +155,7 @@ class SuccessionTest {
       old.stream().filter(peer -> peer != leader).forEach(ApachePeer::close);
       leader.close();
       old.clear();
-      crashing.close(); // no server hears of it
+      crashing.close(); // no server notices
       Path dataDir = directory.resolve("zk1");
       CommandRun imported =
           run("import", "--zookeeper-data", dataDir, "--data-dir", dataDir.resolve("quorate"));

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Goal: the console gives nobody more rights than a client with the same identities has. */
+/** Goal: the console grants no more rights than a client with the same identities has. */
 class AccessTest extends ConsoleFixture {
   private void startWithUsers(Object... more) throws IOException {
     Path users = directory.resolve("users");

@@ -133,7 +133,7 @@ class EnsembleTest extends ConsoleFixture {
         .startsWith("Server 2 has lagged for 2 s and lacks 85 writes, because " + cause);
   }
 
-  /** The link was measured before the question, so it can look fresh. */
+  /** The link was measured before the request, so it can still look healthy. */
   @Test
   void serverThatDoesNotAnswer_isNotHealthy() {
     start(3);

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Goal: the script of the distribution starts the JVM that its user wants. Method: its Java is
- * another script, which prints what it is given.
+ * Goal: the start script launches the JVM with the options that the user wants. Method: a fake
+ * {@code java} script prints its arguments.
  */
 class LauncherTest {
   private static final Path SCRIPT = Path.of("src/main/bin/quorate");
@@ -34,7 +34,7 @@ class LauncherTest {
     assertThat(java.toFile().setExecutable(true)).isTrue();
   }
 
-  /** What it said, line by line; the arguments of Java are the last ones. */
+  /** Returns the output lines. The last ones are the arguments of {@code java}. */
   private List<String> run(Map<String, String> environment, String... args)
       throws IOException, InterruptedException {
     ProcessBuilder builder = new ProcessBuilder("sh", SCRIPT.toString());
@@ -73,7 +73,7 @@ class LauncherTest {
             "-Dznode.container.checkIntervalMs=1000")
         .endsWith("server", "--zoo-cfg", "zoo.cfg");
     assertThat(said.stream().filter(line -> line.startsWith("-Xm")))
-        .containsExactly("-Xmx2000m", "-Xmx8g"); // the last one holds
+        .containsExactly("-Xmx2000m", "-Xmx8g"); // the last one wins
   }
 
   @Test

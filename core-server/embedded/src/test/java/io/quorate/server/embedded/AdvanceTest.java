@@ -15,7 +15,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Goal: time that a test lets pass does to everybody what real time would have done. */
+/** Goal: advancing the clock in a test has the same effect on servers and clients as real time. */
 @QuorateEnsemble(servers = 3)
 @Tag("slow")
 class AdvanceTest {

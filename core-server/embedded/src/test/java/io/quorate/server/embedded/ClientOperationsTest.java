@@ -29,8 +29,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: each call of the client does with a whole ensemble what it promises. Method: each once as
- * it should be used, and once where it must fail.
+ * Goal: each client operation works as documented against a real ensemble. Method: calls each one
+ * once successfully, and once where it must fail.
  */
 @QuorateEnsemble(servers = 3)
 class ClientOperationsTest {

@@ -13,9 +13,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: whole servers on disks that get full hand over, refuse, and recover, and no process ends.
+ * Goal: when disks fill up, servers hand over the leadership, refuse writes and later recover. No
+ * process ends.
  *
- * <p>Method: three servers whose disks say how much can be written.
+ * <p>Method: three servers whose disks report the free space that the test sets.
  */
 @Tag("slow")
 class DiskReserveTest extends ServerFixture {

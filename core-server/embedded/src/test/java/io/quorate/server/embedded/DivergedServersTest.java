@@ -25,10 +25,10 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a server whose state differs is found, rebuilds it from its own disk and rejoins, and no
- * acknowledged write is lost; where nobody can say who is right, writes stop.
+ * Goal: a server with a diverged state is detected, rebuilds its state from its disk and rejoins.
+ * No acknowledged write is lost. If no majority agrees, writes stop.
  *
- * <p>Method: whole servers; one of them applies one creation with other data than it was asked to.
+ * <p>Method: one of three real servers applies a create with the wrong data.
  */
 @Tag("slow")
 class DivergedServersTest extends ServerFixture {
@@ -37,10 +37,10 @@ class DivergedServersTest extends ServerFixture {
   private static final String POISON = "/poison";
   private static final byte[] GOOD = {1};
 
-  /** Data that a server is to have instead of {@link #GOOD}, by its id. */
+  /** The data that a server stores instead of {@link #GOOD}, by server id. */
   private final Map<Integer, byte[]> defects = new ConcurrentHashMap<>();
 
-  /** Ids of the servers that found their state to differ. */
+  /** The ids of the servers that have detected a divergence. */
   private final List<Integer> diverged = new CopyOnWriteArrayList<>();
 
   private void start(int observers) {
@@ -155,7 +155,7 @@ class DivergedServersTest extends ServerFixture {
     }
     assertThat(diverged).isEmpty();
 
-    // What no server is sure of is in no snapshot: a restart makes all states from the log.
+    // No snapshot contains an unconfirmed state, so a restart rebuilds all states from the log.
     for (int id = 1; id <= VOTERS; id++) {
       ensemble.kill(id);
       ensemble.restart(id);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Goal: each fault does to a real client what it says. Method: one test per method. */
+/** Goal: each injected fault affects a real client as documented. Method: one test per method. */
 @QuorateEnsemble(servers = 3)
 class EmbeddedEnsembleTest {
   private final EmbeddedEnsemble ensemble;

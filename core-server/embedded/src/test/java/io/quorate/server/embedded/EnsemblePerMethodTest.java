@@ -6,12 +6,14 @@ import io.quorate.client.QuorateClient;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
 
-/** Goal: with scope METHOD no test sees another's. Method: the same test twice. */
+/**
+ * Goal: with scope METHOD, tests do not see each other's data. Method: runs the same test twice.
+ */
 @QuorateEnsemble(servers = 1, scope = QuorateEnsemble.Scope.METHOD)
 class EnsemblePerMethodTest {
   @BeforeEach
   void create(QuorateClient client) throws InterruptedException {
-    client.create("/before", null); // fails if it is there from the other test
+    client.create("/before", null); // fails if the other test's znode is visible
   }
 
   @RepeatedTest(2)

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A disk that can be told to fail, or to be nearly full, from some moment on. Any thread. */
+/** A disk that a test can make fail or look nearly full. Thread-safe. */
 final class FaultyDisk extends ForwardingDisk {
   static final String SYNC_FAILURE = "Input/output error (injected)";
   static final String WRITE_FAILURE = "No space left on device (injected)";
@@ -20,17 +20,17 @@ final class FaultyDisk extends ForwardingDisk {
     super(disk);
   }
 
-  /** From now on no file is synced. */
+  /** Makes all later syncs fail. */
   void failSyncs() {
     syncsFail = true;
   }
 
-  /** From now on nothing is written, or everything is again. */
+  /** Makes writes fail, or succeed again. */
   void failWrites(boolean fail) {
     writesFail = fail;
   }
 
-  /** From now on it says that so much can still be written. */
+  /** Sets the free space that the disk reports. */
   void sayUsable(long bytes) {
     usableBytes = bytes;
   }
@@ -63,7 +63,7 @@ final class FaultyDisk extends ForwardingDisk {
     return writesFail ? 0 : Math.min(usableBytes, super.usableBytes());
   }
 
-  /** A file of it. */
+  /** A file on this disk. */
   private final class FaultyFile extends ForwardingFile {
     FaultyFile(File file) {
       super(file);

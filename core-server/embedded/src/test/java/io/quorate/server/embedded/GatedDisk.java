@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * A disk that takes a snapshot that is being received up to some offset, and then makes whoever
- * writes on wait for {@link #open}. Any thread.
+ * A disk that accepts an incoming snapshot up to some offset, and then blocks the writer until
+ * {@link #open}. Thread-safe.
  */
 final class GatedDisk extends ForwardingDisk {
   private static final String RECEIVED = "incoming.tmp";
@@ -22,12 +22,12 @@ final class GatedDisk extends ForwardingDisk {
     this.offsetMax = offsetMax;
   }
 
-  /** Whether somebody waits. */
+  /** Whether a writer is blocked. */
   boolean holds() {
     return held.getCount() == 0;
   }
 
-  /** Nobody waits from now on. */
+  /** Unblocks all current and future writers. */
   void open() {
     opened.countDown();
   }

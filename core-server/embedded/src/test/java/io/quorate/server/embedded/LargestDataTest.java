@@ -10,8 +10,8 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: data of 1 MiB, which the client's documentation promises, goes all the way: frames, log,
- * peers, snapshot, restart, reads.
+ * Goal: data of the documented maximum of 1 MiB works everywhere: in frames, the log, replication,
+ * snapshots, restarts and reads.
  */
 class LargestDataTest {
   private static byte[] data(int fill) {

@@ -14,10 +14,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a linearizable read, and a sync, show everything that anybody was told before they were
- * called (D7, R29), whichever server is asked and whatever it believes to be.
+ * Goal: a linearizable read or a sync reflects everything that any client saw before it was called
+ * (D7, R29). This holds on every server, even on a deposed leader.
  *
- * <p>Method: whole servers, three that vote and an observer; each client talks to one of them only.
+ * <p>Method: three real voters and an observer. Each client connects to only one of them.
  */
 @QuorateEnsemble(servers = 3, observers = 1)
 class LinearizableReadsTest {
@@ -76,7 +76,9 @@ class LinearizableReadsTest {
     assertSeesEveryWrite(ensemble.observers().get(0), "/observer");
   }
 
-  /** It is cut off, still believes to lead, and is asked before and after it was replaced. */
+  /**
+   * The isolated leader still believes that it leads. It is asked before and after its replacement.
+   */
   @Test
   void deposedLeader_neverAnswersALinearizableReadOrASyncFromItsOldState()
       throws InterruptedException {
@@ -88,7 +90,7 @@ class LinearizableReadsTest {
 
     ensemble.isolate(old);
     List<CompletableFuture<Znode>> reads = new ArrayList<>();
-    // What it believes: without a quorum it still answers from what it has.
+    // Without a quorum it still answers ordinary reads from its own state.
     assertThat(text(there.get("/a"))).isEqualTo("old");
     CompletableFuture<Void> sync = there.syncAsync();
     CompletableFuture<String> afterSync =

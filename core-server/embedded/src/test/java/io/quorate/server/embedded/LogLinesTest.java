@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /**
- * Goal: an operator reads in one line per server why the leader changed. Method: a fail-over of
- * whole servers under an appender that keeps the lines.
+ * Goal: one log line per server tells an operator why the leader changed. Method: captures the log
+ * during a failover of real servers.
  */
 class LogLinesTest extends ServerFixture {
-  /** A line and how urgent it is. */
+  /** A log line and its level. */
   private record Line(Level level, String text) {}
 
   private final List<Line> lines = new CopyOnWriteArrayList<>();
@@ -49,7 +49,7 @@ class LogLinesTest extends ServerFixture {
     logger.setLevel(before);
   }
 
-  /** Lines that begin so and have that part. */
+  /** Returns the lines that start with {@code beginning} and contain {@code part}. */
   private List<Line> lines(String beginning, String part) {
     return lines.stream()
         .filter(line -> line.text().startsWith(beginning) && line.text().contains(part))

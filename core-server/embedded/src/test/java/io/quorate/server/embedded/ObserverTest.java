@@ -20,10 +20,10 @@ import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: an observer does for clients all that a follower does, and for the ensemble nothing: it
- * counts towards no quorum and its death is noticed by nobody.
+ * Goal: an observer serves clients like a follower. It counts towards no quorum, and its death does
+ * not affect the other servers.
  *
- * <p>Method: whole servers, three that vote and one that does not.
+ * <p>Method: three real voters and one observer.
  */
 @Tag("slow")
 class ObserverTest extends ServerFixture {
@@ -85,8 +85,8 @@ class ObserverTest extends ServerFixture {
   /**
    * A set of {@code /a} that only the leader and the observer have.
    *
-   * @param version of {@code /a} before it
-   * @param committedZxid what was committed before it
+   * @param version the version of {@code /a} before the set
+   * @param committedZxid the committed zxid before the set
    */
   private record Uncommitted(
       int leader,
@@ -120,7 +120,9 @@ class ObserverTest extends ServerFixture {
     }
   }
 
-  /** The write needs every voter that is left, so it could not be done if anybody had wavered. */
+  /**
+   * The write needs all remaining voters, so it would fail if the kill had disturbed one of them.
+   */
   @Test
   void killedObserver_disturbsNobody() throws InterruptedException {
     startSteady(1);
@@ -153,7 +155,7 @@ class ObserverTest extends ServerFixture {
     assertThat(loadedState(OBSERVER)).isTrue();
   }
 
-  /** The way by which it came back. */
+  /** Keeps the observer down for some writes, and returns how it was synchronized. */
   private SyncPlan awayFor(int writes) throws InterruptedException {
     QuorateClient client = clientOf(ensemble.leader());
     client.create("/a", null);

@@ -9,11 +9,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: a leader whose messages are lost in one direction, on links that stay up, does not stop
- * writes.
+ * Goal: writes continue if the leader's messages are lost in one direction while the links stay up.
  *
- * <p>Method: whole servers; a client of another server writes without a pause. ElectionBoundTest
- * asserts in simulated time how long this can take.
+ * <p>Method: a client of another real server writes continuously. ElectionBoundTest checks the
+ * duration of the gap in simulated time.
  */
 @Tag("slow")
 class OneWayCutTest extends ServerFixture {

@@ -236,7 +236,10 @@ class PeerTlsTest extends SecurityFixture {
     }
   }
 
-  /** Writes all the time. At its end, no write has failed, none is lost, and its session lives. */
+  /**
+   * Writes continuously. On close, it checks that no write has failed or been lost and that the
+   * session is alive.
+   */
   private static final class Writer implements AutoCloseable {
     private final QuorateClient client;
     private final String path;

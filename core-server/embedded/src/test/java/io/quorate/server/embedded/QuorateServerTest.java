@@ -29,17 +29,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a server that ends or cannot start says why, and leaves nothing open. Method: plain sockets
- * show what clients are told.
+ * Goal: a server that stops or cannot start reports the reason and leaves nothing open. Method:
+ * plain sockets show what clients receive.
  */
 @Tag("slow")
 class QuorateServerTest extends ServerFixture {
   private final RecordedFaults warnings = new RecordedFaults();
 
-  /** Data directory of servers that start, instead of their own. */
+  /** If set, servers start with this data directory instead of their own. */
   private @Nullable Path dataDir;
 
-  /** Whether servers fail to start when their node is running already. */
+  /** Whether the start of a server fails after its node is already running. */
   private boolean protocolFails;
 
   @Override
@@ -114,7 +114,7 @@ class QuorateServerTest extends ServerFixture {
     try (RawClient client = new RawClient(clientAddress(ensemble.leader()))) {
       client.begin(new ClientMessage.AttachSession(session.sessionId(), session.secret(), 0));
       assertThat(client.read()).isInstanceOf(ServerMessage.SessionAttached.class);
-      // The same number again is answered with the first answer, not done twice.
+      // A repeated request number gets the first answer and is not executed again.
       create(client, 1, "/before");
       create(client, 2, "/after");
     }

@@ -47,8 +47,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * An identity ends with its proof, also on open connections. {@code SaslTest} and {@code
- * PeerTlsTest} cover SASL and the peer port.
+ * A client loses its identity when its credential ends, even on an open connection. {@code
+ * SaslTest} and {@code PeerTlsTest} cover SASL and the peer port.
  */
 @Tag("slow")
 class RevocationTest extends SecurityFixture {
@@ -63,7 +63,7 @@ class RevocationTest extends SecurityFixture {
   private final ECKey removedKey = newKey();
   private final CertificateAuthority removedAuthority = new CertificateAuthority("CN=Old CA");
 
-  /** The ways in which a proof ends. */
+  /** The ways in which a credential can end. */
   private enum End {
     USER_REMOVED,
     PASSWORD_CHANGED,

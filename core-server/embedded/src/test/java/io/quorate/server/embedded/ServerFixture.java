@@ -50,7 +50,7 @@ abstract class ServerFixture {
 
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
 
-  /** The leader chose this way to synchronize a peer. */
+  /** The method that the leader chose to synchronize a peer. */
   private record Way(int peer, SyncPlan plan) {}
 
   /** A leader read a piece of a snapshot for another server. */
@@ -118,7 +118,7 @@ abstract class ServerFixture {
     return disk;
   }
 
-  /** Returns what observes a server, on its threads. */
+  /** Returns the observer for a server. It is called on the server's threads. */
   NodeObserver observer(int id) {
     return new NodeObserver() {
       @Override
@@ -196,8 +196,8 @@ abstract class ServerFixture {
   }
 
   /**
-   * Fails if a server leads within three times the silence after which one would be elected. Needs
-   * a control that shows that a leader would have been possible otherwise.
+   * Fails if a server becomes leader within three election timeouts. The test also needs a control
+   * which shows that an election would otherwise have succeeded.
    */
   final void assertNobodyLeads() {
     List<Integer> running = ensemble.ids().stream().filter(ensemble::isRunning).toList();
@@ -222,7 +222,8 @@ abstract class ServerFixture {
     int leader = ensemble.leader();
     Path log = dataDir(leader);
     Await.until("the leader's log no longer reaches back", () -> oldestSegment(log) > zxid);
-    // The leader knows it when its storage is done, which takes this write up after that.
+    // The leader learns of the purge when its storage completes it. This write completes after
+    // that.
     long after = clientOf(leader).create("/purged", null).stat().czxid();
     ensemble.await(
         "a write at the leader after the purge",
@@ -249,7 +250,7 @@ abstract class ServerFixture {
     statesLoaded.clear();
   }
 
-  /** Returns the first way chosen for a server since {@link #forget}, or null. */
+  /** Returns the first synchronization plan for a server since {@link #forget}, or null. */
   final @Nullable SyncPlan firstWay(int peer) {
     return ways.stream().filter(way -> way.peer() == peer).map(Way::plan).findFirst().orElse(null);
   }

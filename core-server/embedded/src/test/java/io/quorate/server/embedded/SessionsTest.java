@@ -25,18 +25,19 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: what a session holds goes when the session ends, once, and not before its client knew.
+ * Goal: a session's ephemeral znodes are deleted once, when the session ends, and never before its
+ * client knows of the loss.
  *
- * <p>Method: one client holds, loses its servers in each way there is, and keeps the time of what
- * it is told; another watches from outside, on the same clock.
+ * <p>Method: one client loses its servers in every possible way and records the times of its
+ * events. Another client watches from outside, on the same clock.
  */
 @QuorateEnsemble(servers = 3)
 @Tag("slow")
 class SessionsTest {
-  /** Passes only by {@link EmbeddedEnsemble#advance}: a test takes less. */
+  /** Longer than a test, so it elapses only through {@link EmbeddedEnsemble#advance}. */
   private static final Duration LONG = Duration.ofSeconds(8);
 
-  /** Passes by itself. A client that a busy machine stops for a moment outlives that. */
+  /** Elapses in real time. It is long enough to survive a short pause on a busy machine. */
   private static final Duration SHORT = Duration.ofSeconds(5);
 
   private final EmbeddedEnsemble ensemble;
@@ -57,12 +58,12 @@ class SessionsTest {
     ensemble.awaitServing();
   }
 
-  /** With a session that ends by {@link EmbeddedEnsemble#advance}. */
+  /** Returns a client whose session expires through {@link EmbeddedEnsemble#advance}. */
   private QuorateClient holder() {
     return ensemble.client(ensemble.clientBuilder("holder").sessionTimeout(LONG));
   }
 
-  /** With a session that ends while the test waits. */
+  /** Returns a client whose session expires while the test waits. */
   private QuorateClient holder(String connect) {
     return ensemble.client(
         QuorateClient.builder(connect)
@@ -75,10 +76,10 @@ class SessionsTest {
     return text.getBytes(UTF_8);
   }
 
-  /** An event and when it was told, by the clock of the ensemble. */
+  /** An event and its arrival time on the ensemble's clock. */
   private record Seen(ZnodeEvent event, long nanos) {}
 
-  /** Everything that a client's persistent watches tell. */
+  /** Records all events of a client's persistent watches. */
   private final class Eye {
     private final QuorateClient client;
     private final List<Seen> seen = new CopyOnWriteArrayList<>();
@@ -102,7 +103,7 @@ class SessionsTest {
       return typesOf(path).contains(ZnodeEvent.Type.DELETED);
     }
 
-    /** Afterwards it has been told whatever happened before. */
+    /** Waits until the events of all earlier changes have arrived. */
     void settle() throws InterruptedException {
       client.sync();
     }
@@ -132,7 +133,7 @@ class SessionsTest {
         assertThat(eye.typesOf(path)).containsExactly(ZnodeEvent.Type.DELETED);
         assertThat(eye.of(path).get(0).nanos()).isGreaterThan(safeUntilNanos);
       }
-      // All at one zxid: the session ends at once or not at all.
+      // All events have one zxid, because a session ends atomically.
       assertThat(eye.seen.stream().map(one -> one.event().zxid()).distinct()).hasSize(1);
     }
 
@@ -163,13 +164,14 @@ class SessionsTest {
           ensemble.leader();
           ensemble.awaitServing();
         }
-        // The next leader gives both a whole timeout, and another to who has to attach again.
+        // The next leader gives both sessions a full timeout, and another one to a client that must
+        // reattach.
         ensemble.advance(LONG.multipliedBy(2).plusSeconds(1));
         assertThat(isGone(eye.client, control)).as("the control has ended").isTrue();
       }
     }
     eye.settle();
-    // It may have been moved itself, and say so; the stat tells that nothing is missing.
+    // The watcher may have moved too and report that. The stat proves that it missed nothing.
     assertThat(eye.typesOf("/pinging")).doesNotContain(ZnodeEvent.Type.DELETED);
     assertThat(eye.client.exists("/pinging")).contains(created);
     assertThat(pinging.sessionId()).isEqualTo(session);
@@ -193,7 +195,7 @@ class SessionsTest {
     holder.onStateChange(states::add);
     List<CompletableFuture<ZnodeStat>> sets = new ArrayList<>();
 
-    // One of them is the session's server, and one leads.
+    // This includes the session's server and the leader.
     for (int id : ensemble.ids()) {
       for (int i = 0; i < 200; i++) {
         sets.add(holder.setAsync("/count", bytes(id + "-" + i)));
@@ -206,7 +208,7 @@ class SessionsTest {
       ensemble.awaitServing();
     }
 
-    // The writes of one session are numbered: done twice or not at all, the versions would tell.
+    // The versions would reveal a write that was repeated or lost.
     int version = 0;
     for (CompletableFuture<ZnodeStat> set : sets) {
       assertThat(holder.join(set).version()).isEqualTo(++version);
@@ -272,8 +274,8 @@ class SessionsTest {
   }
 
   /**
-   * Until when the client relies on its session, by the clock of the ensemble or a little earlier;
-   * {@code Long.MIN_VALUE} if it does not.
+   * The client's safe deadline on the ensemble's clock, possibly a little early. Returns {@code
+   * Long.MIN_VALUE} if the session is not safe.
    */
   private long safeUntilNanos(QuorateClient client) {
     long nowNanos = ensemble.clock().nanoTime();
@@ -314,7 +316,7 @@ class SessionsTest {
         () -> states.contains(ConnectionState.LOST) && !lostSessions.isEmpty());
     assertThat(lostSessions).containsExactly(session);
 
-    // Nobody asks it to: it opens its next session, and says what may have been missed.
+    // The client opens its next session by itself, and reports that it may have missed changes.
     outside.set(config, bytes("changed meanwhile"));
     assertThat(heard).doesNotContain(ZnodeEvent.Type.DATA_CHANGED);
     heal.run();

@@ -15,11 +15,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a snapshot whose transfer is cut goes on where it was, although its sender has taken others
- * meanwhile that would have it deleted (R28).
+ * Goal: an interrupted snapshot transfer resumes where it stopped, even if the sender has since
+ * taken newer snapshots that would replace this one (R28).
  *
- * <p>Method: whole servers; the receiver's disk stops in the middle of the file, then its links are
- * cut; every piece that the leader sends is counted.
+ * <p>Method: the receiver's disk blocks in the middle of the file, and then its links are cut. The
+ * test counts every piece that the leader sends.
  */
 @Tag("slow")
 class SnapshotResumeTest extends ServerFixture {
@@ -27,7 +27,7 @@ class SnapshotResumeTest extends ServerFixture {
   private static final int ZNODE_BYTES = 100_000;
   private static final long STOPS_AT = 4 << 20;
 
-  /** Sent and not yet acknowledged, at most; so much may be lost with a link. */
+  /** The maximum of unacknowledged bytes, which may be lost with a link. */
   private static final long IN_FLIGHT_MAX = 2 << 20;
 
   private boolean gates;

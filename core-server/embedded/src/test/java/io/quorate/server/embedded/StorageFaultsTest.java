@@ -35,17 +35,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /**
- * Goal: one server with a damaged data directory, a failing disk or the wrong secret says so, does
- * what was promised, and hurts nobody else.
+ * Goal: a server with a damaged data directory, a failing disk or the wrong secret reports the
+ * problem, behaves as documented, and does not harm the others.
  *
- * <p>Method: three servers, one is stopped, its files are changed, it is started again. Whether it
- * has a vote is shown by stopping another one: then a leader needs it.
+ * <p>Method: stops one of three servers, changes its files and restarts it. To see whether it can
+ * vote, the test stops another server, so that a leader needs its vote.
  */
 @Tag("slow")
 class StorageFaultsTest extends ServerFixture {
   private static final int WRITES = 30;
 
-  /** Where a segment says how many identifiers it has room for; entries begin after these. */
+  /** The offset of a segment's number of identifier slots. The entries begin after the slots. */
   private static final int SLOT_CAPACITY_OFFSET = 12;
 
   private static final int SLOTS_OFFSET = 8192;
@@ -93,7 +93,7 @@ class StorageFaultsTest extends ServerFixture {
     appender.setContext(logger.getLoggerContext());
     appender.start();
     logger.addAppender(appender);
-    logger.setAdditive(false); // these tests provoke what it would print
+    logger.setAdditive(false); // the tests provoke these errors on purpose
     start(0);
   }
 
@@ -137,7 +137,7 @@ class StorageFaultsTest extends ServerFixture {
 
   // --- a victim ----------------------------------------------------------------------------------
 
-  /** Writes through a client of the other servers, and kills a follower that has it all. */
+  /** Writes through the other servers, and then kills a follower that has all the writes. */
   private int killedFollower() throws InterruptedException {
     int victim = follower();
     QuorateClient client = clientBeside(victim);
@@ -158,7 +158,10 @@ class StorageFaultsTest extends ServerFixture {
     clientBeside(victim).set("/a", new byte[1]);
   }
 
-  /** It converges, and its vote is as good as any: with another one gone, two still lead. */
+  /**
+   * Checks that the victim catches up and can vote: with another server down, there is still a
+   * leader.
+   */
   private void assertWholeAgain(int victim) throws InterruptedException {
     ensemble.awaitEqualStates();
     int leader = ensemble.leader();
@@ -170,7 +173,10 @@ class StorageFaultsTest extends ServerFixture {
     ensemble.awaitEqualStates();
   }
 
-  /** Without the victim two are a quorum and one is none, whatever the victim does. */
+  /**
+   * Checks that the victim cannot vote: the other two form a quorum, but one of them with the
+   * victim does not.
+   */
   private void assertHasNoVote(int victim) {
     ensemble.closeClients();
     int stopped = third(victim, ensemble.leader());
@@ -195,7 +201,7 @@ class StorageFaultsTest extends ServerFixture {
     return (end + ENTRIES_ALIGNMENT - 1) / ENTRIES_ALIGNMENT * ENTRIES_ALIGNMENT;
   }
 
-  /** Behind the last byte of an entry; space that was only reserved is blank. */
+  /** Returns the offset after the last entry. The reserved space behind it is blank. */
   private static int entriesEnd(byte[] segment) {
     int end = segment.length;
     while (segment[end - 1] == 0) {
@@ -250,7 +256,7 @@ class StorageFaultsTest extends ServerFixture {
     byte[] bytes = Files.readAllBytes(segment);
     int end = entriesEnd(bytes);
     int entry = entriesOffset(bytes);
-    // The beginning of an entry that was never finished: as the first one begins.
+    // Simulate a torn entry by appending the first bytes of the first entry.
     byte[] torn = Arrays.copyOf(bytes, Math.max(bytes.length, end + 30));
     System.arraycopy(bytes, entry, torn, end, 30);
     Files.write(segment, torn);
@@ -342,7 +348,7 @@ class StorageFaultsTest extends ServerFixture {
 
     assertWholeAgain(victim);
     awaitLogged(victim, "counts as wiped");
-    // What it had is moved aside for people, not deleted.
+    // The old files are moved aside for the operator, not deleted.
     try (Stream<Path> files = Files.list(dataDir(victim))) {
       assertThat(files.map(path -> String.valueOf(path.getFileName())))
           .anyMatch(name -> name.startsWith("history-") && name.contains("orphaned"));
@@ -358,7 +364,7 @@ class StorageFaultsTest extends ServerFixture {
     ensemble.kill(leader);
     deleteAll(dataDir(victim));
 
-    // It has no memory of what it acknowledged: with one other it could elect an empty leader.
+    // It has forgotten what it acknowledged, so its vote could elect a leader that lacks data.
     ensemble.restart(victim);
     assertNobodyLeads();
     ensemble.restart(leader);
@@ -399,7 +405,7 @@ class StorageFaultsTest extends ServerFixture {
     try {
       beside.set("/a", new byte[3]);
     } catch (OutcomeUnknownException e) {
-      // Sent to the leader that could not write it.
+      // The request went to the leader that could not write it.
     }
 
     assertThat(leaderAfter(victim)).isNotEqualTo(victim);

@@ -14,10 +14,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a server that was away comes back by the way that fits what it misses, and is equal then.
+ * Goal: a returning server is synchronized with the method that fits its gap, and then has the same
+ * state as the others.
  *
- * <p>Method: whole servers; the leader tells which way it chose; states are compared by digest at
- * an equal zxid.
+ * <p>Method: the leader reports which method it chose. States are compared by their digests at the
+ * same zxid.
  */
 @Tag("slow")
 class SynchronizationWaysTest extends ServerFixture {
@@ -35,7 +36,7 @@ class SynchronizationWaysTest extends ServerFixture {
     }
   }
 
-  /** Writes, stops a follower, writes more, starts it again; the way that it came back by. */
+  /** Stops a follower, writes, restarts the follower, and returns how it was synchronized. */
   private Return awayFor(int writes) throws InterruptedException {
     int away = follower();
     QuorateClient client = clientOf(away % VOTERS + 1);
@@ -56,7 +57,7 @@ class SynchronizationWaysTest extends ServerFixture {
     return new Return(away, position, way);
   }
 
-  /** What came of it. */
+  /** How a returning server was synchronized. */
   private record Return(int server, long position, SyncPlan way) {}
 
   // --- a prefix ----------------------------------------------------------------------------------
@@ -94,7 +95,7 @@ class SynchronizationWaysTest extends ServerFixture {
     assertThat(back.way().kind()).isEqualTo(SyncPlan.Kind.SNAP);
     assertThat(back.way().zxid()).isGreaterThan(back.position());
     assertThat(loadedState(back.server())).isTrue();
-    // What came over the wire is durable and complete: it starts from it, and needs nothing.
+    // The received state is durable and complete, so after a restart the server needs nothing more.
     ensemble.kill(back.server());
     forget();
     ensemble.restart(back.server());
@@ -112,8 +113,8 @@ class SynchronizationWaysTest extends ServerFixture {
    *
    * @param leader the former leader
    * @param client its client, which waits for the answers
-   * @param version of {@code /tail} before them
-   * @param forkZxid the entry before them, the last that others have
+   * @param version the version of {@code /tail} before the sets
+   * @param forkZxid the last entry that the other servers have too
    */
   private record Tail(
       int leader,
@@ -121,7 +122,7 @@ class SynchronizationWaysTest extends ServerFixture {
       int version,
       List<CompletableFuture<ZnodeStat>> sets,
       long forkZxid) {
-    /** Each is done once, in order. */
+    /** Checks that each set took effect once, in order. */
     void assertDone() throws InterruptedException {
       int expected = version;
       for (CompletableFuture<ZnodeStat> set : sets) {
@@ -158,7 +159,7 @@ class SynchronizationWaysTest extends ServerFixture {
     }
   }
 
-  /** Exactly the tail, and nothing that others have, too. */
+  /** Checks that the truncation removes exactly the tail, and no entry that the others have. */
   private static void assertCut(@Nullable SyncPlan way, Tail tail) {
     assertThat(way).isNotNull();
     assertThat(way.kind()).isIn(SyncPlan.Kind.TRUNC, SyncPlan.Kind.TRUNC_DIFF);
@@ -182,7 +183,7 @@ class SynchronizationWaysTest extends ServerFixture {
 
     ensemble.heal();
 
-    // Its client sends them again, in the next history.
+    // The client resends the sets to the new leader.
     tail.assertDone();
     ensemble.awaitEqualStates();
     assertCut(firstWay(former), tail);

@@ -21,11 +21,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a watch survives the move of its client to another server with no change missed and none
- * told twice, or says RESYNC; and nobody is told of what he may not read, on whatever way.
+ * Goal: when a client moves to another server, its watches receive every change exactly once or get
+ * a RESYNC. No client receives an event for a znode that it may not read.
  *
- * <p>Method: whole servers; the one that holds the watches is killed under writes, or is cut off
- * from the others while they are written to, so that every change is missed for certain.
+ * <p>Method: the server that holds the watches is killed during writes. Or it is cut off during the
+ * writes, so that it certainly misses all of them.
  */
 @Tag("slow")
 class WatchMoveTest extends ServerFixture {
@@ -65,7 +65,7 @@ class WatchMoveTest extends ServerFixture {
 
   // --- no change missed --------------------------------------------------------------------------
 
-  /** All kinds of watches at once, while {@code fault} hits their server. */
+  /** Checks all kinds of watches at once, while {@code fault} hits their server. */
   private void everyChangeIsHeardOnce(IntConsumer fault) throws InterruptedException {
     QuorateClient watcher = client();
     watcher.create("/a", null);
@@ -114,7 +114,7 @@ class WatchMoveTest extends ServerFixture {
         .containsExactly(new ZnodeEvent(ZnodeEvent.Type.CHILDREN_CHANGED, "/a", made));
     assertThat(untouched).isEmpty();
 
-    // What is left goes on at the new server.
+    // The remaining watches keep working on the new server.
     long touched = writer.set("/a", null).mzxid();
     Await.until(() -> "the watch that was left; found " + untouched, () -> untouched.size() == 1);
     assertThat(untouched.get(0).zxid()).isEqualTo(touched);
@@ -239,7 +239,7 @@ class WatchMoveTest extends ServerFixture {
     assertThat(zxidsOf(moved)).containsExactly(second);
   }
 
-  /** Makes and changes a znode of her own and one for everybody, hers first. */
+  /** Creates and changes Ann's private znode, and then a public one. */
   private static void changeBoth(QuorateClient ann, String name, List<Long> open, List<Long> all)
       throws InterruptedException {
     String hers = "/hers" + name;

@@ -17,10 +17,11 @@ import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: whoever reads a change has heard of it before (D8), on the leader and on a follower.
+ * Goal: a client receives the event for a change before any read shows that change (D8), on the
+ * leader and on a follower.
  *
- * <p>Method: one client changes a znode through another server, pipelined; the other reads it,
- * pipelined, too, and keeps events and answers in the order in which it is told.
+ * <p>Method: one client pipelines changes of a znode through another server. A second client
+ * pipelines reads, and records events and answers in their order of arrival.
  */
 @QuorateEnsemble(servers = 3)
 class WatchOrderTest {
@@ -29,7 +30,7 @@ class WatchOrderTest {
   private static final int ROUNDS = 40;
   private static final int READS_PER_ROUND = 6;
 
-  /** Odd: what is made and undone in turn is not as it was. */
+  /** An odd number, so that alternating changes do not restore the original state. */
   private static final int CHANGES_PER_ROUND = 3;
 
   private final EmbeddedEnsemble ensemble;
@@ -38,9 +39,9 @@ class WatchOrderTest {
     this.ensemble = ensemble;
   }
 
-  /** What a client was told. */
+  /** An event or an answer that a client has received. */
   private sealed interface Told {
-    /** Of a change, at its zxid. */
+    /** The event for the change at this zxid. */
     record Event(ZnodeEvent.Type type, long zxid) implements Told {}
 
     /** An answer, which shows everything up to this zxid. */
@@ -54,7 +55,10 @@ class WatchOrderTest {
     }
   }
 
-  /** Changes told by events, in order, and that no answer showed one that was not told before. */
+  /**
+   * Checks that no answer showed a change before its event. Returns the zxids of the events, in
+   * order.
+   */
   private static List<Long> assertEventsFirst(List<Told> told, long knownZxid) {
     List<Long> changes = new ArrayList<>();
     long heard = knownZxid;
@@ -88,7 +92,8 @@ class WatchOrderTest {
       sets.add(writer.setAsync(path, new byte[] {(byte) i}));
       gets.add(reader.getAsync(path).thenAccept(z -> told.add(new Told.Answer(z.stat().mzxid()))));
       if (i % BURST == BURST - 1) {
-        // The next burst waits until the reader's server shows this one: some answers fall between.
+        // Wait until the reader's server has this burst, so that some answers fall between the
+        // bursts.
         await(writer, sets.subList(i, i + 1));
         reader.sync();
       }
@@ -131,13 +136,16 @@ class WatchOrderTest {
 
   // --- one-shot watches --------------------------------------------------------------------------
 
-  /** A read that leaves a one-shot watch, or none if it is null; completes with the zxid shown. */
+  /**
+   * A read that sets a one-shot watch unless the watcher is null. It completes with the zxid that
+   * it saw.
+   */
   private interface Look
       extends BiFunction<QuorateClient, WatchListener, CompletableFuture<Long>> {}
 
   /**
-   * In each round a watch is left by one read, then changes and further reads run against each
-   * other: one event, before the first answer that shows a change.
+   * In each round, one read sets a watch, and then changes race with further reads. Exactly one
+   * event must arrive, before the first answer that shows a change.
    */
   private void firesOnce(
       Look watching, Look plain, BiFunction<QuorateClient, Integer, CompletableFuture<?>> change)
@@ -186,7 +194,7 @@ class WatchOrderTest {
 
   @Test
   void watchOfExists_firesOnceBeforeTheAnswerThatShowsTheChange() throws InterruptedException {
-    // Created and deleted in turn: shown is the czxid, or 0.
+    // The znode is created and deleted in turn. A read returns its czxid, or 0.
     firesOnce(
         (client, listener) ->
             client.existsAsync("/exists", listener).thenApply(WatchOrderTest::czxid),

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Goal: each way to run a task logs its failure, and periodic tasks continue after one. */
+/** Goal: every way of running a task logs its failure, and periodic tasks continue afterwards. */
 @Timeout(60)
 class WorkerTest {
   private static final Duration PAUSE = Duration.ofMillis(1);

@@ -11,8 +11,8 @@ import java.util.List;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 
 /**
- * A real ZooKeeper server in this JVM that is the whole quorum of its ensemble: it leads, has a
- * membership and answers all words but {@code gtmk}.
+ * A real ZooKeeper server in this JVM that forms a quorum by itself. It leads, has a membership,
+ * and answers all four-letter words except {@code gtmk}.
  */
 final class ApacheQuorum implements AutoCloseable {
   private final ApachePeer peer;

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import org.apache.zookeeper.server.NIOServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
 
-/** A real ZooKeeper server in this JVM, alone. */
+/** A real standalone ZooKeeper server in this JVM. */
 final class ApacheServer implements AutoCloseable {
   private static final int TICK_MILLIS = 500;
   private static final int CONNECTIONS_MAX = 10_000;
@@ -18,7 +18,7 @@ final class ApacheServer implements AutoCloseable {
   ApacheServer(Path directory) throws IOException, InterruptedException {
     System.setProperty("zookeeper.extendedTypesEnabled", "true");
     System.setProperty("zookeeper.enforceQuota", "true");
-    // Else it shows figures of quotas as they were when first asked for.
+    // Otherwise it serves cached quota statistics.
     System.setProperty("zookeeper.maxResponseCacheSize", "0");
     System.setProperty("zookeeper.forceSync", "no");
     System.setProperty("zookeeper.admin.enableServer", "false");

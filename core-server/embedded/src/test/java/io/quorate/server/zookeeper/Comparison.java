@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
 
-/** Says how two answers to one request differ; zxids and session ids by what they stand for. */
+/**
+ * Describes how two answers to the same request differ. It compares zxids and session ids by
+ * meaning, not by value.
+ */
 final class Comparison {
   private final ZxidOrder zxids = new ZxidOrder();
 

@@ -43,8 +43,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * What random requests don't reach: the beginning and the end of a connection, and what is no
- * request. Each test runs against ZooKeeper, too: what it says is so there.
+ * Covers what random requests do not reach: the start and the end of a connection, and frames that
+ * are not requests. Each test also runs against ZooKeeper, to prove that ZooKeeper behaves the
+ * same.
  */
 @Tag("slow")
 class ConversationTest {
@@ -109,7 +110,7 @@ class ConversationTest {
   @ParameterizedTest
   @EnumSource(Server.class)
   void whoAsksForMuchAtOnce_getsIt_andNobodyElseWaitsForThat(Server server) {
-    int reads = 80; // of 900 KB: far more than may wait for one client
+    int reads = 80; // 900 KB each, far more than a client's buffer
     try (WireClient greedy = server.connect();
         WireClient modest = server.connect()) {
       greedy.ask(
@@ -175,7 +176,7 @@ class ConversationTest {
     }
   }
 
-  /** As the C client and the Java client do: the server must not mind, nor change the order. */
+  /** The C and Java clients do this. The server must accept it and keep the order. */
   @ParameterizedTest
   @EnumSource(Server.class)
   void requestsInOnePacket_areAnsweredInTheirOrder(Server server) {
@@ -257,7 +258,7 @@ class ConversationTest {
     }
   }
 
-  /** Without a word: the client looks for a server that has seen as much. */
+  /** The server closes silently, and the client then looks for a server that is up to date. */
   @ParameterizedTest
   @EnumSource(Server.class)
   void newSessionOfAClientThatHasSeenMore_isNotOpened(Server server) {
@@ -268,7 +269,7 @@ class ConversationTest {
         .hasCauseInstanceOf(EOFException.class);
   }
 
-  /** Unlike one that asks with a four-letter word. */
+  /** A connection that sends a four-letter word is treated differently. */
   @ParameterizedTest
   @EnumSource(Server.class)
   void clientThatEndsItsSide_isGone(Server server) {
@@ -324,8 +325,8 @@ class ConversationTest {
   }
 
   /**
-   * Names for more than one page, and one child that is always there, by one of two names, at the
-   * beginning or at the end.
+   * The children fill more than one page. One child always exists, but alternates between a name
+   * that sorts first and one that sorts last.
    */
   @ParameterizedTest
   @EnumSource(Server.class)
@@ -360,7 +361,7 @@ class ConversationTest {
         assertThat(children.names()).hasSize(count).doesNotHaveDuplicates();
         assertThat(children.stat().numChildren()).isEqualTo(count);
         assertThat(children.names().contains("a")).isNotEqualTo(children.names().contains("z"));
-        // It was left with the first page, and is told after the answer.
+        // The watch was set with the first page, and fires after the answer.
         assertThat(reader.awaitEvent().zxid()).isGreaterThan(answer.header().zxid());
       }
       over.set(true);
@@ -368,7 +369,7 @@ class ConversationTest {
     }
   }
 
-  /** What ZooKeeper's own shell says to a command. */
+  /** Returns the output of a command in ZooKeeper's own shell. */
   private static String shell(ZooKeeper zk, CliCommand command, String... arguments)
       throws CliException {
     ByteArrayOutputStream said = new ByteArrayOutputStream();

@@ -27,10 +27,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Goal: whoever speaks ZooKeeper's protocol can't tell Quorate from ZooKeeper.
+ * Goal: a client of ZooKeeper's protocol cannot tell Quorate from ZooKeeper.
  *
- * <p>Method: the same requests to both at once; every answer, stat and event is compared. First
- * {@link EveryAnswer}, then random sequences of two sessions; and {@link OddFrames}.
+ * <p>Method: sends the same requests to both, and compares every answer, stat and event. It runs
+ * {@link EveryAnswer}, random sequences of two sessions, and {@link OddFrames}.
  */
 @Tag("slow")
 class DifferentialTest {
@@ -83,7 +83,7 @@ class DifferentialTest {
     assertAllSeen(hits.seen());
   }
 
-  /** After a minute the leader deletes containers that are empty; this ZooKeeper never does. */
+  /** Quorate's leader deletes empty containers after a minute, but this ZooKeeper never does. */
   private static void putOffSweeps() {
     if (System.nanoTime() - startedNanos > TimeUnit.SECONDS.toNanos(30)) {
       startedNanos = System.nanoTime();
@@ -93,8 +93,8 @@ class DifferentialTest {
   }
 
   /**
-   * What ZooKeeper can answer is what it ever did, in long runs: each of these must have been asked
-   * for, and a run that finds more adds it with {@code -Dquorate.rewrite=true}.
+   * Checks that the run has provoked every kind of answer that ZooKeeper has ever given in long
+   * runs. With {@code -Dquorate.rewrite=true}, a run adds the new kinds that it finds.
    */
   private static void assertAllSeen(Set<String> seen) throws IOException {
     Path file = Path.of("src/test/resources/zookeeper/answers.txt");
@@ -125,7 +125,7 @@ class DifferentialTest {
     assertThat(differences).isEmpty();
   }
 
-  /** Else nothing above would show anything. */
+  /** Proves that the comparisons above can fail. */
   @ParameterizedTest
   @EnumSource
   void checksInTheWrongOrder_areFound(SwappedChecks mistake, @TempDir Path work) throws Exception {

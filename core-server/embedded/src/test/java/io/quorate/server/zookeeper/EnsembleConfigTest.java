@@ -36,8 +36,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Goal: clients learn where the servers are, and what can't be done is refused as by ZooKeeper.
- * Method: ZooKeeper's own reader of the text, Curator, and frames that a real server answers, too.
+ * Goal: clients can learn the addresses of the servers, and unsupported requests are refused as in
+ * ZooKeeper. Method: uses ZooKeeper's own parser, Curator, and frames that are also sent to a real
+ * server.
  */
 @Tag("slow")
 class EnsembleConfigTest {
@@ -115,7 +116,7 @@ class EnsembleConfigTest {
     }
   }
 
-  /** As from a ZooKeeper whose list has no addresses for clients. */
+  /** Curator behaves the same with a ZooKeeper whose list has no client addresses. */
   @Test
   void curator_keepsWhatItHas_ifItIsNotToldWhereClientsConnect() throws Exception {
     String text =
@@ -134,7 +135,7 @@ class EnsembleConfigTest {
     return new WireClient(server.address(), WireClient.newSession(TIMEOUT_MILLIS));
   }
 
-  /** A client that wants it finds out by itself that it got nowhere. */
+  /** A client that needs SASL notices by itself that the login has failed. */
   @ParameterizedTest
   @EnumSource(Server.class)
   void sasl_isAnsweredWithNothing(Server server) {

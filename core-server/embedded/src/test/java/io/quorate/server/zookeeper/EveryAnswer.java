@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Everything that can be asked about a znode, of znodes in every situation, alone and in a multi:
- * what random requests come to too rarely.
+ * Sends every operation to znodes in every situation, alone and in a multi. Random requests reach
+ * these cases too rarely.
  */
 final class EveryAnswer {
   private static final String ROOT = "/every";
@@ -39,7 +39,7 @@ final class EveryAnswer {
     return new ZooKeeperRequest.Create(OpCode.CREATE, path, data, acl, flags, 0);
   }
 
-  /** In this order, by one session. */
+  /** Returns the requests that one session must send in this order. */
   static List<ZooKeeperRequest> requests() {
     List<ZooKeeperRequest> requests = new ArrayList<>(situations());
     for (String path : PATHS) {
@@ -94,7 +94,7 @@ final class EveryAnswer {
     return creates;
   }
 
-  /** Each of them done, and one that can't be in a multi. */
+  /** Creates a znode in each mode, and tries a mode that a multi does not allow. */
   private static List<ZooKeeperRequest> modes() {
     List<ZooKeeperRequest> requests = new ArrayList<>();
     for (int i = 0; i < creates("", Acl.OPEN).size(); i++) {
@@ -134,7 +134,7 @@ final class EveryAnswer {
         new ZooKeeperRequest.MultiRead(List.of(data, children)));
   }
 
-  /** Left in every way, looked for and taken away by every type. */
+  /** Sets watches in every way, and checks and removes them with every type. */
   private static List<ZooKeeperRequest> watches() {
     String path = ROOT + "/full";
     List<ZooKeeperRequest> requests = new ArrayList<>();
@@ -159,7 +159,7 @@ final class EveryAnswer {
     return requests;
   }
 
-  /** Lists that are unusual, valid or not. */
+  /** Requests with unusual access control lists, both valid and invalid. */
   private static List<ZooKeeperRequest> accessLists() {
     List<List<Acl>> lists = new ArrayList<>();
     for (int permissions : new int[] {0, 32, -1, Integer.MIN_VALUE}) {
@@ -187,7 +187,7 @@ final class EveryAnswer {
     return requests;
   }
 
-  /** Credentials that are unusual, and more of them than anybody has. */
+  /** Requests with unusual credentials, and with very many of them. */
   private static List<ZooKeeperRequest> credentials() {
     List<byte[]> credentials = new ArrayList<>();
     for (String text : List.of("carol", "", ":", ":secret", "dave:a:b", "dave:", "dave:ä")) {

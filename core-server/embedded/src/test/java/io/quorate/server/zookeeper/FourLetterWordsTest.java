@@ -35,19 +35,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: people and monitors find the texts that they know. Method: the leader of a real ZooKeeper
- * and ours have one client each that does the same; their answers are compared without the figures.
+ * Goal: four-letter words return the texts that operators and monitors know. Method: one client
+ * does the same work on a real ZooKeeper leader and on ours. The answers are compared without their
+ * numbers.
  */
 @Tag("slow")
 class FourLetterWordsTest {
   private static final Pattern NUMBER = Pattern.compile("0x[0-9a-f]+|-?[0-9]+(\\.[0-9]+)?");
   private static final Pattern VERSION = Pattern.compile("3\\.9\\.4-\\S+, built on .*");
 
-  /** Of ZooKeeper's {@code conf}: there is no such setting here. */
+  /** The keys of ZooKeeper's {@code conf} that Quorate does not have. */
   private static final Set<String> NO_SUCH_SETTING =
       Set.of("tickTime", "clientPortListenBacklog", "initLimit", "syncLimit", "electionAlg");
 
-  /** What Telegraf, Datadog and the exporters for Prometheus show on their boards. */
+  /** The keys that Telegraf, Datadog and the Prometheus exporters show on their dashboards. */
   private static final List<String> WATCHED_BY_MONITORS =
       List.of(
           "zk_version",
@@ -80,7 +81,7 @@ class FourLetterWordsTest {
   @BeforeAll
   static void start() throws Exception {
     apache = new ApacheQuorum(directory);
-    // An observer makes a leader of the only voter, which no slow machine can depose.
+    // With an observer, the only voter is a leader, and a slow machine cannot depose it.
     ensemble =
         EmbeddedEnsemble.builder()
             .servers(1)
@@ -123,7 +124,7 @@ class FourLetterWordsTest {
     return WordClient.ask(apache.address(), word);
   }
 
-  /** The text with its figures taken out. */
+  /** Returns the text without its numbers. */
   private static String form(String text) {
     String noVersion = VERSION.matcher(text).replaceAll("VERSION");
     return NUMBER.matcher(noVersion).replaceAll("#");
@@ -191,7 +192,7 @@ class FourLetterWordsTest {
   void cons_showsEachClientWithItsSession() {
     List<String> theirs = keysOfSession(theirs("cons"));
     List<String> ours = keysOfSession(ours("cons"));
-    // The number of the last request is that of the client in ZooKeeper only.
+    // Only ZooKeeper reports the client's own number for the last request.
     theirs.remove("lcxid");
     assertThat(ours).isEqualTo(theirs);
     String id = Long.toHexString(CLIENTS.get(1).getSessionId());
@@ -219,7 +220,7 @@ class FourLetterWordsTest {
         .contains("sessionId: " + id);
   }
 
-  /** More than fits a page of each listing. */
+  /** Each listing needs more than one page. */
   @Test
   void longAnswers_areWhole() {
     int clients = 201;
@@ -313,7 +314,7 @@ class FourLetterWordsTest {
     }
   }
 
-  /** Several times: the end of the client's side may come before the answer is made, or after. */
+  /** Repeats the test, because the client may half-close before or after the answer is built. */
   @ParameterizedTest
   @ValueSource(strings = {"ruok", "mntr", "cons"})
   void clientThatEndsItsSide_isAnswered(String word) {
@@ -321,7 +322,7 @@ class FourLetterWordsTest {
     for (int i = 0; i < 50; i++) {
       assertThat(WordClient.askAndEnd(leader(), word)).startsWith(expected);
     }
-    // Not kept until the deadline, which is beyond the patience of the client.
+    // The server must close before its deadline, which is longer than the client's timeout.
     assertThat(WordClient.askAndEnd(leader(), word.substring(1))).isEmpty();
   }
 

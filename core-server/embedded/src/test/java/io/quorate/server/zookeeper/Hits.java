@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import org.apache.zookeeper.KeeperException;
 
 /**
- * What ZooKeeper was seen to answer, and how often: operation, error, alone or in a multi. Where it
- * did what was asked, also which mode or type that was.
+ * Counts ZooKeeper's answers by operation, by error, and by whether they were in a multi.
+ * Successful answers are also counted by mode or type.
  */
 final class Hits {
   private final Map<String, Integer> counts = new TreeMap<>();
@@ -29,7 +29,7 @@ final class Hits {
       boolean failed = request instanceof ZooKeeperRequest.Multi && hasError(results);
       for (int i = 0; i < ops.size(); i++) {
         int error = results.results().get(i).error();
-        if (error != 0 || !failed) { // those before the one that failed did nothing
+        if (error != 0 || !failed) { // operations before the failed one had no effect
           count(name(ops.get(i), error) + " in " + request.code());
         }
       }

@@ -46,7 +46,7 @@ class JavaClientsTest {
     ensemble.close();
   }
 
-  /** Kills the leader, and brings it back at the end. */
+  /** Runs the job while the leader is killed, and restarts the leader afterwards. */
   private static void withoutTheLeader(Job job) throws Exception {
     int killed = ensemble.killLeader();
     try {
@@ -61,14 +61,14 @@ class JavaClientsTest {
     void run() throws Exception;
   }
 
-  /** As every user of that client does. */
+  /** Retries after a lost connection, as every user of this client must. */
   private static void untilConnected(Job job) throws Exception {
     while (true) {
       try {
         job.run();
         return;
       } catch (KeeperException.ConnectionLossException e) {
-        // Again: it says only that this connection is gone.
+        // Retry, because only this connection is lost.
       }
     }
   }
@@ -77,7 +77,7 @@ class JavaClientsTest {
   void zooKeepersClient_andOurs_seeTheSame() throws Exception {
     BlockingQueue<WatchedEvent> states = new LinkedBlockingQueue<>();
     BlockingQueue<WatchedEvent> changes = new LinkedBlockingQueue<>();
-    // A busy machine may cost it its connection; that comes as an event, too.
+    // On a busy machine the client may lose its connection, which also causes an event.
     Watcher watcher = event -> (event.getPath() == null ? states : changes).add(event);
     try (ZooKeeper zk = new ZooKeeper(ensemble.connectString(), TIMEOUT_MILLIS, watcher);
         QuorateClient ours = ensemble.client("ours")) {

@@ -14,7 +14,9 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Requests that no library sends: cut short, too long, with lengths and numbers out of range. */
+/**
+ * Requests that no library sends: truncated, too long, or with lengths and numbers out of range.
+ */
 final class OddFrames {
   private static final int XID = 5;
   private static final int BODY_FROM = Integer.BYTES + RequestCodec.HEADER_BYTES;
@@ -36,7 +38,7 @@ final class OddFrames {
 
   private OddFrames() {}
 
-  /** Of every kind, about a znode that is there. */
+  /** Returns a valid request of every kind for an existing znode. */
   private static List<ZooKeeperRequest> valid(String path) {
     List<Acl> acl = List.of(new Acl(Acl.ALL, Identity.ANYONE), new Acl(1, Identity.ANYONE));
     List<String> paths = List.of(path);
@@ -84,7 +86,7 @@ final class OddFrames {
   }
 
   /**
-   * @param path of a znode that is there
+   * @param path the path of an existing znode
    */
   static List<OddFrame> about(String path) {
     List<OddFrame> frames = new ArrayList<>(withOddHeaders(path));
@@ -107,7 +109,7 @@ final class OddFrames {
     return frames;
   }
 
-  /** For null, which is -1, the bytes that were counted go. */
+  /** Replaces a number. A length of -1 means null, so the counted bytes are removed too. */
   private static byte[] with(byte[] frame, int at, int odd) {
     ByteBuffer whole = ByteBuffer.wrap(frame);
     int end = at + Integer.BYTES;
@@ -121,7 +123,10 @@ final class OddFrames {
     return changed;
   }
 
-  /** Whether a length, a count or another small number is there; not the permissions of a list. */
+  /**
+   * Whether this offset holds a length, a count or another small number, other than ACL
+   * permissions.
+   */
   private static boolean isNumber(byte[] frame, int at) {
     int number = ByteBuffer.wrap(frame).getInt(at);
     boolean permissions = at + 9 <= frame.length && new String(frame, at + 8, 1, UTF_8).equals("w");
@@ -129,8 +134,8 @@ final class OddFrames {
   }
 
   /**
-   * Differences on purpose: a watch on what is no path, a digest without a password, what is below
-   * the path that is empty.
+   * Whether Quorate differs on purpose: for a watch on an invalid path, a digest without a
+   * password, or a path below the empty path.
    */
   private static boolean isIntended(ZooKeeperRequest request, int at, int odd) {
     return switch (request.code()) {
@@ -140,7 +145,7 @@ final class OddFrames {
     };
   }
 
-  /** Numbers of no operation, and numbers of requests that others have a meaning for. */
+  /** Returns frames with unknown operation codes and with reserved request numbers. */
   private static List<OddFrame> withOddHeaders(String path) {
     byte[] exists = ClientFrames.encode(XID, new ZooKeeperRequest.Read(OpCode.EXISTS, path, false));
     List<OddFrame> frames = new ArrayList<>();

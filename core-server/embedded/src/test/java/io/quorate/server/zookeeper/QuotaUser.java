@@ -11,17 +11,19 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Limits a subtree as ZooKeeper's shell does, changes it, reads the limits and the figures. The
- * subtree is its own, and what it asks for stays clear of what Quorate does otherwise on purpose:
- * no limit of bytes is ever set below what is there, no multi crosses a limit, and only the root of
- * an existing subtree gets limits, on which everybody has ADMIN.
+ * Sets quotas on its own subtree as ZooKeeper's shell does, changes the subtree, and reads the
+ * limits and the usage.
+ *
+ * <p>It avoids the cases in which Quorate differs on purpose. It never sets a byte limit below the
+ * current usage, and no multi crosses a limit. It sets limits only on the root of an existing
+ * subtree, on which everybody has ADMIN.
  */
 final class QuotaUser {
   private final Random random;
   private final String root;
   private final String limited;
 
-  /** What must follow at once, whoever asks. */
+  /** Requests that must be sent next, by whichever session. */
   private final Deque<ZooKeeperRequest> planned = new ArrayDeque<>();
 
   private boolean isLimited;
@@ -37,7 +39,7 @@ final class QuotaUser {
     return path.startsWith(limited);
   }
 
-  /** Gives up a plan if there is nothing to limit, as the shell does. */
+  /** Abandons the plan if the znode does not exist, as the shell does. */
   void heard(ZooKeeperRequest request, WireClient.Answer answer) {
     if (request.code() == OpCode.EXISTS
         && request.path().equals(limited)

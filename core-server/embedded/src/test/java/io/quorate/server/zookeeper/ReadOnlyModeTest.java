@@ -28,19 +28,20 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: without a quorum, who asks for it reads on, nobody writes, and all is as before once there
- * is a quorum again. Method: one of two servers is cut off, and an unmodified client stays with it.
+ * Goal: without a quorum, clients that allow read-only mode can still read, and no client can
+ * write. Normal service resumes when the quorum returns. Method: one of two servers is cut off, and
+ * an unmodified client stays connected to it.
  */
 @Tag("slow")
 class ReadOnlyModeTest {
-  /** Longer than all of it takes: the others would end the session. */
+  /** Longer than the whole test, so that the other server does not expire the session. */
   private static final int TIMEOUT_MILLIS = 30_000;
 
   private static EmbeddedEnsemble ensemble;
 
   @BeforeAll
   static void start() {
-    // The server that is cut off observes: no election can disturb.
+    // The isolated server is an observer, so no election can interfere.
     ensemble =
         EmbeddedEnsemble.builder()
             .servers(1)

@@ -15,12 +15,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
 
-/** Requests of every kind about few znodes, so that they meet. */
+/** Generates requests of every kind on a few znodes, so that they conflict. */
 final class RequestGenerator {
-  /** Of everybody who ever owns a znode. */
+  /** The credentials of all users that can own a znode. */
   static final List<String> CREDENTIALS = List.of("alice:a", "bob:b");
 
-  /** Allows next to nothing but to set another list: what could not be repaired would stay. */
+  /**
+   * Allows little more than setting another list. A znode whose list cannot be reset could never be
+   * deleted.
+   */
   private static final Acl REPAIRABLE = new Acl(Acl.READ | Acl.ADMIN, Identity.ANYONE);
 
   private static final String[] NAMES = {"a", "b", "c"};
@@ -35,18 +38,18 @@ final class RequestGenerator {
   private final QuotaUser quotas;
 
   /**
-   * Whether somebody may not READ. Then there are no watches that fire once: where their client may
-   * not read a change, Quorate keeps them, on purpose.
+   * Whether some lists deny READ. No one-shot watches are set then, because Quorate deliberately
+   * keeps such a watch if its client may not read the change.
    */
   private final boolean hides;
 
-  /** Znodes that are there, so that not every request is in vain. */
+  /** Existing znodes, so that some requests succeed. */
   private final List<String> known = new ArrayList<>();
 
-  /** Where watches were left, so that they are looked for where they are. */
+  /** The paths with watches, so that requests to check or remove a watch can find one. */
   private final List<String> watched = new ArrayList<>();
 
-  /** All about what is below {@code /s<seed>}, almost. */
+  /** Almost all requests are for paths below {@code /s<seed>}. */
   RequestGenerator(long seed) {
     random = new Random(seed);
     root = "/s" + seed;
@@ -80,14 +83,14 @@ final class RequestGenerator {
     return path.toString();
   }
 
-  /** Often below what is there. */
+  /** Returns a new path, often below an existing znode. */
   private String newPath() {
     return !known.isEmpty() && chance(1, 3)
         ? any(known) + "/" + NAMES[random.nextInt(NAMES.length)]
         : path();
   }
 
-  /** Learns from an answer what is there. */
+  /** Learns from an answer which znodes exist. */
   void heard(ZooKeeperRequest request, WireClient.Answer answer) {
     quotas.heard(request, answer);
     boolean gone =
@@ -115,7 +118,7 @@ final class RequestGenerator {
     return chance(1, 2) ? -1 : chance(1, 20) ? ODD_NUMBERS[random.nextInt(4)] : random.nextInt(3);
   }
 
-  /** Where a watch may be left: not by a read of no path, which Quorate takes for the root. */
+  /** Returns a path for a watch. It avoids the missing path, which Quorate treats as the root. */
   private String watched(String path) {
     String place = path.isEmpty() ? root : path;
     watched.add(place);
@@ -213,7 +216,7 @@ final class RequestGenerator {
     };
   }
 
-  /** What ends the connection, or the session, or is refused to everybody. */
+  /** Returns a request that ends the connection or the session, or that is always refused. */
   private ZooKeeperRequest rare() {
     return switch (random.nextInt(8)) {
       case 0 -> new ZooKeeperRequest.Check(path(), version());
@@ -225,8 +228,8 @@ final class RequestGenerator {
   }
 
   /**
-   * Watches of a client that comes back: any, as the server does not know what it had. To be told
-   * the zxid that the client saw last.
+   * Returns the request that restores arbitrary watches after a reconnect, given the client's last
+   * zxid. The server does not know which watches the client really had.
    */
   LongFunction<ZooKeeperRequest> watches() {
     List<String> data = hides ? List.of() : paths();
@@ -251,7 +254,7 @@ final class RequestGenerator {
     return List.copyOf(paths);
   }
 
-  /** What will do, unless access control or an operation before it is in the way. */
+  /** Returns a write that succeeds, unless access control or an earlier operation prevents it. */
   private ZooKeeperRequest hopefulWrite() {
     String path = known.isEmpty() ? root : any(known);
     return switch (random.nextInt(7)) {

@@ -9,10 +9,9 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 
 /**
- * Deliberate mistakes: two checks of an operation in the wrong order. As in ADR 0010, a mistake is
- * an edit of one source file, which alone is compiled; here its classes and all others of the
- * server are loaded once more, beside the right ones, so that a server with the mistake runs in the
- * same JVM.
+ * Mutants that swap two checks of an operation. As in ADR 0010, each is an edit of one source file,
+ * and only that file is compiled. A separate class loader loads it with the other server classes,
+ * so that the mutated server runs in the same JVM.
  */
 enum SwappedChecks {
   VERSION_AFTER_CHILDREN(
@@ -44,7 +43,7 @@ enum SwappedChecks {
     this.second = second;
   }
 
-  /** All classes of the server, those with the mistake before the right ones. */
+  /** Loads all server classes, and prefers the mutated ones. */
   private static final class ServerLoader extends URLClassLoader {
     ServerLoader(URL... classes) {
       super(classes, SwappedChecks.class.getClassLoader());
@@ -62,13 +61,13 @@ enum SwappedChecks {
     }
   }
 
-  /** What is done with a server that makes the mistake. */
+  /** A test that uses a mutated server. */
   interface Use {
     void of(String connectString);
   }
 
   /**
-   * Starts a server that makes the mistake, and ends it.
+   * Starts a mutated server, runs the test and stops the server.
    *
    * @param work an empty directory
    */
@@ -87,7 +86,7 @@ enum SwappedChecks {
     }
   }
 
-  /** Where the classes of that module are. */
+  /** Returns the location of the module that contains this class. */
   private static URL classes(Class<?> one) {
     return one.getProtectionDomain().getCodeSource().getLocation();
   }

@@ -15,7 +15,10 @@ import java.util.Set;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** One session at each of the two servers. What differs is told as text; null is no difference. */
+/**
+ * A pair of sessions, one on each of the two servers. The methods describe a difference as text,
+ * and return null if there is none.
+ */
 final class Twins implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 10_000;
   private static final Set<String> BUILT_IN = Set.of("/", "/zookeeper", "/zookeeper/quota");
@@ -37,7 +40,7 @@ final class Twins implements AutoCloseable {
     this.quorate = new WireClient(quorate, WireClient.newSession(TIMEOUT_MILLIS));
   }
 
-  /** The same request to both; where its answer is the last one, the connections are made anew. */
+  /** Sends the same request to both servers. Reconnects if the answer ends the connections. */
   @Nullable String ask(ZooKeeperRequest request) {
     apache.begin(request);
     quorate.begin(request);
@@ -51,7 +54,7 @@ final class Twins implements AutoCloseable {
         : difference;
   }
 
-  /** The same bytes to both; where that ends the connections, they are made anew. */
+  /** Sends the same bytes to both servers. Reconnects if they end the connections. */
   @Nullable String ask(OpCode code, byte[] frame) {
     apache.begin(frame);
     quorate.begin(frame);
@@ -118,7 +121,7 @@ final class Twins implements AutoCloseable {
         : apache.welcome() + " expected, found " + quorate.welcome();
   }
 
-  /** Loses both connections, comes back and sets watches. */
+  /** Drops both connections, reconnects and restores the watches. */
   @Nullable String comeBack(LongFunction<ZooKeeperRequest> watches) {
     connectAgain();
     ZooKeeperRequest theirs = watches.apply(apache.lastZxid());
@@ -128,10 +131,10 @@ final class Twins implements AutoCloseable {
   }
 
   /**
-   * What all of them have heard since the last call.
+   * Compares the events that all sessions have received since the last call.
    *
-   * @param ordered false after the end of a session, whose ephemerals go in the order of a hash
-   *     table
+   * @param ordered false after the end of a session, because its ephemeral znodes are deleted in
+   *     hash order
    */
   static @Nullable String events(List<Twins> all, boolean ordered) {
     ZooKeeperRequest ping = new ZooKeeperRequest.Plain(OpCode.PING);
@@ -155,10 +158,10 @@ final class Twins implements AutoCloseable {
   }
 
   /**
-   * Leaves nothing to whoever comes next but what is built in: containers would go by themselves,
-   * at any time.
+   * Deletes all znodes except the built-in ones. Leftover containers could disappear during a later
+   * test.
    *
-   * @param credentials of everybody who may own something
+   * @param credentials the credentials of all users that may own a znode
    */
   void cleanUp(List<String> credentials) {
     for (String credential : credentials) {
@@ -181,7 +184,7 @@ final class Twins implements AutoCloseable {
     }
   }
 
-  /** Both, whatever they say. */
+  /** Sends the request to both servers and ignores the answers. */
   void askQuietly(ZooKeeperRequest request) {
     apache.begin(request);
     quorate.begin(request);
@@ -189,7 +192,7 @@ final class Twins implements AutoCloseable {
     quorate.end(request.code());
   }
 
-  /** Ends both sessions; nothing can follow. */
+  /** Closes both sessions. This object is unusable afterwards. */
   void leave() {
     askQuietly(new ZooKeeperRequest.Plain(OpCode.CLOSE_SESSION));
   }

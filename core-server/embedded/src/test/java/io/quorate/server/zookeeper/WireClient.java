@@ -50,7 +50,7 @@ final class WireClient implements AutoCloseable {
     }
   }
 
-  /** To go on with the session of this client on another connection. */
+  /** Returns the handshake that resumes this client's session on another connection. */
   Handshake.Hello again() {
     return new Handshake.Hello(
         lastZxid, welcome.timeoutMillis(), welcome.sessionId(), welcome.password(), false);
@@ -84,13 +84,13 @@ final class WireClient implements AutoCloseable {
     }
   }
 
-  /** Sends a frame as it is, or finds the connection closed; {@link #endOrNull} must follow. */
+  /** Sends a raw frame and ignores a closed connection. Call {@link #endOrNull} next. */
   void begin(byte[] request) {
     askedXid = ByteBuffer.wrap(request).getInt(Integer.BYTES);
     try {
       socket.getOutputStream().write(request);
     } catch (IOException e) {
-      // The end will say so.
+      // Reading the answer will report it.
     }
   }
 
@@ -112,13 +112,13 @@ final class WireClient implements AutoCloseable {
     }
   }
 
-  /** Asks and waits for the answer; events that come before it are kept. */
+  /** Sends a request and waits for the answer. Earlier events are saved. */
   Answer ask(ZooKeeperRequest request) {
     begin(request);
     return end(request.code());
   }
 
-  /** Asks; {@link #end} must follow. */
+  /** Sends a request. Call {@link #end} next. */
   void begin(ZooKeeperRequest request) {
     askedXid = request.code() == OpCode.PING ? ReplyCodec.PING_XID : ++lastXid;
     send(ClientFrames.encode(askedXid, request));
@@ -138,7 +138,7 @@ final class WireClient implements AutoCloseable {
           throw new IllegalStateException("answer to " + askedXid + " expected, found " + header);
         } else {
           if (header.error() != 0) {
-            // Now and then ZooKeeper sends half a body, too, which nobody reads.
+            // ZooKeeper sometimes also sends a partial body, which clients ignore.
             return new Answer(header, ZooKeeperReply.EMPTY, bytes);
           }
           ZooKeeperReply body = ClientFrames.readBody(code, frame);
@@ -161,7 +161,7 @@ final class WireClient implements AutoCloseable {
     return new Event(zxid, type, new String(path, java.nio.charset.StandardCharsets.UTF_8));
   }
 
-  /** Waits for the next event, unless one came before the last answer; none is kept. */
+  /** Returns and removes the next event. Waits if none has been saved. */
   Event awaitEvent() {
     while (events.isEmpty()) {
       ByteBuffer frame = ByteBuffer.wrap(next());
@@ -171,14 +171,14 @@ final class WireClient implements AutoCloseable {
     return takeEvents().get(0);
   }
 
-  /** The events before the last answer, each once. */
+  /** Returns and removes the events that arrived before the last answer. */
   List<Event> takeEvents() {
     List<Event> taken = List.copyOf(events);
     events.clear();
     return taken;
   }
 
-  /** Says that nothing follows, and goes on reading. */
+  /** Half-closes the connection and keeps reading. */
   void endItsSide() {
     try {
       socket.shutdownOutput();

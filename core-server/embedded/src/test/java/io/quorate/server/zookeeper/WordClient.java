@@ -6,13 +6,13 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 
-/** Asks with a four-letter word, as monitors do. */
+/** Sends four-letter words, as monitors do. */
 final class WordClient {
   private static final int PATIENCE_MILLIS = 5_000;
 
   private WordClient() {}
 
-  /** All that the server says before it closes; what went wrong if it can't be asked. */
+  /** Returns the server's whole answer, or the error if the server cannot be reached. */
   static String ask(InetSocketAddress server, String word) {
     return ask(server, word.getBytes(UTF_8));
   }
@@ -21,7 +21,9 @@ final class WordClient {
     return ask(server, word, false);
   }
 
-  /** As {@code nc -N} and many health checks: says that nothing follows, and reads. */
+  /**
+   * Sends the word, half-closes and reads the answer, like {@code nc -N} and many health checks.
+   */
   static String askAndEnd(InetSocketAddress server, String word) {
     return ask(server, word.getBytes(UTF_8), true);
   }

@@ -4,13 +4,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Two ensembles number their entries each in its own way: what must be equal is the order. Learns
- * which zxid of one is which of the other.
+ * Learns the mapping between the zxids of two ensembles. They number their entries differently, so
+ * only the order must match.
  */
 final class ZxidOrder {
   private final TreeMap<Long, Long> known = new TreeMap<>(Map.of(0L, 0L, -1L, -1L));
 
-  /** Whether those two can be the same, given all that were compared before. */
+  /** Whether these two zxids can denote the same entry, given all earlier comparisons. */
   boolean same(long expected, long found) {
     Long before = known.get(expected);
     if (before != null) {
@@ -28,8 +28,8 @@ final class ZxidOrder {
   }
 
   /**
-   * Whether a server can have been that far: Quorate logs more than ZooKeeper, as when a session
-   * moves.
+   * Whether the server can have reached this zxid. Quorate logs more entries than ZooKeeper, for
+   * example when a session moves.
    */
   boolean reached(long expected, long found) {
     Map.Entry<Long, Long> before = known.floorEntry(expected);

@@ -1,5 +1,5 @@
 /**
- * Quorate beside a real ZooKeeper server: the same requests, the same answers. Starting point:
+ * Sends the same requests to Quorate and to a real ZooKeeper, and compares the answers. Start with
  * {@link io.quorate.server.zookeeper.DifferentialTest}.
  */
 @NullMarked

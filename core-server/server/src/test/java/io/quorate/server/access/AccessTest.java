@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Who passes which list, one row per case. */
+/** Checks which identities each access control list admits, with one row per case. */
 class AccessTest {
   private static final Identity ANN = Identity.digest("ann", "secret");
   private static final Identity ROOT = new Identity(Identity.SUPER, "");

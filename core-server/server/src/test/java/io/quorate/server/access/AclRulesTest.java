@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which lists are stored, and as what. */
+/** Checks which access control lists are accepted, and how they are stored. */
 class AclRulesTest {
   private static final Identity ANN = Identity.digest("ann", "secret");
   private static final Identity BOB = Identity.digest("bob", "secret");

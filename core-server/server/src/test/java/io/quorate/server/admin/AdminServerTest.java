@@ -36,8 +36,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Goal: probes and people are answered, whatever they send and whatever the node does. Method: raw
- * sockets against the port.
+ * Goal: the admin port answers every request, whatever it contains and whatever state the node is
+ * in. Method: raw sockets.
  */
 class AdminServerTest {
   private static final String LOOPBACK = "127.0.0.1";
@@ -75,7 +75,7 @@ class AdminServerTest {
     return start(AdminServer.Options.of(LOOPBACK, 0), () -> "a_total 1.0\n");
   }
 
-  /** All that comes back until the server closes. */
+  /** Sends a request and returns everything that the server sends until it closes. */
   private static String exchange(InetSocketAddress address, String request) throws IOException {
     try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
       socket.setSoTimeout(10_000);

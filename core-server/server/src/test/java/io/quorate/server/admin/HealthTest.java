@@ -9,7 +9,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Goal: a probe's answer means something. Method: a table of pictures, and what live and ready say.
+ * Goal: the probes report the node's real health. Method: a table of statuses, with the expected
+ * liveness and readiness.
  */
 class HealthTest {
   @ParameterizedTest(name = "picture {0} s old, disk busy for {1} s")

@@ -6,7 +6,7 @@ import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.status.NodeStatus;
 import java.util.List;
 
-/** Pictures of a node for tests: a follower of server 3 that serves and is up to date. */
+/** Builds node statuses for tests. The default is an up-to-date, serving follower of server 3. */
 final class Pictures {
   private static final long APPLIED = Zxid.of(5, 100);
 

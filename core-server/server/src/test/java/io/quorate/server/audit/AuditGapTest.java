@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Goal: the audit log shows where an exception has cost it a line, and then continues. */
+/** Goal: if an exception loses an audit line, the audit log marks the gap and continues. */
 class AuditGapTest {
   @TempDir private Path directory;
 

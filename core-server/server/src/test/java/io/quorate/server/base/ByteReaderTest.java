@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What was written comes back, and nothing else is read. */
+/** The reader returns the values that were written, and rejects all other input. */
 class ByteReaderTest {
 
   @ParameterizedTest

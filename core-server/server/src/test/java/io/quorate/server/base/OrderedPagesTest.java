@@ -15,11 +15,11 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The pages are a map: compared with {@code TreeMap}, also through views that stay behind. */
+/** Compares the pages with a {@code TreeMap}, including views that were taken earlier. */
 class OrderedPagesTest {
   private record Entry(byte[] key, int value) {}
 
-  /** A map of int keys, with its twin. */
+  /** A map with int keys, and the reference map to compare it with. */
   private static final class Run {
     private final Generations generations = new Generations();
     private final OrderedPages<Entry> pages =

@@ -26,7 +26,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The layout of commands: golden bytes, and nothing but encodings decodes. */
+/**
+ * Checks the encoding of commands against golden bytes, and checks that invalid input is rejected.
+ */
 class CommandCodecTest {
   private static final String IDS =
       "000000010000000a 000000010000000b 0000000000000003 0000000000000002 ";
@@ -139,7 +141,7 @@ class CommandCodecTest {
     return payload.toBytes();
   }
 
-  /** Neighbours have the same identities, or others that begin or end alike. */
+  /** Adjacent commands have the same identities, or identities with a common prefix or suffix. */
   @Test
   void commandsInARow_areReadAsTheyWereWritten() {
     List<Command> commands = new ArrayList<>();
@@ -167,8 +169,8 @@ class CommandCodecTest {
   }
 
   /**
-   * Every single byte changed to every value: decodes to a command with exactly these bytes, or
-   * not.
+   * Sets each byte to every value. The result must be rejected, or decode to a command that encodes
+   * to exactly these bytes.
    */
   @ParameterizedTest
   @MethodSource("golden")

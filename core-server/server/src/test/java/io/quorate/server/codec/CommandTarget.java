@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Payloads of entries. What decodes has that one encoding, and is applied without an exception: an
- * entry that can't be applied would end every server, at every start. The state afterwards can be
- * written and loaded.
+ * Fuzzes the payloads of entries. A payload that decodes must be canonical and must apply without
+ * an exception, because an entry that cannot be applied would stop every server at every start. The
+ * resulting state must survive a snapshot.
  */
 public final class CommandTarget implements FuzzTarget {
   private static final int COMMANDS = 80;

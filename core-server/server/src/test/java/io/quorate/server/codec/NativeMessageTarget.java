@@ -10,7 +10,10 @@ import io.quorate.server.fuzz.FuzzTarget;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Messages of the native protocol, of either side. What decodes is encoded to the same meaning. */
+/**
+ * Fuzzes the messages of the native protocol in both directions. A message that decodes must keep
+ * its meaning when it is encoded again.
+ */
 public final class NativeMessageTarget implements FuzzTarget {
   /** Decodes and encodes again. */
   private interface Codec {
@@ -27,7 +30,7 @@ public final class NativeMessageTarget implements FuzzTarget {
     this.codec = codec;
   }
 
-  /** What a server reads. */
+  /** Fuzzes the messages that a server reads. */
   public static NativeMessageTarget ofClients() {
     return new NativeMessageTarget(
         "client-message",
@@ -35,7 +38,7 @@ public final class NativeMessageTarget implements FuzzTarget {
         body -> NativeCodec.encode(NativeCodec.decodeClient(body)));
   }
 
-  /** What a client reads. */
+  /** Fuzzes the messages that a client reads. */
   public static NativeMessageTarget ofServers() {
     return new NativeMessageTarget(
         "server-message",

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Goal: every message survives the wire, and nothing else is taken for one. */
+/** Goal: every message survives encoding and decoding, and invalid bytes are rejected. */
 class PeerMessageCodecTest {
   private static final long SEED = 20240607;
 
@@ -141,7 +141,10 @@ class PeerMessageCodecTest {
         .hasMessageContaining("count");
   }
 
-  /** Found by the fuzzer: it would have become another host, and another membership. */
+  /**
+   * The fuzzer found that such a host was decoded as a different host, which changed the
+   * membership.
+   */
   @Test
   void hostThatIsNotUtf8_isRefused() {
     Membership membership =

@@ -7,7 +7,7 @@ import io.quorate.server.fuzz.FuzzTarget;
 import io.quorate.server.replication.Message;
 import java.util.List;
 
-/** Messages between servers. What decodes has that one encoding. */
+/** Fuzzes the messages between servers. A message that decodes must encode to the same bytes. */
 public final class PeerMessageTarget implements FuzzTarget {
   private final List<byte[]> valid =
       PeerMessageCodecTest.messages().stream().map(PeerMessageCodec::encode).toList();

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** A snapshot loads into an equal state, wherever it was taken, and nothing else loads. */
+/** A snapshot from any point loads into an equal state, and a damaged snapshot is rejected. */
 class SnapshotCodecTest {
   private static final byte[] SECRET = new byte[32];
 
@@ -110,7 +110,7 @@ class SnapshotCodecTest {
     assertThat(bytes(snapshot(loaded))).isEqualTo(bytes(snapshot(straight)));
   }
 
-  /** All that the indexes of what may be deleted know. */
+  /** Returns the content of the indexes that find expired znodes and empty containers. */
   private static List<Command.Sweep.Target> lifetimes(StateMachine machine) {
     List<Command.Sweep.Target> targets =
         new ArrayList<>(machine.dueAt(Long.MAX_VALUE, Integer.MAX_VALUE));
@@ -171,9 +171,7 @@ class SnapshotCodecTest {
     assertThatIllegalArgumentException().isThrownBy(() -> load(List.of(ByteBuffer.wrap(longer))));
   }
 
-  /**
-   * Whatever one changed byte says, the state does not load, unless it does not go into the digest.
-   */
+  /** A snapshot with one changed byte must not load, unless the digest does not cover that byte. */
   @Test
   void changedBytes_areRefused() {
     byte[] bytes = small();

@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Records of a state. What loads is a state that is written with the same bytes again. */
+/** Fuzzes snapshot records. A state that loads must be written back as the same bytes. */
 public final class SnapshotTarget implements FuzzTarget {
   private final List<byte[]> valid = new ArrayList<>();
 

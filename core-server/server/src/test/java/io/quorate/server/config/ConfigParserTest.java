@@ -12,9 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Goal: a person sees every mistake at once and knows what to write. Method: texts in, lines out.
- */
+/** Goal: the parser reports all mistakes at once and says how to correct them. */
 class ConfigParserTest {
   private static final Path FILE = Path.of("/etc/quorate/q.conf");
   private static final String SERVERS = "ensemble.servers = 1@127.0.0.1:2888\n";

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Goal: each setting arrives in its component, and code can change it as a file can. */
+/** Goal: each setting reaches its component, whether it is set in a file or in code. */
 class ServerConfigTest {
   private static final Path FILE = Path.of("/etc/quorate/q.conf");
 

@@ -13,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The leader of five voters draws conclusions from what the others answer. */
+/** Checks how the leader of five voters evaluates the digests of the other servers. */
 class DigestExchangeTest {
   private static final long EPOCH = 3;
   private static final int VERSION = 1;
@@ -150,7 +150,7 @@ class DigestExchangeTest {
         .containsExactly(1L, 2L, 4L);
   }
 
-  /** Each question is answered, so a question for each answer would never end. */
+  /** Every question gets an answer, so asking again after each answer would loop forever. */
   @Test
   void differenceInARoundThatIsDecidedLate_isToldOnce() {
     lead();
@@ -168,7 +168,10 @@ class DigestExchangeTest {
     assertThat(port.asked).hasSize(before + 1);
   }
 
-  /** What differed was deleted between the two rounds: that makes no earlier state right. */
+  /**
+   * The differing data was deleted between the two rounds. That does not make the earlier states
+   * correct.
+   */
   @Test
   void agreementAfterAnUndecidedDifference_countsNotBeforeThatIsDecided() {
     lead();

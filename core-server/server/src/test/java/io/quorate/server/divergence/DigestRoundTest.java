@@ -10,8 +10,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Who is wrong. Each server's answer is a letter: equal letters, equal states; upper case counts,
- * lower case does not (an observer, an incarnation that is not in force); '.' has not answered.
+ * Checks which servers a round finds to be diverged. Each letter is one server's answer, and equal
+ * letters mean equal states. Upper case counts. Lower case does not, as for an observer or an
+ * outdated incarnation. A '.' has not answered.
  */
 class DigestRoundTest {
   private static final long ZXID = 0x1_0000_0007L;
@@ -31,7 +32,7 @@ class DigestRoundTest {
 
   @ParameterizedTest(name = "{0} of {1} voters: {2} {3}")
   @CsvSource({
-    // answers, voters, verdict, who differs from the majority
+    // answers, voters, verdict, servers that differ from the majority
     "A,     1, AGREED, ''",
     "AAA,   3, AGREED, ''",
     "AA.,   3, AGREED, ''",
@@ -56,7 +57,7 @@ class DigestRoundTest {
     "ABCa,  3, SPLIT, ''", // an observer decides nothing
     "A..b,  3, OPEN, ''",
     "AB.a,  3, DISPUTED, ''",
-    "Aab,   3, OPEN, ''", // incarnations that are not in force
+    "Aab,   3, OPEN, ''", // outdated incarnations
     "AAb,   3, AGREED, 3",
   })
   void answers_haveTheirVerdict(String answers, int voters, String verdict, String differing) {

@@ -13,7 +13,10 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Goal: meters that nobody can work out from others. Method: what a node says, by hand. */
+/**
+ * Goal: checks the meters that cannot be derived from other meters. Method: the test sends the
+ * node's events itself.
+ */
 class NodeMetersTest {
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
   private final NodeMeters meters = new NodeMeters(registry, new RealClock(), 1);

@@ -14,7 +14,9 @@ import io.quorate.protocol.message.ServerMessage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Who a connection is, and what the leader sweeps, on servers with a clock that the test moves. */
+/**
+ * Tests the identities of connections and the leader's sweeps, with a clock that the test controls.
+ */
 class AccessAndSweepTest {
   private final TestEnsemble ensemble = TestEnsemble.serving(3);
 

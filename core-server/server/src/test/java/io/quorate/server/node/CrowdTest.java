@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CrowdTest {
   private static final int CROWD = 40;
 
-  /** So many writes like {@link #EXPENSIVE} may be in flight. */
+  /** The number of writes like {@link #EXPENSIVE} that may be in flight. */
   private static final int ADMITTED = 1;
 
   private static final WriteOp EXPENSIVE = renewals(16, "/large");

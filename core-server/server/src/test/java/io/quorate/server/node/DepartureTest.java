@@ -95,7 +95,7 @@ class DepartureTest {
     assertThat(leaving.serves()).isFalse();
   }
 
-  /** The only server, and one of two. */
+  /** Covers a single server, and one of two servers. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void leaderWhoseStopEndsTheQuorum_answersAndDepartsWithoutAnElection(int servers) {

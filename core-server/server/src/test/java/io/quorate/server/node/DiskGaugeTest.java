@@ -10,7 +10,7 @@ import io.quorate.server.replication.LogEntry;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a fast writer does not pass a small reserve between two answers of the disk. */
+/** Goal: a fast writer cannot overrun a small reserve between two measurements of the disk. */
 class DiskGaugeTest {
   private static final long RESERVE = 1_000_000;
 

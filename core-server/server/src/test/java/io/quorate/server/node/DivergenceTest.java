@@ -16,7 +16,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A replica whose state differs is found, stops, is rebuilt and rejoins; or nobody writes. */
+/**
+ * A diverged replica is detected, stops, rebuilds its state and rejoins. If that is impossible,
+ * writes stop.
+ */
 class DivergenceTest {
   private static final int SNAPSHOT_ENTRIES = 20;
   private static final int NOW = StateMachine.VERSION;
@@ -30,7 +33,7 @@ class DivergenceTest {
     ensemble.awaitServing();
   }
 
-  /** Alters {@link #POISON} after its creation, once: memory gone bad, or a bug. */
+  /** Alters {@link #POISON} once after its creation, as bad memory or a bug would. */
   private static void alterOnce(TestServer victim, String data) {
     victim.afterCommand =
         command -> {
@@ -41,7 +44,7 @@ class DivergenceTest {
         };
   }
 
-  /** The same on every replay: what the program does is what is wrong. */
+  /** Alters it on every replay too, as a deterministic bug would. */
   private static void alterAlways(TestServer victim, String data) {
     victim.afterCommand =
         command -> {
@@ -78,7 +81,9 @@ class DivergenceTest {
     ensemble.settle();
   }
 
-  /** Poisons, and returns the milliseconds until that server has rebuilt itself. */
+  /**
+   * Triggers the alteration, and returns the milliseconds until the server has rebuilt its state.
+   */
   private long poison(TestClient client, TestServer victim) {
     alterOnce(victim, "bad");
     long write = client.write(TestClient.create(POISON, "good"));
@@ -136,7 +141,7 @@ class DivergenceTest {
     assertThat(reader.text(read)).isEqualTo("good");
   }
 
-  /** Poisons a server that writes its next snapshot before anybody could compare. */
+  /** Alters a server that writes its next snapshot before the next digest round. */
   private TestServer poisonBeforeSnapshot(TestClient client, TestServer victim) {
     write(client, SNAPSHOT_ENTRIES + 5);
     ensemble.run(500);
@@ -190,7 +195,7 @@ class DivergenceTest {
         };
     TestClient.open(ensemble, ensemble.leader());
     ensemble.run(500);
-    inMemory.get()[0] ^= 1; // nothing that is kept up while applying knows of it
+    inMemory.get()[0] ^= 1; // the incremental digest does not notice this
     write(client, SNAPSHOT_ENTRIES);
     ensemble.await("the divergence is found", () -> !victim.divergences.isEmpty());
     assertThat(victim.storage.newestSnapshot()).isZero();
@@ -224,14 +229,14 @@ class DivergenceTest {
     long write = client.write(TestClient.create("/late", "x"));
     ensemble.run(2_000);
     assertThat(client.isAnswered(write)).isFalse();
-    // Who comes now is not left waiting for what is not going to happen.
+    // New clients are refused instead of waiting forever.
     for (int id = 1; id <= 3; id++) {
       TestClient opening = new TestClient(ensemble, ensemble.server(id));
       opening.send(TestClient.opening());
       assertHeld(opening);
       assertHeld(readers.get(id - 1).attaching(ensemble.server(id % 3 + 1), 0));
     }
-    // Reads go on, of those who do not wait for a write of their own.
+    // Reads continue for clients that are not waiting for their own write.
     for (TestClient reader : readers) {
       long read = reader.read(new ReadOp.Get("/n1"));
       ensemble.run(100);

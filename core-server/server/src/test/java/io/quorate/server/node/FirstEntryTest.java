@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A new ensemble serves no client before its rules are in force. */
+/** A new ensemble serves no client before the version of its state machine is set. */
 class FirstEntryTest {
   /** Opens a session at each server as early as possible. Returns the commands of server 1. */
   private static List<Command> openEarliestSessions(TestEnsemble ensemble, int servers) {

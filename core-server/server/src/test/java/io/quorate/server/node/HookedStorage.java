@@ -5,9 +5,9 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 
-/** Storage that does something of the test's before each operation: waits, fails, counts. */
+/** Storage that runs a test's hook before each operation, for example to wait, fail or count. */
 final class HookedStorage {
-  /** Runs on whichever thread calls storage; what it throws, storage throws. */
+  /** Runs on the thread that calls the storage. The storage passes its exceptions on. */
   interface Hook {
     void before(String operation);
   }

@@ -16,9 +16,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that says what it likes to a server that works, with a session or without, in any order.
- * Each of its messages is answered, or its connection refused; the server goes on, and serves
- * another client.
+ * Sends arbitrary messages in any order to a working server, with or without a session. The server
+ * must answer each message or refuse the connection, and must still serve another client.
  */
 public final class HostileClientTarget implements FuzzTarget {
   private static final int MESSAGES_MAX = 6;
@@ -82,7 +81,10 @@ public final class HostileClientTarget implements FuzzTarget {
     return !refused;
   }
 
-  /** A write as it should come next, any example, or a damaged one; null if that is none. */
+  /**
+   * Returns the next valid write, an example message or a damaged one. Returns null if the damaged
+   * one does not decode.
+   */
   private @Nullable ClientMessage message(Damage damage, long nextNumber) {
     try {
       byte[] usual =

@@ -12,7 +12,7 @@ import io.quorate.protocol.message.ServerMessage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a node allows each identity, with a clock that the test moves. */
+/** Checks what a node allows each identity to do, with a clock that the test controls. */
 class IdentityTest {
   private TestEnsemble ensemble;
 

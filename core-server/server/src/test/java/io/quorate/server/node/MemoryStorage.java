@@ -15,10 +15,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Storage in a few collections, which a restarted server of the test takes over. {@link #crash}
- * forgets what was not synced. Snapshots live in a shelf shared by an ensemble; the "file" that one
- * server sends another is the number of the place there, with padding so that it takes several
- * pieces.
+ * In-memory storage that survives the restart of a test server. {@link #crash} discards unsynced
+ * data.
+ *
+ * <p>Snapshots are kept on a shelf that the ensemble shares. The "file" that a server sends is only
+ * an index into the shelf, padded so that it takes several pieces.
  */
 final class MemoryStorage implements Storage {
   private static final int FILE_BYTES = 100;
@@ -52,7 +53,7 @@ final class MemoryStorage implements Storage {
     this.shelf = shelf;
   }
 
-  /** What the disk below says can still be written. */
+  /** The free space that the storage reports. */
   private long usableBytes = Long.MAX_VALUE;
 
   void setUsableBytes(long bytes) {

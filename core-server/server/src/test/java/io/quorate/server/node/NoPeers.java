@@ -4,7 +4,7 @@ import io.quorate.server.peer.PeerTransport;
 import io.quorate.server.replication.Member;
 import java.util.List;
 
-/** Of a server that is alone. */
+/** The peer transport of a single server. */
 final class NoPeers implements PeerTransport {
   @Override
   public void send(int peer, byte[] body) {}

@@ -95,7 +95,7 @@ class NodeRunnerTest {
     }
   }
 
-  /** A client whose messages come on the node thread and are waited for on the test's. */
+  /** A client that receives messages on the node thread, and awaits them on the test's thread. */
   private static class Client implements ClientConnection {
     private final long id = CONNECTIONS.incrementAndGet();
     private final BlockingQueue<ServerMessage> received = new LinkedBlockingQueue<>();

@@ -12,14 +12,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: without a quorum a server lets read who asks for it, never shows what it can't vouch for,
- * and keeps nobody from the quorum when that is back. Method: nodes, one of which is cut off.
+ * Goal: without a quorum, a server serves reads to clients that allow read-only mode. It never
+ * shows data that may be uncommitted, and it lets clients return to the quorum when that is back.
+ * Method: one of several nodes is cut off.
  */
 class ReadOnlyModeNodeTest {
   private final TestEnsemble ensemble = TestEnsemble.serving(3);
   private final TestServer left = ensemble.follower();
 
-  /** Has a session of the ensemble, and /a. */
+  /** This client has a normal session and has created /a. */
   private TestClient before;
 
   @BeforeEach

@@ -11,15 +11,17 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a server that has a leader but shows an older state than what was committed when it joined
- * says so, and serves nobody.
+ * Goal: a server that has a leader but is still replaying committed entries reports this and serves
+ * no clients.
  *
- * <p>Method: a log without a snapshot, whose entries take long to be applied.
+ * <p>Method: a log without a snapshot, whose entries are slow to apply.
  */
 class ReplayTest {
   private static final int WRITES = 600;
 
-  /** What one entry takes: all of them take longer than the shortest session may be silent. */
+  /**
+   * The time to apply one entry. The whole replay takes longer than the shortest session timeout.
+   */
   private static final long APPLY_MILLIS = 6;
 
   private static void write(TestEnsemble ensemble, TestClient client) {
@@ -33,7 +35,7 @@ class ReplayTest {
     server.afterCommand = command -> ensemble.pause(APPLY_MILLIS);
   }
 
-  /** Turns of a lone server until it serves; what it said about itself before. */
+  /** Runs a single server until it serves, and returns the statuses that it reported before. */
   private static List<NodeStatus> pictures(TestEnsemble ensemble, TestServer server) {
     List<NodeStatus> pictures = new ArrayList<>();
     for (int turn = 0; turn < 10_000 && !server.serves(); turn++) {
@@ -115,7 +117,8 @@ class ReplayTest {
     assertThat(early.only(ServerMessage.Refused.class).code()).isEqualTo(ErrorCode.NOT_SERVING);
     assertThat(early.only(ServerMessage.Refused.class).reason()).contains("replays its log: ");
 
-    // The replay lasts longer than the session may be silent, but nobody could hear of it.
+    // The replay outlasts the session timeout, but the client could not reach the server in that
+    // time.
     pictures(ensemble, server);
     ensemble.run(1_000);
     TestClient after = before.attachAt(server);

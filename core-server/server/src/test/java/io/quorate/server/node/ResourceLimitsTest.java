@@ -14,10 +14,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a server that runs out of disk or memory refuses writes, says why, goes on with the rest,
- * and takes it up again by itself.
+ * Goal: a server that runs out of disk space or memory refuses writes and says why. It keeps
+ * serving other requests, and recovers by itself.
  *
- * <p>Method: nodes over storage that says how much can be written.
+ * <p>Method: nodes whose storage reports the free space that the test sets.
  */
 class ResourceLimitsTest {
   private static final long RESERVE = 1_000_000;
@@ -25,10 +25,10 @@ class ResourceLimitsTest {
   private static final long SCARCE = RESERVE / 4 - 1;
   private static final long AMPLE = 10 * RESERVE;
 
-  /** Of memory. */
+  /** The memory budget. */
   private static final long BUDGET = 50_000;
 
-  /** The shortest silence after which an election begins, and what is to be well below it. */
+  /** The shortest election timeout. A handover must take much less time. */
   private static final long ELECTION_MILLIS = 1_000;
 
   private static TestEnsemble ensemble(int size) {
@@ -47,7 +47,7 @@ class ResourceLimitsTest {
     return ensemble;
   }
 
-  /** So much can be written there from now on; returns when that is known. */
+  /** Sets a server's free space, and runs until the ensemble knows it. */
   private static void usable(TestEnsemble ensemble, TestServer server, long bytes) {
     server.storage.setUsableBytes(bytes);
     ensemble.run(700); // a measurement, and the next heartbeat
@@ -86,7 +86,7 @@ class ResourceLimitsTest {
     assertThat(client.all(ServerMessage.Pong.class)).hasSize(1);
     assertThat(write(ensemble, client, new WriteOp.Delete("/a", -1)))
         .isInstanceOf(OpResult.Deleted.class);
-    // Whoever comes now can look, and make room.
+    // A new client can still read and free space.
     TestClient other = TestClient.open(ensemble, ensemble.server(1));
     assertThat(write(ensemble, other, TestClient.create("/late", "x")))
         .isInstanceOf(OpResult.Failure.class);
@@ -107,7 +107,7 @@ class ResourceLimitsTest {
 
     assertThat(write(ensemble, client, TestClient.create("/3", "")))
         .isInstanceOf(OpResult.Failure.class);
-    // The disk knows better.
+    // The next measurement corrects the estimate.
     usable(ensemble, ensemble.server(1), AMPLE);
     assertThat(write(ensemble, client, TestClient.create("/more", data)))
         .isInstanceOf(OpResult.Created.class);
@@ -181,7 +181,7 @@ class ResourceLimitsTest {
         .isInstanceOf(OpResult.Created.class);
   }
 
-  /** Its session would stay one that only reads, for nobody would end it. */
+  /** The session would stay read-only forever, because nothing would end it. */
   @Test
   void scarceDiskThatHasRoomBeforeTheSessionIsOpen_givesNoSessionThatOnlyReads() {
     TestEnsemble ensemble = ensemble(3);
@@ -200,7 +200,7 @@ class ResourceLimitsTest {
     late.assertRefused(ErrorCode.NOT_SERVING);
   }
 
-  /** What it sends again may have happened: a refusal would be wrong. */
+  /** A resent write may already have been applied, so a refusal would be wrong. */
   @Test
   void scarceDisk_writeSentAgain_isNotRefused() {
     TestEnsemble ensemble = ensemble(1);
@@ -302,7 +302,7 @@ class ResourceLimitsTest {
   }
 
   /**
-   * As on real disks, the threads that write wait for room, and say so; the others hear of it later
+   * As on real disks, the log threads wait for space and report that. The followers notice later
    * than the leader.
    */
   @Test
@@ -411,7 +411,7 @@ class ResourceLimitsTest {
     assertThat(((OpResult.Failure) both).opIndex()).as("the operation that grows").isEqualTo(2);
   }
 
-  /** Creates znodes as one client after the other until no client may; returns the refusal. */
+  /** Creates znodes with one client after another until all are refused. Returns the refusal. */
   private static OpResult.Failure fillAsMany(TestEnsemble ensemble) {
     for (int client = 0; client < 50; client++) {
       TestClient writer = TestClient.open(ensemble, ensemble.server(1));

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The request path on one server: a quorum of one, the same code. */
+/** Tests the request path on a single server, which runs the same code with a quorum of one. */
 class SingleNodeTest {
   private TestEnsemble ensemble = TestEnsemble.serving(1);
   private TestServer server = ensemble.server(1);
@@ -199,7 +199,7 @@ class SingleNodeTest {
     client.assertRefused(ErrorCode.SESSION_EXPIRED);
   }
 
-  /** ZOOKEEPER-1366: a wall clock that was set ended sessions, or kept them. */
+  /** ZOOKEEPER-1366: setting the wall clock expired sessions, or kept them alive. */
   @ParameterizedTest
   @ValueSource(longs = {3_600_000, -3_600_000})
   void wallClockThatIsSet_changesNothingForSessions(long byMillis) {
@@ -566,7 +566,7 @@ class SingleNodeTest {
     assertThat(server.status().connections()).isZero();
   }
 
-  /** A server that remembers no change compares what a client knows with what there is. */
+  /** Without a history of changes, a server compares the client's state with the current state. */
   private void forgetHistoryUnless(boolean reachesBack) {
     if (!reachesBack) {
       ensemble.config = ensemble.config.with("watch.history.changes.max", 0);
@@ -613,7 +613,7 @@ class SingleNodeTest {
                 new ClientMessage.Registration(8, "/never", WatchKind.EXIST))));
 
     List<ServerMessage.Events> events = again.all(ServerMessage.Events.class);
-    assertThat(events).hasSize(historyReachesBack ? 5 : 1); // a frame per zxid, or one for now
+    assertThat(events).hasSize(historyReachesBack ? 5 : 1); // one frame per zxid, or a single frame
     assertThat(events.stream().flatMap(each -> each.fired().stream()))
         .containsExactly(
             new ServerMessage.Fired(2, WatchEvent.Type.NODE_DATA_CHANGED, "/changed"),
@@ -641,7 +641,7 @@ class SingleNodeTest {
                 TestClient.create("/known/child", ""),
                 TestClient.set("/known", "x"))));
     ensemble.settle();
-    long since = server.status().appliedZxid(); // everything of /known has this very zxid
+    long since = server.status().appliedZxid(); // all of /known has exactly this zxid
     client.drop();
     writer.write(TestClient.create("/other", ""));
     ensemble.settle();
@@ -790,7 +790,9 @@ class SingleNodeTest {
     assertThat(seen).hasSizeGreaterThan(5).isSubsetOf(without + 100, without);
   }
 
-  /** More ephemerals than are deleted in one turn: nobody sees some of them gone. */
+  /**
+   * The deletion of the ephemeral znodes takes several turns, but no client sees a partial result.
+   */
   @Test
   void sessionWithManyEphemerals_endsInManyTurns_andAtOneZxid() {
     startWith("watch.slice.work", 10, "watch.turn.slices", 1);
@@ -916,7 +918,10 @@ class SingleNodeTest {
     assertThat(server.status().watches()).isLessThanOrEqualTo(200);
   }
 
-  /** etcd 15220: word of how far a watch is overtook its events, which were lost by a reconnect. */
+  /**
+   * etcd 15220: a progress notification overtook the events of a watch, and a reconnect then lost
+   * them.
+   */
   @Test
   void pong_followsTheEventsUpToItsZxid() {
     startWith("watch.slice.work", 5, "watch.turn.slices", 1); // many turns for one entry
@@ -954,7 +959,7 @@ class SingleNodeTest {
     assertThat(covering).isEqualTo(600);
   }
 
-  /** 300 watches that each hear of 4,000 changes of one entry: more than is kept. */
+  /** 300 watches each match 4,000 changes of one entry, which exceeds the client's buffer. */
   @Test
   void clientThatWouldHearTooMuchOfOneEntry_isClosed_andTheOthersHearIt() {
     TestClient writer = open();
@@ -980,7 +985,7 @@ class SingleNodeTest {
     assertThat(many.all(ServerMessage.Events.class)).isEmpty();
     assertThat(server.status().watches()).isEqualTo(1);
 
-    // With fewer watches the entry is told from the history when it comes back.
+    // When the client returns with fewer watches, it gets the entry's events from the history.
     TestClient again = many.attachAt(server);
     again.send(
         new ClientMessage.ResumeWatches(
@@ -1049,7 +1054,7 @@ class SingleNodeTest {
       client.write(TestClient.set("/a", Integer.toString(i)));
       ensemble.settle();
     }
-    ensemble.run(500); // until the state is found to agree with a majority, which is this one
+    ensemble.run(500); // until the digest round confirms the state
     assertThat(server.storage.recover().snapshot()).isNotNull();
 
     server.crash();
@@ -1065,8 +1070,8 @@ class SingleNodeTest {
   }
 
   /**
-   * ZOOKEEPER-3145, 3249: entries from before a snapshot were applied to it again, and the counts
-   * of a parent came out as they never were.
+   * ZOOKEEPER-3145, 3249: entries from before a snapshot were applied to it again, which corrupted
+   * the counters of a parent.
    */
   @Test
   void restartFromASnapshotWithLogBeforeIt_leavesTheStatsAsTheyWere() {
@@ -1080,7 +1085,7 @@ class SingleNodeTest {
       client.write(new WriteOp.Delete("/p/e" + i, WriteOp.ANY_VERSION));
     }
     owner.write(TestClient.createEphemeral("/p/last"));
-    ensemble.run(500); // until the state is found to agree with a majority, which is this one
+    ensemble.run(500); // until the digest round confirms the state
     owner.send(new ClientMessage.CloseSession(owner.nextXid()));
     long before = client.read(new ReadOp.Exists("/p"));
     ensemble.settle();

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Goal: a snapshot is written no faster than it may be, and nobody waits for that in vain. */
+/** Goal: the pacer limits the write rate of a snapshot, and never waits longer than necessary. */
 @Timeout(30)
 class SnapshotPacerTest {
   private static final int SLOW = 1;

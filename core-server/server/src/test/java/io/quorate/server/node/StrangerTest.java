@@ -8,9 +8,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: who does not know the secret of a session can do nothing to it, not even keep it alive: its
- * id is no secret, it stands at each of its ephemerals. Method: nodes; a stranger attaches again
- * and again, through the leader or a follower.
+ * Goal: a client without a session's secret cannot affect that session, not even keep it alive. The
+ * session id is public, because each ephemeral znode shows it. Method: a stranger attaches
+ * repeatedly, through the leader or a follower.
  */
 class StrangerTest {
   private static final long TIMEOUT_MILLIS = 4_000;

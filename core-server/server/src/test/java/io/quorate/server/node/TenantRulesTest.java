@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the servers do to keep tenants apart: lists, the root, /zookeeper and quotas. */
+/** Checks how servers isolate tenants: access control lists, the root, /zookeeper and quotas. */
 class TenantRulesTest {
   private static final List<Acl> OF_ANN = List.of(new Acl(Acl.ALL, user("ann")));
   private static final String QUOTA = "/zookeeper/quota/t";

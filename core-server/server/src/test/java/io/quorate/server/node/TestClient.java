@@ -16,24 +16,24 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One connection to one server of a {@link TestEnsemble}, and what came over it. */
+/** A connection to one server of a {@link TestEnsemble}, with the messages that it has received. */
 final class TestClient implements ClientConnection {
   private final TestEnsemble ensemble;
   private final TestServer server;
   private final long id;
   private final List<ServerMessage> sent = new ArrayList<>();
 
-  /** What was flushed, in order. */
+  /** The flushed messages, in order. */
   final List<ServerMessage> received = new ArrayList<>();
 
   private boolean closed;
 
   private final String address;
 
-  /** What its transport has verified. */
+  /** The identities that the transport has verified. */
   List<Identity> verified = List.of();
 
-  /** Whether it would take a server without a quorum. */
+  /** Whether the client accepts a read-only server. */
   boolean takesReadOnly;
 
   /** How the session was opened, if that was on another connection. */
@@ -76,14 +76,14 @@ final class TestClient implements ClientConnection {
     return new ClientMessage.OpenSession(timeoutMillis, "test");
   }
 
-  /** A connection to a server that goes on with the session of this one. */
+  /** Attaches this client's session through a new connection to another server. */
   TestClient attachAt(TestServer other) {
     TestClient client = attaching(other, 0);
     client.only(ServerMessage.SessionAttached.class);
     return client;
   }
 
-  /** As above, whatever the answer is. */
+  /** Like {@link #attachAt}, but does not require the attach to succeed. */
   TestClient attaching(TestServer other, long lastZxid) {
     TestClient client = new TestClient(ensemble, other);
     ServerMessage.SessionOpened opened = opened();
@@ -103,13 +103,13 @@ final class TestClient implements ClientConnection {
 
   // --- talking -----------------------------------------------------------------------------------
 
-  /** Sends, and lets everything happen that needs no time. */
+  /** Sends a message, and runs the ensemble without advancing time. */
   void send(ClientMessage message) {
     post(message);
     ensemble.settle();
   }
 
-  /** Only sends. */
+  /** Sends a message without running the ensemble. */
   void post(ClientMessage message) {
     server.received(this, message);
   }
@@ -159,7 +159,7 @@ final class TestClient implements ClientConnection {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Goes away without a word. */
+  /** Drops the connection without closing the session. */
   void drop() {
     closed = true;
     server.closed(this);
@@ -212,7 +212,7 @@ final class TestClient implements ClientConnection {
     assertThat(closed).as("closed").isTrue();
   }
 
-  /** What the server said when it refused the connection. */
+  /** The reason that the server gave for refusing the connection. */
   String refusal() {
     return only(ServerMessage.Refused.class).reason();
   }

@@ -14,15 +14,15 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
 /**
- * Some servers in one thread. Time stands still except in {@link #run}; between two ticks
- * everything that can happen does happen, in the order of server ids. Messages travel as bytes.
+ * Runs several servers on one thread. Time advances only in {@link #run}. Between two ticks, the
+ * servers do all possible work in the order of their ids. Messages travel as bytes.
  */
 final class TestEnsemble {
   private static final long TICK_NANOS = 10_000_000L;
   private static final long WALL_START_MILLIS = 1_700_000_000_000L;
   private static final int ROUNDS_MAX = 100_000;
 
-  /** No limits of memory and disk, sweeps in several batches, and containers that go soon. */
+  /** No limits on memory or disk, small sweep batches, and containers that expire quickly. */
   private static final ServerConfig DEFAULTS =
       ServerConfig.of(
           "limits.memory.budget",
@@ -49,7 +49,7 @@ final class TestEnsemble {
   final MemoryStorage.Shelf shelf = new MemoryStorage.Shelf();
   final Membership membership;
 
-  /** Of the servers that start from now on. */
+  /** The configuration for servers that start from now on. */
   ServerConfig config;
 
   private final TreeMap<Integer, TestServer> servers = new TreeMap<>();
@@ -82,7 +82,7 @@ final class TestEnsemble {
     connectAll();
   }
 
-  /** As above, and run until somebody leads. */
+  /** Creates an ensemble and runs it until it has a leader. */
   static TestEnsemble serving(int size) {
     TestEnsemble ensemble = new TestEnsemble(size);
     ensemble.awaitServing();
@@ -107,7 +107,7 @@ final class TestEnsemble {
     return servers.get(id);
   }
 
-  /** Every server that runs serves. */
+  /** Runs until every running server serves. */
   void awaitServing() {
     await(
         "every running server serves",
@@ -136,7 +136,7 @@ final class TestEnsemble {
 
   // --- time --------------------------------------------------------------------------------------
 
-  /** Lets so much time pass. */
+  /** Runs the ensemble for the given time. */
   void run(long millis) {
     long end = nanos + millis * 1_000_000;
     settle();
@@ -151,17 +151,17 @@ final class TestEnsemble {
     }
   }
 
-  /** So much time passes while every server stands still, as in a pause of the machine. */
+  /** Advances time while all servers are paused, as if the machine were suspended. */
   void pause(long millis) {
     nanos += millis * 1_000_000;
   }
 
-  /** Somebody sets the wall clocks of all servers, ahead or back. */
+  /** Moves the wall clocks of all servers forward or back. */
   void setWallClocks(long byMillis) {
     wallOffsetMillis += byMillis;
   }
 
-  /** Lets time pass until something holds; fails after a minute of it. */
+  /** Runs until the condition holds. Fails after one simulated minute. */
   void await(String what, BooleanSupplier condition) {
     for (int tick = 0; tick < 6_000 && !condition.getAsBoolean(); tick++) {
       run(10);
@@ -169,7 +169,7 @@ final class TestEnsemble {
     assertThat(condition.getAsBoolean()).as("%s within a minute; %s", what, this).isTrue();
   }
 
-  /** Everything that can happen without time passing. */
+  /** Does all work that is possible without advancing time. */
   void settle() {
     for (int round = 0; round < ROUNDS_MAX; round++) {
       boolean busy = false;
@@ -217,13 +217,13 @@ final class TestEnsemble {
     connectAll();
   }
 
-  /** Both directions, until {@link #heal}. */
+  /** Cuts both directions of a link until {@link #heal}. */
   void cut(int a, int b) {
     cuts.add(link(a, b));
     disconnect(a, b);
   }
 
-  /** The process stands still; its links stay up. */
+  /** Pauses the process. Its links stay up. */
   void freeze(int id) {
     frozen.add(id);
   }

@@ -32,7 +32,7 @@ final class TestServer {
   final int id;
   final MemoryStorage storage;
 
-  /** How this server synchronized others, as it chose. */
+  /** The plans that this server chose to synchronize other servers. */
   final List<SyncPlan> plans = new ArrayList<>();
 
   /** Epochs in which it stood for leader. */
@@ -58,13 +58,13 @@ final class TestServer {
   /** Newest version of the state machine that this server knows. */
   int stateMachineVersionMax = StateMachine.VERSION;
 
-  /** What it has told its operators. */
+  /** The notices that it has logged for operators. */
   final List<String> notices = new ArrayList<>();
 
   /** Why its node stopped itself, oldest first. */
   final List<RuntimeException> stops = new ArrayList<>();
 
-  /** What it found to be wrong with its own state. */
+  /** The divergences that it has detected in its own state. */
   final List<Divergence> divergences = new ArrayList<>();
 
   private @Nullable Divergence toRebuild;
@@ -112,7 +112,7 @@ final class TestServer {
     }
   }
 
-  /** The process is gone, and what it had not synced. */
+  /** Kills the process and discards its unsynced data. */
   void crash() {
     node = null;
     storageWork.clear();
@@ -146,7 +146,7 @@ final class TestServer {
     return node().status().leads();
   }
 
-  /** The version in force in its state. */
+  /** The version of the state machine that its state uses. */
   int stateVersion() {
     return status().more().stateVersion();
   }
@@ -159,7 +159,7 @@ final class TestServer {
     return Objects.requireNonNull(node, "server " + id + " is down");
   }
 
-  /** Storage work waits from now on, or goes on. */
+  /** Holds back or resumes storage work. */
   void holdDisk(boolean hold) {
     diskHeld = hold;
   }
@@ -188,7 +188,7 @@ final class TestServer {
     }
   }
 
-  /** One turn, with the disk's and the snapshot thread's work; whether anything happened. */
+  /** Runs one turn, including the disk and snapshot work. Returns whether anything happened. */
   boolean turn() {
     Node running = node;
     if (running == null) {

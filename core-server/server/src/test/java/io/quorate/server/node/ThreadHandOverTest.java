@@ -25,16 +25,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Goal: what passes from thread to thread passes in order, once, and not after the end, whoever is
- * slow, fails or closes meanwhile. Method: real threads, many short rounds; the random pauses
- * follow from a fixed seed, the schedule does not.
+ * Goal: work passes between threads in order, exactly once, and never after the close. This holds
+ * when either side is slow, fails or closes. Method: real threads and many short rounds. A fixed
+ * seed decides the pauses, but not the scheduling.
  */
 @Timeout(60)
 class ThreadHandOverTest {
   private static final int ROUNDS = Boolean.getBoolean("quorate.long") ? 2_000 : 60;
   private static final int WAIT_SECONDS = 20;
 
-  /** The log thread over a storage that does as the test says. */
+  /** A log thread on storage that the test controls. */
   private static final class Log {
     final MemoryStorage disk = new MemoryStorage(new MemoryStorage.Shelf());
     final BlockingQueue<Input> completed = new LinkedBlockingQueue<>();
@@ -99,7 +99,7 @@ class ThreadHandOverTest {
     }
   }
 
-  /** Nothing follows that could wake the thread: each has to do so itself. */
+  /** No later submission wakes the thread, so each submission must wake it itself. */
   @Test
   void loneSubmissions_areCompletedWhateverTheThreadWaitsFor() throws InterruptedException {
     SplittableRandom random = new SplittableRandom(3);
@@ -108,7 +108,7 @@ class ThreadHandOverTest {
       log.append();
       assertThat(log.completed.poll(WAIT_SECONDS, TimeUnit.SECONDS))
           .isEqualTo(new Input.Appended(Zxid.of(1, i)));
-      // Now and then it has settled, and waits without an end.
+      // Sometimes the thread is idle and waits without a timeout.
       boolean idle = i % 100 == 99;
       LockSupport.parkNanos(idle ? TimeUnit.MILLISECONDS.toNanos(30) : random.nextInt(2_000));
     }
@@ -116,7 +116,7 @@ class ThreadHandOverTest {
     assertThat(log.completed).isEmpty();
   }
 
-  /** At each of the operations in turn; the submitter goes on as if nothing were. */
+  /** Fails each operation in turn, while the submitter keeps submitting. */
   @Test
   void storageThatFails_isToldOnceAndCompletesNothingMore() {
     int count = 12;
@@ -146,7 +146,7 @@ class ThreadHandOverTest {
     }
   }
 
-  /** A disk that stands still holds up nobody but its own thread. */
+  /** A stalled disk blocks only the log thread. */
   @Test
   void storageThatStalls_letsTheSubmitterGoOnAndIsWaitedForByTheKill() throws Exception {
     CountDownLatch stalled = new CountDownLatch(1);
@@ -175,7 +175,7 @@ class ThreadHandOverTest {
     assertThat(killed.getCount()).isEqualTo(1);
     goOn.complete(true);
     killed.await();
-    // The one in hand is done; what had not begun is dropped, unless it was taken up before.
+    // The current work completes. Later work is dropped, unless the thread had already taken it.
     assertThat(log.completed)
         .containsExactlyElementsOf(Log.done(log.completed.size()))
         .isNotEmpty();

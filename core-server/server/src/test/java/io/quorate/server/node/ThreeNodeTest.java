@@ -169,7 +169,7 @@ class ThreeNodeTest {
   void writeThroughAnOlderAttach_isNotApplied() {
     TestClient first = TestClient.open(ensemble, ensemble.server(1));
     ensemble.run(100);
-    // Server 1 is cut off and knows nothing of the move; what it forwards later is void.
+    // Server 1 is cut off and misses the move, so the writes that it forwards later are void.
     TestServer other = ensemble.leader().id == 2 ? ensemble.server(3) : ensemble.server(2);
     ensemble.isolate(1);
     ensemble.await("a quorum without server 1", () -> other.serves() && leaderAmong(2, 3));
@@ -266,7 +266,7 @@ class ThreeNodeTest {
     TestServer survivor = ensemble.follower();
     TestClient client = TestClient.open(ensemble, survivor, 30_000);
     long write = client.write(SEQUENTIAL);
-    // Only as far as both followers' disks: the leader hears of no ack.
+    // The entry reaches both followers' disks, but the leader receives no acknowledgement.
     survivor.turn();
     leader.crash();
 
@@ -340,7 +340,7 @@ class ThreeNodeTest {
     assertEqualStates();
   }
 
-  /** Creates two znodes: one with the most data that a znode may have, one with so much. */
+  /** Creates two znodes: one with the maximum data size, and one with {@code bytes} of data. */
   private static WriteOp large(int number, int bytes) {
     return new WriteOp.Multi(
         List.of(
@@ -355,8 +355,8 @@ class ThreeNodeTest {
   }
 
   /**
-   * ZOOKEEPER-3496: what a client was allowed to send was, with the headers of the log, longer than
-   * what the log's readers took.
+   * ZOOKEEPER-3496: a request of the allowed size, plus the log's headers, was too long for the
+   * log's readers.
    */
   @Test
   void longestEntry_isReplicatedReplayedAndSentToWhoWasAway_andOneByteMoreIsRefused() {
@@ -397,7 +397,7 @@ class ThreeNodeTest {
     assertEqualStates();
   }
 
-  /** What a server without leader says to newcomers. */
+  /** Finds out how a server without a leader answers new clients. */
   private record TestClientProbe(TestEnsemble ensemble, TestServer server) {
     void assertRefusesOpenings() {
       TestClient client = new TestClient(ensemble, server);
@@ -438,7 +438,10 @@ class ThreeNodeTest {
     assertEqualStates();
   }
 
-  /** ZOOKEEPER-1367: one session ended before, the other's client never comes back. */
+  /**
+   * ZOOKEEPER-1367: one session ended before the restart, and the other session's client never
+   * returns.
+   */
   @Test
   void ephemerals_doNotOutliveTheirSessions_whenAllServersRestart() {
     TestClient closing = TestClient.open(ensemble, ensemble.leader(), 2_000);
@@ -497,7 +500,7 @@ class ThreeNodeTest {
 
   @Test
   void pongAfterTheEndOfTheSession_isNeverSent() {
-    // The end is in the leader's log when the ping arrives, but no quorum has it yet.
+    // The session's end is in the leader's log when the ping arrives, but it is not committed yet.
     TestServer follower = ensemble.follower();
     TestClient client = TestClient.open(ensemble, follower, 2_000);
     ensemble.run(1_900);
@@ -604,9 +607,7 @@ class ThreeNodeTest {
     assertThat(((OpResult.Created) moved.result(again)).path()).isEqualTo("/q-0000000099");
   }
 
-  /**
-   * CubeFS 1521: a snapshot was laid over the state there was, and what had been deleted was back.
-   */
+  /** CubeFS 1521: a snapshot was merged into the existing state, so deleted data came back. */
   @Test
   void runningFollowerBeyondTheLog_keepsNothingOfItsOldState() {
     ensemble = new TestEnsemble(3, "snapshot.every.commands", 30);

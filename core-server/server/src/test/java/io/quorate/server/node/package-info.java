@@ -1,4 +1,7 @@
-/** One and three nodes in one thread, with a clock, disks and a network that the test moves. */
+/**
+ * Tests of one or three nodes on one thread, with a clock, disks and a network that the test
+ * controls.
+ */
 @NullMarked
 package io.quorate.server.node;
 

@@ -8,7 +8,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: ensembles of each size found themselves, elect, commit, and go on without a minority. */
+/**
+ * Goal: ensembles of every size are founded, elect a leader, commit, and survive the loss of a
+ * minority.
+ */
 class BroadcastTest {
 
   private static TestEnsemble started(int servers) {
@@ -79,8 +82,8 @@ class BroadcastTest {
   }
 
   /**
-   * ZOOKEEPER-2678: a follower that took longer for its snapshot than a fixed time was given up, so
-   * that the next election began, and the snapshot anew.
+   * ZOOKEEPER-2678: the leader dropped a follower whose snapshot exceeded a fixed timeout. That
+   * caused a new election and restarted the snapshot.
    */
   @Test
   void followerThatTakesAMinuteForItsSnapshot_isWaitedFor_alsoByALeaderThatNeedsIt() {

@@ -11,10 +11,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Goal: for how long a leader that is of no use can keep writes from being done.
+ * Goal: bounds the time for which a useless leader can block writes.
  *
- * <p>Method: replicas in simulated time, the election timeout being 1 to 2 s, over many seeds. The
- * election bound of three times the shorter one is what docs/adr/0003-replication.md promises.
+ * <p>Method: replicas in simulated time with an election timeout of 1 to 2 s, over many seeds.
+ * docs/adr/0003-replication.md promises a bound of three times the minimum timeout.
  */
 @Tag("slow")
 class ElectionBoundTest {
@@ -33,7 +33,7 @@ class ElectionBoundTest {
     return ensemble;
   }
 
-  /** One that leads and serves, other than {@code but}; 0 if there is none. */
+  /** Returns a serving leader other than {@code but}, or 0. */
   private static int leader(TestEnsemble ensemble, int but) {
     for (TestNode node : ensemble.nodes()) {
       if (node.id() != but && leads(ensemble, node.id()) && node.replica().status().serving()) {
@@ -47,7 +47,7 @@ class ElectionBoundTest {
     return ensemble.node(id).replica().status().role() == ReplicaStatus.Role.LEADER;
   }
 
-  /** Milliseconds until another leads and a write through it is applied there. */
+  /** Returns the milliseconds until another server leads and has applied a write. */
   private static long untilAnotherWrites(TestEnsemble ensemble, int former) {
     long passed = 0;
     int proposed = 0;
@@ -76,7 +76,7 @@ class ElectionBoundTest {
     for (long seed = 1; seed <= SEEDS; seed++) {
       TestEnsemble ensemble = started(servers, seed);
       int former = leader(ensemble, 0);
-      // At any moment between two heartbeats.
+      // Vary the moment between two heartbeats.
       ensemble.run(seed * 7 % 100);
       for (int other = 1; other <= servers; other++) {
         if (other != former) {
@@ -183,7 +183,7 @@ class ElectionBoundTest {
         servers, longest);
   }
 
-  /** A sync that takes long is no hang, however many of them follow each other. */
+  /** A slow sync is not a hang, even if many slow syncs follow each other. */
   @Test
   void leaderWhoseStorageIsSlow_staysLeader() {
     TestEnsemble ensemble = started(3, 7);
@@ -200,7 +200,10 @@ class ElectionBoundTest {
     assertThat(ensemble.node(leader).replica().status().epoch()).isEqualTo(epoch);
   }
 
-  /** The followers' disks are none of the leader's: without a quorum it just does not commit. */
+  /**
+   * The leader's storage is not to blame for the followers' disks. Without a quorum it just does
+   * not commit.
+   */
   @Test
   void leaderWithNothingToStore_isNotTakenForHung() {
     TestEnsemble ensemble = started(3, 7);

@@ -10,11 +10,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node of the test network keeps: whatever was executed is durable at once. Refuses what
- * real storage would refuse.
+ * The storage of a node in the test network. Every executed effect is durable at once. It refuses
+ * the same operations as real storage.
  */
 final class FakeDisk {
-  /** Snapshot files of the whole network by a key that their bytes repeat. */
+  /** The snapshot files of all nodes, by a key that is repeated in their bytes. */
   static final class Vault {
     private final TreeMap<Long, SnapshotMeta> files = new TreeMap<>();
 
@@ -58,14 +58,14 @@ final class FakeDisk {
     damaged.clear();
   }
 
-  /** Another disk that holds the same. */
+  /** Returns a copy of this disk. */
   FakeDisk copy() {
     FakeDisk copy = new FakeDisk(vault);
     copy.restore(this);
     return copy;
   }
 
-  /** Holds what that one does from now on. */
+  /** Replaces the content with that of the other disk. */
   void restore(FakeDisk other) {
     wipe();
     hardState = other.hardState;
@@ -75,7 +75,7 @@ final class FakeDisk {
     damaged.addAll(other.damaged);
   }
 
-  /** Holds just that state from now on, as an import leaves it. */
+  /** Replaces the content with this state, as an import would. */
   void importState(SnapshotMeta meta) {
     wipe();
     hardState = new HardState(meta.clusterId(), 0, Zxid.epoch(meta.zxid()), 0, null);
@@ -83,7 +83,7 @@ final class FakeDisk {
     storeSnapshot(meta);
   }
 
-  /** The entry can't be read any more; what it was is known. */
+  /** Makes the entry unreadable, but keeps its identifier. */
   void damage(long zxid) {
     if (ids.indexOf(zxid) < 0) {
       throw new AssertionError("no entry to damage: " + Zxid.format(zxid));
@@ -95,7 +95,7 @@ final class FakeDisk {
     return damaged.contains(zxid);
   }
 
-  /** What the next process finds: as the real storage, it begins a new incarnation. */
+  /** Recovers the disk for a new process. Like real storage, it begins a new incarnation. */
   Recovered start(RandomSource random) {
     Recovered begun = recover().inNewIncarnation(random.nextLong());
     hardState = begun.hardState();
@@ -119,7 +119,7 @@ final class FakeDisk {
     snapshots.put(meta.zxid(), vault.put(meta));
   }
 
-  /** Executes; the completion, or null if there is none. */
+  /** Executes the effect and returns its completion, or null if it has none. */
   @Nullable Input execute(Effect.Storage effect) {
     if (effect instanceof Effect.SaveHardState save) {
       hardState = save.hardState();

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Goal: what a follower does with each message of its leader, effect by effect. */
+/** Goal: checks the effects with which a follower responds to each message from its leader. */
 class FollowerTest {
   private static final long CLUSTER = 77;
   private static final long INCARNATION = 22;
@@ -140,7 +140,10 @@ class FollowerTest {
                     .contains("not in its log with that hash"));
   }
 
-  /** Of a follower that has committed (1,2), and whose leader has lost track of it. */
+  /**
+   * Returns the position of a follower that has committed (1,2) and whose leader has lost track of
+   * it.
+   */
   private Message.Position askedAgain() {
     Message.Position position = following();
     synchronize(position, SyncPlan.Kind.DIFF, last());
@@ -156,7 +159,7 @@ class FollowerTest {
     assertThat(((Effect.Halt) effects.get(0)).reason()).contains("entries that are committed");
   }
 
-  /** TiKV 1287: an older snapshot took the place of newer state. */
+  /** TiKV 1287: an older snapshot replaced a newer state. */
   @Test
   void snapshotBelowWhatIsCommitted_halts() {
     Message.Position again = askedAgain();
@@ -176,7 +179,7 @@ class FollowerTest {
     Message.Position anew = (Message.Position) ((Effect.Send) effects.get(0)).message();
     assertThat(anew.syncId()).isNotEqualTo(position.syncId());
     assertThat(anew.lastZxid()).isEqualTo(Zxid.of(1, 2));
-    // What belongs to the old synchronization is dropped from now on.
+    // Messages of the old synchronization are dropped from now on.
     assertThat(receive(append(position, last(), 0, missed))).isEmpty();
   }
 
@@ -198,7 +201,10 @@ class FollowerTest {
     assertThat(anew.lastZxid()).isEqualTo(Zxid.of(2, 0));
   }
 
-  /** Each start draws a new incarnation, so one that comes back after another was never over. */
+  /**
+   * Each start draws a new incarnation. If an earlier one reappears, its process must still be
+   * running.
+   */
   @Test
   void incarnationThatComesBack_isASecondServerOfThatId() {
     following();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** An ensemble is founded with an imported state, and with nothing else than that. */
+/** An ensemble can be founded with an imported state, and then contains exactly that state. */
 class ImportedStateTest {
   private static final long IMPORTED = Zxid.of(7, 123);
   private static final long CLUSTER = 99;
@@ -34,7 +34,7 @@ class ImportedStateTest {
     }
   }
 
-  /** All go on from the imported state: by the chain of hashes, nothing else is before it. */
+  /** Checks by the hash chain that the history of every server begins with the imported state. */
   private static void assertFoundedWithIt(TestEnsemble ensemble) {
     RandomEnsembleTest.converge(ensemble, 3);
     assertThat(ensemble.committed().firstKey()).isEqualTo(Zxid.of(8, 0));
@@ -135,7 +135,10 @@ class ImportedStateTest {
     assertThat(older.node(1).replica().whyNotServing()).isNull();
   }
 
-  /** Its promises are lost: as the same voter it could help to elect a leader without them. */
+  /**
+   * The copy has lost its promises. If it counted as the same voter, it could break them in an
+   * election.
+   */
   @Test
   void copyUsedAgain_isAnotherVoter() {
     TestEnsemble ensemble = ensemble();

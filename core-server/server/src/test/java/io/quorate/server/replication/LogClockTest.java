@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Log time: the wall clock's, but never back and never still. */
+/** Log time follows the wall clock, but always increases. */
 class LogClockTest {
   private static final long SECOND = 1_000_000_000L;
 

@@ -12,8 +12,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: identifiers in pages are those of a plain list, whatever is appended, cut and purged in
- * whatever order, also where pages begin and end.
+ * Goal: the paged identifiers behave like a plain list under any sequence of appends, truncations
+ * and purges, including at page boundaries.
  */
 class LogIdentifiersTest {
   /** As a list of {zxid, hash}, the base first. */

@@ -10,17 +10,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: no order of hand-overs, crashes, lost links and held-back messages breaks the log, and when
- * the faults end all servers become equal; in ensembles of 3, 5 and 7 voters and of 3 with one or
- * two observers. Method: each run draws everything from one seed; {@link TestEnsemble} checks the
+ * Goal: no sequence of handovers, crashes, lost links and delayed messages corrupts the log, and
+ * all servers converge when the faults end. This covers 3, 5 and 7 voters, and 3 voters with one or
+ * two observers. Method: one seed determines each run, and {@link TestEnsemble} checks the
  * invariants after every step. {@code -Dquorate.seeds=N} runs more.
  */
 class RandomEnsembleTest {
   private static final int SEEDS = Integer.getInteger("quorate.seeds", 120);
 
-  /**
-   * From here on 120 seeds reach even what is rare: a link that ends in the middle of a snapshot.
-   */
+  /** The 120 seeds from here on reach even the rare case of a link that fails during a snapshot. */
   private static final long FIRST_SEED = Long.getLong("quorate.seed", 400);
 
   private static final int STEPS = 3_000;
@@ -108,7 +106,7 @@ class RandomEnsembleTest {
     return trace.subList(Math.max(0, trace.size() - 60), trace.size());
   }
 
-  /** Random faults; how many disks were lost. */
+  /** Injects random faults, and returns the number of lost disks. */
   static int chaos(TestEnsemble ensemble, int servers) {
     int wiped = 0;
     int damaged = 0;
@@ -173,7 +171,7 @@ class RandomEnsembleTest {
           && wiped == 0
           && id == servers
           && ensemble.committed().size() > 5) {
-        // One disk is lost in a run: more than one may be more than a minority at a time.
+        // Lose at most one disk per run, because more could exceed a minority.
         if (up) {
           ensemble.crash(id);
         }
@@ -186,7 +184,9 @@ class RandomEnsembleTest {
     return wiped;
   }
 
-  /** Some entries of a server that is down, each of which another server has; how many. */
+  /**
+   * Damages some entries of a stopped server that another server still has. Returns their number.
+   */
   private static int damage(TestEnsemble ensemble, int id) {
     FakeDisk disk = ensemble.node(id).disk();
     int damaged = 0;
@@ -224,7 +224,7 @@ class RandomEnsembleTest {
       }
     }
     assertThat(proposed).as("servers that serve").hasSize(servers);
-    // An epoch roll drops what is under way, which is for the driver to issue anew.
+    // An epoch change drops pending proposals, and the driver must submit them again.
     for (int attempt = 0; attempt < 3; attempt++) {
       for (int id = 1; id <= servers; id++) {
         ensemble.confirm(id, 1_000_000 + id);

@@ -7,7 +7,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Goal: what a start and a founding do, effect by effect, and when they refuse and say why. */
+/**
+ * Goal: checks the effects of a start and of a founding, and the reasons given when they are
+ * refused.
+ */
 class ReplicaStartTest {
   private static final long SEED = 3;
   private static final Membership ONE = new Membership(0, List.of(new Member(1, true, 0, "a", 1)));

@@ -7,7 +7,10 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Goal: a call of an older ensemble stops this one only if it is meant for this machine. */
+/**
+ * Goal: a connection from an older ensemble stops this ensemble only if it is meant for this
+ * machine.
+ */
 class RivalsTest {
   private static final long OLDER_CLUSTER = 77;
 

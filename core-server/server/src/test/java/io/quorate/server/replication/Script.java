@@ -239,7 +239,7 @@ final class Script {
     }
   }
 
-  /** Each disk's log as runs of an epoch, and what is applied. */
+  /** Prints each disk's log, grouped by epoch, and the applied entries. */
   private void logs(List<String> picture) {
     for (TestNode node : ensemble.nodes()) {
       LogIdentifiers ids = node.disk().ids();

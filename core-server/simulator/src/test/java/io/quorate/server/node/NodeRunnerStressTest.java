@@ -33,9 +33,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Goal: a server that ends amid the work of many clients, by itself or for its storage, answers in
- * order, once, nothing that is not durable, and nothing after its end. Method: all its threads,
- * storage in memory that stalls and fails; the end comes at another moment in each round.
+ * Goal: a server that is closed or fails under load answers each request at most once and in order.
+ * It acknowledges only durable writes and sends nothing after it has stopped. Method: real threads,
+ * and in-memory storage that stalls and fails. Each round stops the server at a different moment.
  */
 @Timeout(60)
 class NodeRunnerStressTest {
@@ -98,7 +98,7 @@ class NodeRunnerStressTest {
     public void send(ServerMessage message) {
       if (message instanceof ServerMessage.Refused refused
           && refused.code() == ErrorCode.NOT_SERVING) {
-        // Came before the server leads.
+        // The request arrived before the server was leader.
         var unused = loop.schedule(this::begin, 1, TimeUnit.MILLISECONDS);
         return;
       }
@@ -133,7 +133,7 @@ class NodeRunnerStressTest {
 
   private void endUnderLoad(End end) throws InterruptedException {
     MemoryStorage disk = new MemoryStorage(new MemoryStorage.Shelf());
-    disk.keepAllSnapshots(); // and with them the log, which is the witness
+    disk.keepAllSnapshots(); // and so the whole log, which the checks read
     int failing = end == End.STORAGE_FAILS ? 20 + random.nextInt(400) : Integer.MAX_VALUE;
     int stalling = 1 + random.nextInt(20);
     AtomicInteger operations = new AtomicInteger();

@@ -43,7 +43,7 @@ public final class ServerProcesses implements AutoCloseable {
   private final List<Integer> adminPorts = new ArrayList<>();
   private final Map<Integer, ServerProcess> processes = new ConcurrentHashMap<>();
 
-  /** The machines of the servers, or what stands for them. */
+  /** The real or simulated machines on which the servers run. */
   @FunctionalInterface
   public interface Hosts {
     /** Number of servers. */
@@ -67,7 +67,7 @@ public final class ServerProcesses implements AutoCloseable {
       return LOOPBACK;
     }
 
-    /** Returns a command that runs the command after it on the machine of a server. */
+    /** Returns the command prefix that runs a program on the machine of a server. */
     default List<String> runner(int server) {
       return List.of();
     }
@@ -272,7 +272,7 @@ public final class ServerProcesses implements AutoCloseable {
         });
   }
 
-  /** Waits until all serve and have applied the same, and returns their digests. */
+  /** Waits until all servers serve and have applied the same zxid, and returns their digests. */
   public List<Long> equalDigests() {
     List<Long> digests = new ArrayList<>();
     await(

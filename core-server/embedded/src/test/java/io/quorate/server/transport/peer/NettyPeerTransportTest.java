@@ -388,7 +388,7 @@ class NettyPeerTransportTest {
       try (RawPeer keen = new RawPeer(one.address)) {
         keen.authenticate(2, 1, TestPeer.SECRET);
         one.expect("up 2");
-        for (int round = 0; round < 20; round++) { // the whole budget is there again
+        for (int round = 0; round < 20; round++) { // the whole budget is free again
           one.send(2, "z".repeat(1 << 20));
           assertThat(keen.readFrame()).hasSize(1 << 20);
         }
@@ -416,7 +416,7 @@ class NettyPeerTransportTest {
     }
   }
 
-  /** The receiver waits for the rest of a frame that is none, and takes all that follows for it. */
+  /** The receiver waits for the rest of a bogus frame, and treats all later bytes as part of it. */
   @Test
   void lengthDamagedOnItsWay_doesNotDeafenTheLinkForGood() throws IOException {
     ServerConfig config = TestPeer.config(1, "peer.silence.timeout", "400ms");

@@ -52,9 +52,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Goal: an ensemble goes on with what a real ZooKeeper left, znode by znode, and damage is told.
- * Method: a server writes all that there is, over two incarnations, with snapshots in between; each
- * test takes a copy of its files, as they are while it still runs.
+ * Goal: an ensemble imports the data of a real ZooKeeper exactly, and reports damaged files.
+ * Method: a ZooKeeper server writes every kind of transaction, with a restart and snapshots in
+ * between. Each test uses a copy of its files that was taken while it was running.
  */
 class ZooKeeperDataTest {
   private static final long NOW = 1_900_000_000_000L;
@@ -119,7 +119,7 @@ class ZooKeeperDataTest {
     zk.create("/again", "first incarnation".getBytes(UTF_8), OPEN, CreateMode.PERSISTENT);
   }
 
-  /** All that a snapshot may hold already when these transactions are read after it. */
+  /** Writes transactions that a fuzzy snapshot may already contain when they are replayed. */
   private static void writeMore(SourceServer server, ZooKeeper zk) throws Exception {
     try (ZooKeeper guest = server.client()) {
       guest.create("/a/guest", null, OPEN, CreateMode.EPHEMERAL);
@@ -171,7 +171,7 @@ class ZooKeeperDataTest {
           path,
           new Seen(data == null ? null : new String(data, UTF_8), stat, zk.getACL(path, null)));
     }
-    seen.remove("/zookeeper/config"); // names the servers of each ensemble
+    seen.remove("/zookeeper/config"); // it lists the servers, which differ
     return seen;
   }
 
@@ -197,7 +197,7 @@ class ZooKeeperDataTest {
     return Long.toHexString(zxid);
   }
 
-  /** Names with that beginning, the oldest first. */
+  /** Returns the files with this prefix, oldest first. */
   private static List<Path> files(Path data, String prefix) throws IOException {
     try (Stream<Path> files = Files.list(data.resolve("version-2"))) {
       return files
@@ -250,9 +250,7 @@ class ZooKeeperDataTest {
     }
   }
 
-  /**
-   * The worst that writing it while changes go on can do: it has all that the log says after it.
-   */
+  /** The worst case of a fuzzy snapshot: it already contains all later transactions of the log. */
   @Test
   void snapshotThatIsAheadOfItsZxid_isPutRight() throws IOException {
     long wanted = digest(copy());
@@ -488,7 +486,7 @@ class ZooKeeperDataTest {
     assertThatThrownBy(() -> read(copy)).hasMessageContaining("all snapshots are damaged");
   }
 
-  /** Where the records of a log end. */
+  /** Returns the offset after the last record of a log. */
   private static long end(Path log) throws IOException {
     byte[] bytes = Files.readAllBytes(log);
     int end = bytes.length;
@@ -524,7 +522,7 @@ class ZooKeeperDataTest {
     List<Path> logs = files(copy, "log.");
     Path log = logs.get(logs.size() - 1);
     long end = end(log);
-    // Checksum, length and body of some record, with whole ones behind it.
+    // Damage the checksum, the length and the body of a record that intact records follow.
     for (long offset = end / 2; offset < end / 2 + 60; offset++) {
       flip(log, offset);
 
