@@ -108,7 +108,7 @@ class FaultsTest {
     customers.get();
   }
 
-  /** Gives each transaction a row of its own, so that none of them meets another. */
+  /** Gives each transaction its own row, so that transactions never conflict. */
   private void openFence() {
     shop.awaitInstances();
     db.sql(

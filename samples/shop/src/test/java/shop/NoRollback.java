@@ -7,8 +7,8 @@ import org.springframework.stereotype.Component;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 
 /**
- * Commits also the calls that have noticed the loss of their lock. This stands for a process that
- * freezes just before its commit, so that only the fence is left to protect the rows.
+ * Commits even the calls that have noticed the loss of their lock. This simulates a process that
+ * freezes just before its commit, so that only the fence protects the rows.
  */
 @Component
 @ConditionalOnProperty(NoRollback.PROPERTY)

@@ -13,9 +13,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * What the README shows as the use in an application compiles here as it stands there, and runs.
- */
+/** The README's example application compiles unchanged and runs. */
 @QuorateEnsemble(servers = 3)
 class ReadmeTest {
   private static final Path README = Path.of("..", "..", "README.md");

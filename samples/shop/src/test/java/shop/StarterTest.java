@@ -26,7 +26,7 @@ class StarterTest {
   @EnableAutoConfiguration
   static class Application {}
 
-  /** Asks with the Netty of Spring Boot's choice, which is 4.1 with Spring Boot 3. */
+  /** Sends the request with Spring Boot's version of Netty, which is 4.1 in Spring Boot 3. */
   private static String health(ConfigurableApplicationContext application) {
     String port = application.getEnvironment().getProperty("local.server.port");
     return HttpClient.create()

@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The examples of {@code docs/api.md} and of the tutorials compile: each Java block as the body of
- * a method, with the imports that the last block of the API page shows, and with the code that the
- * reader would have.
+ * Compiles the examples in {@code docs/api.md} and in the tutorials. Each Java block becomes the
+ * body of a method. It gets the imports from the last block of the API page, and stubs for the
+ * reader's own code.
  */
 @Tag("slow")
 class ApiPageTest {
@@ -24,7 +24,7 @@ class ApiPageTest {
   private static final Path TUTORIALS = Path.of("..", "..", "docs", "tutorials");
   private static final Path TEST_KIT = Path.of("..", "..", "docs", "test-kit.md");
 
-  /** What every program has beside the imports that the page tells. */
+  /** The imports that are needed in addition to those on the page. */
   private static final String OTHER_IMPORTS =
       """
       import io.micrometer.core.instrument.MeterRegistry;
@@ -34,7 +34,7 @@ class ApiPageTest {
       import java.util.concurrent.*;
       """;
 
-  /** What the blocks leave out, one line each: the reader's own code. */
+  /** Stubs for the reader's own code, one per line. */
   private static final String HELPERS =
       """
       // ---- client

@@ -39,9 +39,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: who uses the client and the recipes meets only the JDK, {@code io.quorate} and {@link
- * MeterRegistry}, and no checked exception but {@link InterruptedException}. Method: reads every
- * signature that another package can see.
+ * Goal: the public API of the client and the recipes uses only types of the JDK, {@code io.quorate}
+ * and {@link MeterRegistry}. Its only checked exception is {@link InterruptedException}. Method:
+ * reads every signature that another package can see.
  */
 class ApiSignaturesTest {
 
@@ -127,7 +127,7 @@ class ApiSignaturesTest {
     assertThat(isAllowed(MeterRegistry.class)).isTrue();
   }
 
-  /** Something to find strangers in. */
+  /** An interface with foreign types, to prove that the check finds them. */
   interface Specimen extends Consumer<List<? super org.slf4j.Logger>> {
     <T extends org.junit.jupiter.api.Assertions> Duration m(T[] argument);
   }
@@ -146,7 +146,7 @@ class ApiSignaturesTest {
         || named == MeterRegistry.class;
   }
 
-  /** Functions that users write and recipes call may throw what they like. */
+  /** Callbacks that users implement may throw any exception. */
   private static boolean isWrittenByUsers(Class<?> type) {
     return type.isInterface() && type.isAnnotationPresent(FunctionalInterface.class);
   }

@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * What a server still stores when nobody uses a recipe any more. It deletes empty containers at
- * once, as far as its settings allow.
+ * Checks which znodes remain when a recipe is no longer used. The server deletes empty containers
+ * as soon as its settings allow.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LeftoversTest {
@@ -57,7 +57,7 @@ class LeftoversTest {
     ensemble.close();
   }
 
-  /** Returns when the server has deleted it. */
+  /** Waits until the server has deleted the znode. */
   private void awaitGone(String path) throws InterruptedException {
     CountDownLatch gone = new CountDownLatch(1);
     try (Watch watch =
@@ -74,7 +74,7 @@ class LeftoversTest {
     }
   }
 
-  /** Returns when it has deleted a container that was empty later than all others. */
+  /** Waits for a sweep, by waiting until the server deletes a container that was emptied last. */
   private void letTheServerLook() throws InterruptedException {
     quorate.lock("/zz-last").acquire(LONG).close();
     awaitGone("/zz-last");

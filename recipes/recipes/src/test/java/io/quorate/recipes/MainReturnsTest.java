@@ -16,7 +16,7 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** A program whose main method returns after it has given the recipes something to do. */
+/** Tests a program whose main method returns while the recipes still have work. */
 final class MainReturnsTest {
 
   @Test
@@ -54,7 +54,7 @@ final class MainReturnsTest {
     return Quorate.on(client).queue("/queue", Codec.TEXT);
   }
 
-  /** The program; all its threads but that of this method are daemons. */
+  /** The program. All its threads except the main thread are daemons. */
   public static void main(String[] args) {
     QuorateClient client = QuorateClient.builder(args[0]).build();
     CompletableFuture<QueueConsumer> started = new CompletableFuture<>();

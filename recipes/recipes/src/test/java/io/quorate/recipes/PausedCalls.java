@@ -23,7 +23,9 @@ public final class PausedCalls {
     this.pausedCall = pausedCall;
   }
 
-  /** Returns the same object, whose calls are counted. So are those of what JDBC returns. */
+  /**
+   * Returns a proxy that counts the calls of the target, and of the JDBC objects that it returns.
+   */
   public <T> T of(Class<T> type, T target) {
     return type.cast(counted(type, target));
   }

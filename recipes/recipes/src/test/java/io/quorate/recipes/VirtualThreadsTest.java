@@ -152,7 +152,7 @@ final class VirtualThreadsTest {
     }
   }
 
-  /** Looks beside the JDK that runs this, where packages of a system and tools install others. */
+  /** Searches next to the current JDK, where package managers and tools install other JDKs. */
   private static Optional<Path> newestJdk() throws IOException {
     try (Stream<Path> all = Files.list(Path.of(System.getProperty("java.home")).getParent())) {
       return all.filter(home -> version(home) >= 21)

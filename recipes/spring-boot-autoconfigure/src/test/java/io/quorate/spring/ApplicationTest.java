@@ -37,9 +37,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/**
- * Goal: what an application gets from the starter works, and goes on when its server comes back.
- */
+/** Goal: the starter's beans work in an application, and recover when the server comes back. */
 @QuorateEnsemble(servers = 1)
 class ApplicationTest {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -58,7 +56,7 @@ class ApplicationTest {
             .properties(
                 "quorate.connect[0]=" + ensemble.connectString(),
                 "quorate.session-timeout=30s",
-                // Else it waits half a minute for a task to end before it interrupts it.
+                // Otherwise Spring waits half a minute before it interrupts a task.
                 "spring.lifecycle.timeout-per-shutdown-phase=10ms",
                 "quorate.leader.hand-over=1s",
                 "spring.main.banner-mode=off",
@@ -166,7 +164,7 @@ class ApplicationTest {
     }
   }
 
-  /** Tells of each run, and can take long. */
+  /** A task that reports each run and can be made slow. */
   static class Report {
     private final BlockingQueue<String> told = new LinkedBlockingQueue<>();
     private final CountDownLatch end = new CountDownLatch(1);

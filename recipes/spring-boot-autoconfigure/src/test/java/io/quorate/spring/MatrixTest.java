@@ -131,7 +131,7 @@ public class MatrixTest {
         "Flow.Publisher<String>",
         "return reactor.adapter.JdkFlowAdapter.publisherToFlowPublisher(probe.reactive());"),
     MAYBE("Maybe<String>", "return Maybe.fromPublisher(probe.reactive());"),
-    // The rest is refused. A Future works with @Async.
+    // The remaining types are refused. A Future works with @Async.
     FUTURE("Future<String>", "return probe.later();"),
     PRIMITIVE("int", "return 1;"),
     SINGLE("Single<String>", "return null;"),
@@ -175,7 +175,7 @@ public class MatrixTest {
     GENERIC(
         "interface Job<T> { void run(T t); } class Bean extends Base implements Job<String> {"
             + " GUARD public void run(String s) WORK }"),
-    // The rest is refused.
+    // The remaining kinds are refused.
     FINAL("class Bean extends Base { GUARD public final void run() WORK }"),
     FINAL_FOR_INTERFACE(
         "interface Job { GUARD void run(); }"
@@ -221,7 +221,7 @@ public class MatrixTest {
     LAZY,
     PROTOTYPE,
     FACTORY_BEAN,
-    // The rest is refused.
+    // The remaining constants are refused.
     FROZEN,
     FINAL_CLASS,
     FINISHED_OBJECT

@@ -2,5 +2,5 @@ package io.quorate.samples;
 
 import io.quorate.architecture.ArchitectureContract;
 
-/** The rules, for the packages of this module. */
+/** Checks the architecture rules for the packages of this module. */
 class ArchitectureTest extends ArchitectureContract {}

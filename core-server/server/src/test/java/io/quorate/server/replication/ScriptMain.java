@@ -3,7 +3,10 @@ package io.quorate.server.replication;
 import java.io.IOException;
 import java.nio.file.Files;
 
-/** Runs scripts of {@link ScriptTest} by name. Exit status 0 if none of them goes as written. */
+/**
+ * Runs scripts of {@link ScriptTest} by name. Exits with 0 if all of them fail, as they must with a
+ * mutant.
+ */
 public final class ScriptMain {
   private ScriptMain() {}
 

@@ -12,11 +12,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: each scenario reads as a transcript: commands behind {@code >}, below each what happened.
+ * Goal: each scenario behaves as its transcript says. A transcript has commands after {@code >},
+ * each followed by its output.
  *
- * <p>Method: every script is run and its output compared with the file. {@code
- * -Dquorate.rewrite=true} writes the files anew; commit that only if every changed line is
- * understood. {@link Script} knows the verbs.
+ * <p>Method: runs every script and compares its output with the file. {@code
+ * -Dquorate.rewrite=true} rewrites the files. Commit them only if you understand every changed
+ * line. {@link Script} lists the verbs.
  */
 class ScriptTest {
   static final Path SCRIPTS = Path.of("src/test/resources/replication");

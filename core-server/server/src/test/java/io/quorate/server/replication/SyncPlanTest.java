@@ -10,9 +10,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Goal: the way is right for each shape of two histories. Method: histories are written as epochs
- * with the number of their entries, {@code 1x4 2x1} = (1,0)..(1,3) (2,0); equal prefixes have equal
- * hashes, as the chain has.
+ * Goal: the leader chooses the right synchronization plan for each pair of histories. Method: a
+ * history is written as epochs with their numbers of entries, so {@code 1x4 2x1} = (1,0)..(1,3)
+ * (2,0). Equal prefixes have equal hashes, as in the real chain.
  */
 class SyncPlanTest {
 
@@ -34,9 +34,9 @@ class SyncPlanTest {
     "1x3 5x1,          -,            1x3 2x1 3x2 4x1, TRUNC_DIFF, 1.2",
     "1x2 4x3,          -,            1x5 2x1 3x1,     TRUNC_DIFF, 1.1",
     "1x9 4x3,          -,            1x5 2x1 3x1,     TRUNC_DIFF, 1.4",
-    // Nothing in common but the beginning.
+    // The histories have no entry in common.
     "2x3,              -,            1x3,             TRUNC_DIFF, 0.0",
-    // What connects them is purged.
+    // The entries that connect the histories are purged.
     "1x9 2x3,          1.5,          1x9,             DIFF,       1.8",
     "1x9 2x3,          1.5,          1x6,             DIFF,       1.5",
     "1x9 2x3,          1.5,          1x5,             SNAP,       1.5",
@@ -62,10 +62,10 @@ class SyncPlanTest {
     // leader, purged up to, follower, whole up to, way,        at
     "1x9,      -,            1x6,      1.2,         DIFF,       1.5",
     "1x9,      1.2,          1x6,      1.2,         DIFF,       1.5",
-    // The leader can't give what is damaged.
+    // The leader no longer has the damaged entries.
     "1x9,      1.3,          1x6,      1.2,         SNAP,       1.3",
     "1x9,      1.3,          1x9,      1.2,         SNAP,       1.3",
-    // What is damaged is cut.
+    // The damaged entries are truncated.
     "1x4 2x1,  1.3,          1x7,      1.4,         TRUNC_DIFF, 1.3",
   })
   void damagedEntriesThatStay_areInTheLeadersLog(

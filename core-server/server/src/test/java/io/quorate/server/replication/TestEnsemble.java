@@ -15,11 +15,11 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
 /**
- * Replicas, links and disks in one thread, every hand-over a step of its own that a test chooses;
- * after each step the invariants of the log are checked.
+ * Runs replicas, links and disks on one thread. The test chooses each delivery as a separate step,
+ * and the invariants of the log are checked after each step.
  *
- * <p>Messages cross links as bytes. A link holds messages in order; a blocked direction holds them
- * back without the link going down.
+ * <p>Messages cross links as bytes and in order. A blocked direction holds them back while the link
+ * stays up.
  */
 final class TestEnsemble {
   static final long MILLI = 1_000_000L;
@@ -148,7 +148,7 @@ final class TestEnsemble {
     return plans;
   }
 
-  /** How many transfers of a snapshot went on where they were cut. */
+  /** The number of snapshot transfers that resumed after an interruption. */
   int resumed() {
     return resumed;
   }
@@ -201,14 +201,14 @@ final class TestEnsemble {
     node(id).disk().wipe();
   }
 
-  /** Nothing in either direction, and both sides are told. */
+  /** Takes the link down in both directions and notifies both sides. */
   void partition(int a, int b) {
     cut.add(new Direction(a, b));
     cut.add(new Direction(b, a));
     disconnect();
   }
 
-  /** Messages of that direction are held back; nobody is told. */
+  /** Silently holds back the messages in this direction. */
   void block(int from, int to) {
     blocked.add(new Direction(from, to));
   }
@@ -305,7 +305,7 @@ final class TestEnsemble {
     due.forEach(this::deliver);
   }
 
-  /** Loses the oldest message of a link that stays up: what a link must not do. */
+  /** Drops the oldest message of a link that stays up. A real link must never do this. */
   void lose(Direction link) {
     Deque<byte[]> queue = links.get(link);
     if (queue != null && !queue.isEmpty()) {
@@ -314,7 +314,7 @@ final class TestEnsemble {
     }
   }
 
-  /** From now on that server's storage does nothing, or goes on. */
+  /** Makes the server's storage hang or resume. */
   void hang(int id, boolean hangs) {
     if (hangs) {
       hung.add(id);
@@ -389,7 +389,10 @@ final class TestEnsemble {
     settleUntil(0, "");
   }
 
-  /** The same, but stops before that server executes that storage effect; it must come to that. */
+  /**
+   * Like {@link #settle}, but stops before the server executes this storage effect. Fails if it
+   * never gets there.
+   */
   void settleUntil(int stopId, String stopEffect) {
     int limit = SETTLE_STEPS_MAX;
     boolean busy = true;
@@ -425,12 +428,12 @@ final class TestEnsemble {
     return id == stopId && next != null && next.getClass().getSimpleName().equals(stopEffect);
   }
 
-  /** Settles and lets time pass, as often as said. */
+  /** Runs the ensemble for the given time, and settles after each tick. */
   void run(long millis) {
     run(millis, 10);
   }
 
-  /** The same with ticks so far apart. */
+  /** Runs the ensemble for the given time with this tick interval. */
   void run(long millis, long tickMillis) {
     settle();
     for (long passed = 0; passed < millis; passed += tickMillis) {
@@ -572,7 +575,8 @@ final class TestEnsemble {
     }
     long hash = hashAt(ids, zxid);
     if (hash == 0 || Long.valueOf(hash).equals(committed.get(zxid))) {
-      // Not on its own disk yet: a quorum of the others has it; or it was checked before.
+      // Skip an entry that was checked before, or that only a quorum of the others has on disk so
+      // far.
       return;
     }
     for (Map.Entry<Long, Long> entry : committed.tailMap(ids.baseZxid(), false).entrySet()) {
@@ -615,7 +619,7 @@ final class TestEnsemble {
     }
   }
 
-  /** A history that takes the place of another has what was committed in that one. */
+  /** Checks that a replacing history contains all committed entries of the old one. */
   private void checkSwitch(int id, LogIdentifiers before) {
     LogIdentifiers ids = node(id).disk().ids();
     for (Map.Entry<Long, Long> entry : committed.tailMap(ids.baseZxid(), false).entrySet()) {
@@ -634,7 +638,7 @@ final class TestEnsemble {
         && committedIn.getOrDefault(entry.getKey(), 0L) <= epoch;
   }
 
-  /** Nobody says that more is durable than its disk has. */
+  /** Checks that no server claims more durable entries than its disk has. */
   private void checkClaim(TestNode node, Message message) {
     long claimed = 0;
     if (message instanceof Message.Position position) {

@@ -7,7 +7,9 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A replica of the test network with its disk and a state machine that knows only where it is. */
+/**
+ * A replica of the test network, with its disk and a state machine that tracks only its position.
+ */
 final class TestNode {
   private final int id;
   private final FakeDisk disk;
@@ -97,7 +99,7 @@ final class TestNode {
     appliedMillis = meta.timeMillis();
   }
 
-  /** Applies; the chain proves that nothing was left out, doubled or changed. */
+  /** Applies an entry. The hash chain proves that no entry was skipped, repeated or changed. */
   void apply(LogEntry entry) {
     if (entry.zxid() <= appliedZxid || !entry.follows(appliedHash)) {
       throw new AssertionError(

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** What waits for a quorum round is settled by the answer to its own question, once applied. */
+/**
+ * A request that waits for a quorum round completes only after its own round is answered and
+ * applied.
+ */
 class ConfirmationsTest {
   private final Confirmations confirmations = new Confirmations(41);
 
@@ -15,7 +18,10 @@ class ConfirmationsTest {
     return Objects.requireNonNull(confirmations.next()).token();
   }
 
-  /** etcd 20418: the second attempt had the number of the first, whose late answer settled it. */
+  /**
+   * etcd 20418: a retry reused the id of the first attempt, so the late answer to that attempt
+   * completed it.
+   */
   @Test
   void lateAnswerToAnAttemptThatWasGivenUp_settlesNothing() {
     confirmations.add(new Confirmations.Waiter(() -> true, 0, () -> settled++));

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ListingTest {
-  /** So long are the names that one page can't have all. */
+  /** The names are so long that they need more than one page. */
   private static final String NAME = "/wide/" + "n".repeat(250);
 
   private static final int CHILDREN = 2_500;

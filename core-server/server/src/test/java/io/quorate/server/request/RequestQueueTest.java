@@ -16,7 +16,7 @@ final class RequestQueueTest {
   private final RequestQueue queue =
       new RequestQueue(client -> false, request -> 0, () -> true, request -> 0, () -> true);
 
-  /** A client that reads its answers, or does not. */
+  /** A client that may or may not read its answers. */
   private static final class Reader implements ClientConnection {
     private final long id;
     boolean takesMore = true;
@@ -130,7 +130,7 @@ final class RequestQueueTest {
     slow.takesMore = false;
     assertThat(handled()).isEmpty();
 
-    slow.takesMore = true; // nobody reads there any more
+    slow.takesMore = true; // the client no longer reads
     queue.close(slow);
     send(slow, 2);
 

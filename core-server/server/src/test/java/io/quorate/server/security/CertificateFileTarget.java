@@ -14,7 +14,10 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 
-/** PEM files and key stores. A damaged one is read, or refused with a message that names it. */
+/**
+ * Fuzzes PEM files and key stores. A damaged file is either read, or refused with a message that
+ * names it.
+ */
 public final class CertificateFileTarget implements FuzzTarget {
   private static final List<List<String>> PAIRS =
       List.of(

@@ -11,7 +11,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** A lease is up at its deadline: not a nanosecond earlier, and once. */
+/** A lease expires exactly once, at its deadline and not a nanosecond earlier. */
 class SessionLeasesTest {
   private static final long SECOND = 1_000_000_000L;
   private final SessionLeases leases = new SessionLeases();
@@ -71,7 +71,7 @@ class SessionLeasesTest {
     assertThat(leases.count()).isEqualTo(1);
   }
 
-  /** Against a plain map of deadlines. */
+  /** Compares the leases with a plain map of deadlines. */
   @SeededTest(200)
   void randomUse_doesWhatAMapWouldDo(long seed) {
     Random random = new Random(seed);

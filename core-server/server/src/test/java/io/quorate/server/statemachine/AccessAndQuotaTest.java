@@ -17,7 +17,7 @@ import io.quorate.server.tree.ZnodeChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What access control lists and quotas do beyond letting pass and refusing. */
+/** Tests the effects of access control lists and quotas beyond allowing and refusing requests. */
 class AccessAndQuotaTest {
   private static final Identity ANN = Identity.digest("ann", "1");
   private static final Identity BOB = Identity.digest("bob", "2");
@@ -274,7 +274,7 @@ class AccessAndQuotaTest {
     assertThat(subject.create("/a/d")).isEqualTo(exceeded(3, 4));
   }
 
-  /** One client without any credentials could else stop all writes of all others. */
+  /** Otherwise one anonymous client could stop the writes of all others. */
   @Test
   void hardLimitOnWhatEverybodyShares_takesAnOperator() {
     OpResult refused = OpResult.Failure.of(ErrorCode.NO_AUTH);

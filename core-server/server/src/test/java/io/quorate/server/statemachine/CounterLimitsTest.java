@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
-/** What happens where counters overflow, from states that begin next to it. */
+/** Tests the overflow of counters, starting from states that are close to it. */
 class CounterLimitsTest {
 
   /** A state whose znode /near has that version and that many creations and deletions. */

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A write sent once happens once: repeated, gapped, moved and confirmed numbers. */
+/**
+ * A write takes effect once, even if its request number is repeated, skipped or confirmed, or its
+ * session moves.
+ */
 class ExactlyOnceTest {
   private static final SessionLimits SMALL = new SessionLimits(3, 4, 10_000, 200_000);
 
@@ -88,7 +91,7 @@ class ExactlyOnceTest {
     assertThat(write(4, 1, create("/a")).answer()).isInstanceOf(OpResult.Created.class);
   }
 
-  /** As when full disks made a server refuse some writes without the log. */
+  /** This happens when a server with full disks refuses writes without logging them. */
   @Test
   void numbersThatTheClientHasAnAnswerTo_mayBeMissing() {
     write(1, 0, create("/a"));

@@ -80,7 +80,7 @@ class HeapPerZnodeTest {
     return subject;
   }
 
-  /** Time that this thread had a processor: a busy machine does not matter. */
+  /** Returns this thread's processor time, which a busy machine does not affect. */
   private static long cpuNanos() {
     return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
   }

@@ -12,7 +12,10 @@ import io.quorate.server.tree.ZnodeChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Containers, times to live and expiries: when they are due, and what a sweep leaves alone. */
+/**
+ * Tests when containers and znodes with a time to live or an expiry become due, and which ones a
+ * sweep skips.
+ */
 class LifetimeTest {
   private final Subject subject = new Subject();
 
@@ -31,7 +34,7 @@ class LifetimeTest {
     return new Command.Sweep.Target(path, stat.czxid(), stat.mzxid(), stat.cversion());
   }
 
-  /** An entry of the leader at that time. */
+  /** Applies a sweep entry with the given log time. */
   private List<ZnodeChange> sweep(long time, Command.Sweep.Target... targets) {
     ApplyResult swept =
         subject.machine.apply(subject.zxid() + 1, time, new Command.Sweep(List.of(targets)));

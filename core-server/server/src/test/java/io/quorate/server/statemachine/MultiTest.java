@@ -15,7 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** All operations at one zxid, or none. */
+/** A multi applies all its operations at one zxid, or none of them. */
 class MultiTest {
   private final Subject subject = new Subject();
 
@@ -47,7 +47,10 @@ class MultiTest {
         .isEqualTo(new ZnodeChange(WatchEvent.Type.NODE_DATA_CHANGED, "/a", zxid));
   }
 
-  /** An answer above the frame limit could never be given: applied, but re-sent for ever. */
+  /**
+   * An answer above the frame limit could never be delivered, so the client would resend the
+   * applied write forever.
+   */
   @Test
   void answerThatFitsNoFrame_isRefusedAndUndone() {
     String longName = "/" + "n".repeat(200);

@@ -35,7 +35,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What each operation checks, in which order, and what it does to the stats: one row per fact. */
+/**
+ * A table of the checks of each operation, their order, and the operation's effect on the stats.
+ */
 class OperationTableTest {
   private static final String LONG_NAME = "x".repeat(TreeLimits.PATH_CHARS_MAX - 1);
   private static final byte[] TOO_MUCH = new byte[DataLimits.DATA_BYTES_MAX + 1];
@@ -112,7 +114,7 @@ class OperationTableTest {
         row(new WriteOp.CheckCzxid("/p/", 9), BAD_ARGUMENTS),
         row(new WriteOp.CheckCzxid("/none", 9), NO_NODE),
         row(new WriteOp.CheckCzxid("/p", 9), CZXID_MISMATCH),
-        // ZOOKEEPER-2623: what only belongs into a multi, alone
+        // ZOOKEEPER-2623: operations that are allowed only inside a multi
         row(new WriteOp.Read(new ReadOp.Exists("/p")), BAD_ARGUMENTS));
   }
 

@@ -35,8 +35,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The order of the checks of each operation: a row fails the check that gives its error and also
- * the next one that can fail at the same time, or, the last row of an operation, that check alone.
+ * Tests the order of the checks of each operation. Each row fails the check that gives its error,
+ * and also the next check that can fail at the same time. The last row of an operation fails only
+ * one check.
  */
 class OrderOfChecksTest {
   private static final Identity ANN = Identity.digest("ann", "1");
@@ -49,8 +50,8 @@ class OrderOfChecksTest {
   private Subject subject;
 
   /**
-   * Open: /open with /open/kid, /e ephemeral, /full at its hard quotas with /full/kid. Ann's alone:
-   * /shut with an open /shut/kid, /shut/e ephemeral and hers, /full/shut.
+   * Open to all: /open, /open/kid, the ephemeral /e, and /full with /full/kid, which is at its hard
+   * quotas. Only for Ann: /shut, her ephemeral /shut/e, and /full/shut. /shut/kid is open.
    */
   @BeforeEach
   void tree() {
@@ -118,7 +119,7 @@ class OrderOfChecksTest {
         row(INVALID_ACL, create("/shut/x", null, NOT_VALID)),
         // the parent, before the whole path
         row(NO_NODE, create("/none/.", null, Acl.OPEN)),
-        // CREATE on it, before the whole path, what is there, and an ephemeral parent
+        // CREATE on the parent, before the whole path, an existing znode and an ephemeral parent
         row(NO_AUTH, create("/shut/.", null, Acl.OPEN)),
         row(NO_AUTH, create("/shut/kid", null, Acl.OPEN)),
         row(NO_AUTH, create("/shut/e/x", null, Acl.OPEN)),
@@ -126,7 +127,7 @@ class OrderOfChecksTest {
         // the whole path, before an ephemeral parent
         row(BAD_ARGUMENTS, create("/e/.", null, Acl.OPEN)),
         row(BAD_ARGUMENTS, create("/full/.", null, Acl.OPEN)),
-        // what is there, before quotas
+        // an existing znode, before quotas
         row(NODE_EXISTS, create("/full/kid", null, Acl.OPEN)),
         // an ephemeral parent, before quotas
         row(NO_CHILDREN_FOR_EPHEMERALS, create("/e/x", null, Acl.OPEN)),
@@ -212,7 +213,10 @@ class OrderOfChecksTest {
     assertThat(code(subject.writeAs(99, 1, op))).isEqualTo(SESSION_EXPIRED);
   }
 
-  /** The session's own affairs: neither existence nor permission of a znode matters. */
+  /**
+   * These operations concern only the session, so they check neither the existence nor the
+   * permissions of a znode.
+   */
   @Test
   void ownEphemeralsAndIdentities_areAnsweredWithoutAnyCheck() {
     Caller caller = new Caller(subject.session, List.of());
@@ -236,7 +240,7 @@ class OrderOfChecksTest {
     }
   }
 
-  /** Every operation, and the sum of the permissions of which one lets it pass. */
+  /** Every operation, with a mask of the permissions of which it needs at least one. */
   enum Operation {
     CREATE(Acl.CREATE),
     DELETE(Acl.DELETE),

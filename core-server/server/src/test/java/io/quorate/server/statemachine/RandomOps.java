@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Operations over few paths, so that they meet; a few of them not valid. All from one seed. */
+/**
+ * Generates operations from one seed. They use few paths, so that they conflict, and some are
+ * invalid.
+ */
 public final class RandomOps {
   static final Identity ANN = Identity.digest("ann", "1");
   static final Identity BOB = Identity.digest("bob", "2");
@@ -59,7 +62,7 @@ public final class RandomOps {
     this.random = random;
   }
 
-  /** Who a connection is. */
+  /** Returns random identities for a connection. */
   public List<Identity> identities() {
     return switch (random.nextInt(5)) {
       case 0 -> List.of();

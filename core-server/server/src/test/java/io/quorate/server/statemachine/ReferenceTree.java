@@ -21,7 +21,9 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What the tree should do, written for being obviously right: one sorted map of all paths. */
+/**
+ * A model of the tree that is written to be obviously correct. It is one sorted map of all paths.
+ */
 final class ReferenceTree {
   static final class Node {
     long czxid;
@@ -40,7 +42,7 @@ final class ReferenceTree {
     long expiresAt;
     boolean container;
 
-    /** When it is to go, had it no children; 0 for never. */
+    /** The time at which the znode expires if it has no children, or 0 for never. */
     long due() {
       long end = ttl == 0 ? 0 : mtime + ttl;
       return end == 0 || expiresAt == 0 ? end + expiresAt : Math.min(end, expiresAt);
@@ -150,7 +152,9 @@ final class ReferenceTree {
             node.due());
   }
 
-  /** What a read shows: a znode with the figures of a quota has the length of these. */
+  /**
+   * The stat that a read returns. A quota statistics znode has the length of its generated data.
+   */
   ZnodeStat shownStat(String path) {
     ZnodeStat stat = stat(path);
     String subtree = countedBy(path);
@@ -171,7 +175,7 @@ final class ReferenceTree {
             stat.expiresAtMillis());
   }
 
-  /** The subtree whose figures a znode shows; null for any other znode. */
+  /** The subtree whose quota statistics this znode shows, or null for any other znode. */
   private static String countedBy(String path) {
     if (!path.startsWith("/zookeeper/quota/") || !path.endsWith("/zookeeper_stats")) {
       return null;
@@ -184,7 +188,7 @@ final class ReferenceTree {
     return "count=" + count(subtree) + ",bytes=" + bytes(subtree);
   }
 
-  /** Deletes those targets that are still what they were, childless, and at their end. */
+  /** Deletes the targets that are unchanged, childless and due. */
   void sweep(List<Command.Sweep.Target> targets, long zxid, long time) {
     events = new ArrayList<>();
     for (Command.Sweep.Target target : targets) {
@@ -200,7 +204,7 @@ final class ReferenceTree {
     }
   }
 
-  /** Paths of what is due, and has no children, by due time and path. */
+  /** The paths of the childless znodes that are due, sorted by due time and path. */
   List<String> dueAt(long time) {
     List<String> due = new ArrayList<>();
     nodes.forEach(
@@ -299,7 +303,10 @@ final class ReferenceTree {
     return subtree.equals("/") || path.equals(subtree) || path.startsWith(subtree + "/");
   }
 
-  /** A hard limit, from the root on, that so much more would exceed; null if there is none. */
+  /**
+   * Returns the failure for the first hard limit from the root that this growth would exceed, or
+   * null.
+   */
   private OpResult quota(String path, int moreNodes, int moreBytes) {
     if (isWithin(path, "/zookeeper")) {
       return null;
@@ -325,7 +332,8 @@ final class ReferenceTree {
                 ErrorCode.QUOTA_EXCEEDED, subtree.length(), hard[1], bytes(subtree) + moreBytes));
       }
     }
-    // The one nearest to the root; its length stood in for the index so far.
+    // Choose the limit nearest to the root. Until here, the index field has held the length of its
+    // path.
     OpResult.Failure first =
         quotasFound.stream().min(Comparator.comparingInt(OpResult.Failure::opIndex)).orElse(null);
     quotasFound.clear();
@@ -337,8 +345,8 @@ final class ReferenceTree {
   private final List<OpResult.Failure> quotasFound = new ArrayList<>();
 
   /**
-   * Limits take ADMIN on what they limit; hard ones for what is everybody's, a super user. Without
-   * a subtree, everybody may remove them.
+   * Setting a limit needs ADMIN on the subtree. A hard limit on a shared subtree needs a super
+   * user. Everybody may remove a limit whose subtree no longer exists.
    */
   private boolean mayLimit(String path, byte[] data) {
     if (!path.startsWith("/zookeeper/quota/") || !path.endsWith("/zookeeper_limits")) {
@@ -638,7 +646,7 @@ final class ReferenceTree {
     return new OpResult.ExpirySet(stat(op.path()));
   }
 
-  /** Null if there is such a znode, and the permission. */
+  /** Returns null if the znode exists and the caller has the permission. */
   private OpResult lookup(String path, int permission) {
     if (!ZnodePath.isValid(path)) {
       return fail(ErrorCode.BAD_ARGUMENTS);
@@ -685,7 +693,7 @@ final class ReferenceTree {
     return image;
   }
 
-  /** Everything that a result says, as text that differs where it does. */
+  /** Formats all fields of a result, so that different results have different texts. */
   static String text(OpResult result) {
     if (result instanceof OpResult.MultiDone multi) {
       return multi.results().stream().map(ReferenceTree::text).toList().toString();

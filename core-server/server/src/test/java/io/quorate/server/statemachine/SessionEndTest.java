@@ -91,7 +91,10 @@ class SessionEndTest {
     }
   }
 
-  /** Of the end of a session with 25 ephemerals, after so many steps of preparation. */
+  /**
+   * Returns the result of ending a session with 25 ephemeral znodes, after the given number of
+   * preparation steps.
+   */
   private static List<Object> endAfterSteps(int steps) {
     Subject subject = new Subject();
     subject.create("/parent");

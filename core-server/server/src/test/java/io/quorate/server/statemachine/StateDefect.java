@@ -10,9 +10,8 @@ import java.util.IdentityHashMap;
 import java.util.Set;
 
 /**
- * Changes the state of one server behind its back, as defective memory or a bug would. The product
- * offers no way to do that, so this finds the objects by reflection. To be called on the node
- * thread.
+ * Corrupts the state of one server, as bad memory or a bug would. It uses reflection, because the
+ * product has no hook for this. Call it on the node thread.
  */
 public final class StateDefect {
   private StateDefect() {}
@@ -31,7 +30,7 @@ public final class StateDefect {
     tree.setData(tree.at(path), data, 0, state.appliedZxid(), state.logTimeMillis());
   }
 
-  /** The object of that class that is nearest to {@code root}, going from field to field. */
+  /** Searches the fields of {@code root} and returns the nearest object of this class. */
   private static <T> T find(Object root, Class<T> type) {
     Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     ArrayDeque<Object> next = new ArrayDeque<>();

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * The state machine does what {@link ReferenceTree} does, for any commands. Results, stats, events
- * and digest are compared after every command, everything that can be read at the end.
+ * The state machine behaves like {@link ReferenceTree} for any commands. Results, stats, events and
+ * the digest are compared after every command, and all readable state at the end.
  */
 class StateMachineTwinTest {
   private static final int STEPS = 200;

@@ -15,9 +15,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: sessions that confirm nothing bound what they themselves may do, not what others may.
+ * Goal: sessions that never confirm their answers limit only themselves, not other sessions.
  *
- * <p>Method: the standard proportions at a hundredth of the size; reads in multis make long
+ * <p>Method: uses the default limits at a hundredth of their size. Reads inside multis produce long
  * answers.
  */
 class StoredAnswersTest {
@@ -42,7 +42,7 @@ class StoredAnswersTest {
     subject.write(new WriteOp.Create("/long", new byte[ANSWER_BYTES], CreateMode.PERSISTENT));
   }
 
-  /** Writes without confirming anything until it is refused; how many were taken. */
+  /** Writes without confirming until a write is refused. Returns the number of accepted writes. */
   private int fill(long session, WriteOp op) {
     for (int number = 1; number <= LIMITS.storedAnswersMax(); number++) {
       OpResult answer = subject.entry(new Command.Write(session, session, number, 0, op)).answer();
@@ -85,7 +85,7 @@ class StoredAnswersTest {
     assertThat(subject.entry(read).answer()).isInstanceOf(OpResult.MultiDone.class);
   }
 
-  /** More sessions than long answers that there is room for. */
+  /** There are more sessions than the storage for long answers can serve. */
   @ParameterizedTest
   @ValueSource(ints = {300, 5_000})
   void veryManySessions_canNotPassTheRoomOfAll_norStopShortWrites(int sessions) {

@@ -13,7 +13,7 @@ import io.quorate.server.session.SessionLimits;
 import java.util.Arrays;
 import java.util.List;
 
-/** A state machine with one open session, driven in the words of its tests. */
+/** A state machine with one open session, and helper methods for tests. */
 final class Subject {
   static final byte[] SECRET = new byte[32];
 
@@ -39,7 +39,7 @@ final class Subject {
     attach = session;
   }
 
-  /** Puts the newest rules in force for an empty state, without an entry. */
+  /** Sets an empty state to the newest version, without an entry. */
   static StateMachine newest(StateMachine empty) {
     empty.restore(StateMachine.VERSION, 0, 0);
     return empty;
@@ -68,7 +68,7 @@ final class Subject {
     return write(List.of(), op);
   }
 
-  /** As above, of a connection with these identities. */
+  /** The next write of the first session, from a connection with these identities. */
   OpResult write(List<Identity> identities, WriteOp op) {
     number++;
     return entry(new Command.Write(session, attach, number, number - 1, identities, op)).answer();

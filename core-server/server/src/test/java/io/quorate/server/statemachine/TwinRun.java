@@ -80,7 +80,10 @@ final class TwinRun {
     assertThat(applied.changes()).as("%s", op).isEqualTo(twin.events);
   }
 
-  /** What is due by the indexes, and some that changed since the leader looked, or never was. */
+  /**
+   * Sweeps the znodes that the indexes report as due, and some targets that have changed or never
+   * existed.
+   */
   private void sweep(long time) {
     List<Command.Sweep.Target> targets = new ArrayList<>(machine.dueAt(time, 5));
     targets.addAll(machine.emptyContainers("", 3, time - 50).targets());
@@ -121,7 +124,7 @@ final class TwinRun {
     assertThat(machine.digest()).isEqualTo(machine.digestAnew());
   }
 
-  /** Everything that can be read. */
+  /** Compares all readable state. */
   void compareAll() {
     compareDigest();
     compareLifetimes();

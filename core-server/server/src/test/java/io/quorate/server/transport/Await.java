@@ -5,13 +5,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Waits for what another thread will bring about. */
+/** Waits for a condition that another thread makes true. */
 public final class Await {
   private static final long SECONDS_MAX = 60;
 
   private Await() {}
 
-  /** Until it holds; fails with the description after a generous time. */
+  /** Waits until the condition holds. Fails with the description after a generous timeout. */
   public static void until(Supplier<String> description, BooleanSupplier condition) {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_MAX);
     while (!condition.getAsBoolean()) {
@@ -22,7 +22,7 @@ public final class Await {
     }
   }
 
-  /** As above. */
+  /** Waits until the condition holds, with a fixed description. */
   public static void until(String description, BooleanSupplier condition) {
     until(() -> description, condition);
   }

@@ -12,9 +12,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.slf4j.LoggerFactory;
 
 /**
- * Everything that must not happen: calls of the fault handler, warnings of Netty (an exception at
- * the end of a pipeline, a task that threw, a leak), errors of the transports. Their warnings are
- * kept quiet, as these tests provoke them.
+ * Records events that must not happen: calls of the fault handler, errors of the transports, and
+ * Netty's warnings about unhandled exceptions, failed tasks and leaks. It hides the transports'
+ * warnings, because the tests provoke them.
  */
 public final class RecordedFaults implements FaultHandler, AutoCloseable {
   private final Queue<String> found = new ConcurrentLinkedQueue<>();

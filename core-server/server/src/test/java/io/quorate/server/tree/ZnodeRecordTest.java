@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The packed form gives back every field, whatever it was. */
+/** The packed form preserves every value of every field. */
 class ZnodeRecordTest {
 
   @SeededTest(500)

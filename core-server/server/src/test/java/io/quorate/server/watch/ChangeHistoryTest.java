@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** How far back the history reaches, and that it says so exactly. */
+/** The history keeps the right changes and reports exactly how far back it reaches. */
 class ChangeHistoryTest {
   private static List<ZnodeChange> changes(long zxid, int count) {
     List<ZnodeChange> changes = new ArrayList<>();
@@ -101,7 +101,7 @@ class ChangeHistoryTest {
     history.add(51, changes(51, 1));
     assertThat(history.changeCount()).isEqualTo(1);
     assertThat(history.floor()).isEqualTo(50);
-    assertThat(zxidsAfter(history, 50)).containsExactly(51L); // what is undone is not told
+    assertThat(zxidsAfter(history, 50)).containsExactly(51L); // undone changes are not reported
   }
 
   @Test

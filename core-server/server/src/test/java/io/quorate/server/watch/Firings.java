@@ -11,9 +11,9 @@ final class Firings {
   private Firings() {}
 
   /**
-   * @return one element per connection that has something to hear, by connection id; inside, in the
-   *     order of the changes, then those that watch the path, then the recursive ones from the path
-   *     upwards, each by registration
+   * @return one element for each connection with events, sorted by connection id. Its events are in
+   *     the order of the changes. For each change, the watches on the path come first, then the
+   *     recursive ones from the path upwards, each in the order of registration.
    */
   static List<Firing> of(WatchRegistry registry, List<ZnodeChange> changes) {
     registry.begin(changes);

@@ -22,7 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Firing that is cut into slices, with watches and connections that come and go in between. */
+/**
+ * Tests firing in slices, while watches and connections are added and removed between the slices.
+ */
 class WatchFiringTest {
   private static final List<String> PATHS = List.of("/", "/a", "/a/b", "/a/b/c", "/d");
 
@@ -42,8 +44,8 @@ class WatchFiringTest {
   }
 
   /**
-   * A registry that is cut everywhere and disturbed, beside one that fires in one go: who is not
-   * disturbed hears exactly the same, who is gone hears nothing, who came meanwhile hears nothing.
+   * Compares a registry that fires in slices and is modified in between with one that fires in one
+   * go. Unmodified watches get the same events. Removed and newly added watches get none.
    */
   @SeededTest(500)
   void slicedFiring_tellsTheSame_whateverComesAndGoesMeanwhile(long seed) {
@@ -128,7 +130,7 @@ class WatchFiringTest {
     assertThat(registry.count() + registry.indexSize()).isZero();
   }
 
-  /** Three connections hear of four changes each, and eleven firings are kept at most. */
+  /** Three connections get four changes each, but at most eleven firings are kept. */
   @Test
   void entryThatFiresMoreThanIsKept_cutsWhoComesToTheLimit_andTheOthersHearAll() {
     WatchRegistry registry = new WatchRegistry(11, (connection, acl) -> true);
@@ -166,7 +168,7 @@ class WatchFiringTest {
     assertThat(firings.get(1).fired()).hasSize(1_000);
   }
 
-  /** As when the history is replayed for it: alone it may be too much, too. */
+  /** A single connection can exceed the limit too, for example during a replay of the history. */
   @Test
   void connectionThatHearsMoreThanIsKeptAlone_isCutAndHeldToNothing() {
     WatchRegistry registry = new WatchRegistry(3, (connection, acl) -> true);
@@ -201,7 +203,7 @@ class WatchFiringTest {
     assertThat(registry.count() + registry.indexSize()).isZero();
   }
 
-  /** One more than may be replayed makes it a resync; the limit itself does not. */
+  /** A replay exactly at the limit succeeds. One more firing causes a resync. */
   @ParameterizedTest
   @CsvSource({"16384, true", "16385, false"})
   void replayOfTooManyFirings_isAResync(int changes, boolean known) {

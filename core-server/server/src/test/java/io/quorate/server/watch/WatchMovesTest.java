@@ -16,21 +16,20 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * A client that moves between two servers, one of them behind the other, with histories of random
- * bounds: each of its watches hears exactly what it is due (W1 to W4), or is told that it may not
- * have.
+ * A client moves between two servers, one of which lags. Their histories have random bounds. Each
+ * watch must receive exactly its events (W1 to W4), or be told that it may have missed some.
  */
 class WatchMovesTest {
   private static final List<Acl> SECRET =
       List.of(new Acl(Acl.ALL, new Identity("digest", "ann:h")));
 
-  /** One watch as the client sees it, and what it was told. */
+  /** One watch of the client, and the events that it has received. */
   private static final class Held {
     final ClientMessage.Registration watch;
     final long sinceZxid;
     final List<String> heard = new ArrayList<>();
 
-    /** Ranges {@code (from, to]} of which it was told that changes may be missing. */
+    /** The ranges {@code (from, to]} in which the client was told that changes may be missing. */
     final List<long[]> gaps = new ArrayList<>();
 
     Held(ClientMessage.Registration watch, long sinceZxid) {
@@ -155,12 +154,12 @@ class WatchMovesTest {
     }
   }
 
-  /** To the other server or the same. */
+  /** Reconnects to the other server or to the same one. */
   private void move() {
     at.registry.dropConnection(lastConnection);
     long since = resumePoint;
     if (random.nextBoolean()) {
-      apply(at); // unheard of
+      apply(at); // the client misses these changes
     }
     Server next = servers[random.nextInt(2)];
     while (next.applied < since) {
@@ -168,7 +167,7 @@ class WatchMovesTest {
     }
     at = next;
     lastConnection++;
-    // What a client holds: one-shot watches that have heard something are gone from its table.
+    // The client's watches, without the one-shot watches that have fired.
     List<ClientMessage.Registration> watches = new ArrayList<>();
     for (Held each : held.values()) {
       if (!each.watch.kind().isOneShot() || each.heard.isEmpty()) {
@@ -200,7 +199,7 @@ class WatchMovesTest {
     resumePoint = next.applied;
   }
 
-  /** The obviously right model: goes through the log and applies the rules as they are written. */
+  /** The reference model. It goes through the log and applies the rules literally. */
   private void judge(Held watch) {
     List<String> due = new ArrayList<>();
     boolean met = false;

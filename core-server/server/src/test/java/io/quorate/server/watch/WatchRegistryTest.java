@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Who hears of which change, how often and in which order. */
+/** Checks which watches receive each change, how often and in which order. */
 class WatchRegistryTest {
   private final WatchRegistry registry = new WatchRegistry(1_000, (connection, acl) -> true);
 
@@ -155,7 +155,7 @@ class WatchRegistryTest {
                     new Fired(3, NODE_CHILDREN_CHANGED, "/a"))));
     assertThat(filtered.watchesOf(1)).hasSize(3);
     assertThat(filtered.watchesOf(2)).hasSize(2);
-    // The first change that may be read is heard.
+    // The watch fires for the first change that the client may read.
     assertThat(
             Firings.of(filtered, List.of(new ZnodeChange(NODE_DELETED, "/a", 10, Acl.OPEN))).get(0))
         .isEqualTo(
@@ -238,7 +238,7 @@ class WatchRegistryTest {
     assertThat(registry.indexSize()).isZero();
   }
 
-  /** Against a plain list of watches. */
+  /** Compares the registry with a plain list of watches. */
   @SeededTest(100)
   void randomUse_doesWhatAListWouldDo(long seed) {
     record Watch(long connection, long id, String path, WatchKind kind) {}

@@ -15,11 +15,11 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A process that is told what to do in lines, and answers in lines. */
+/** A process that reads commands and prints answers line by line. */
 public final class Program implements AutoCloseable {
   private static final int PATIENCE_SECONDS = 60;
 
-  /** Stands for the end of its output. */
+  /** Marks the end of the output. */
   private static final String END = "(it ended)";
 
   private final Process process;
@@ -72,7 +72,7 @@ public final class Program implements AutoCloseable {
             new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
       lines.lines().forEach(output::add);
     } catch (IOException | UncheckedIOException e) {
-      // Killed while it wrote.
+      // The process was killed while it was writing.
       return;
     } finally {
       output.add(END);
@@ -84,7 +84,7 @@ public final class Program implements AutoCloseable {
     input.flush();
   }
 
-  /** Waits for a line that holds {@code text}, and returns all up to it. */
+  /** Waits for a line that contains {@code text}, and returns all lines up to it. */
   public List<String> awaitLine(String text) throws InterruptedException {
     List<String> heard = new ArrayList<>();
     while (true) {

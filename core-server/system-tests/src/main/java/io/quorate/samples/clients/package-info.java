@@ -1,6 +1,6 @@
 /**
- * Clients that know nothing of Quorate, unmodified, at its servers: kazoo, the C client, Curator;
- * alone and beside our own recipes.
+ * Tests unmodified kazoo, C and Curator clients against Quorate's servers, alone and together with
+ * our own recipes.
  */
 @NullMarked
 package io.quorate.samples.clients;

@@ -18,9 +18,9 @@ import java.util.Locale;
 import java.util.function.IntFunction;
 
 /**
- * How long the node thread is held by the largest single entries that the limits allow: one entry
- * is applied in one go. Measured is the processor time of decoding and applying, without the disk,
- * the peers and the watchers.
+ * Measures how long the largest allowed entries block the node thread, which applies an entry in
+ * one step. It reports the processor time for decoding and applying, without the disk, the peers
+ * and the watchers.
  *
  * <p>Arguments of {@link #main}: znodes in the tree (default 200,000), repetitions (default 50).
  */

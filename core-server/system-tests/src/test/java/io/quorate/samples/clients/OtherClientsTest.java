@@ -224,7 +224,7 @@ class OtherClientsTest {
     }
   }
 
-  /** Curator orders names as it does its own only if its word stands before the number. */
+  /** Curator sorts a foreign name correctly only if its own marker precedes the number. */
   private static final class AnyPlace extends StandardLockInternalsDriver {
     @Override
     public String fixForSorting(String name, String lockName) {
@@ -278,7 +278,7 @@ class OtherClientsTest {
     }
   }
 
-  /** Fails if anybody else is inside; works there for as long as some round trips take. */
+  /** Fails if another client is in the critical section, and stays there for a few round trips. */
   private static void beAlone(Path inside, Callable<?> work) throws Exception {
     Files.createFile(inside);
     for (int i = 0; i < 5; i++) {

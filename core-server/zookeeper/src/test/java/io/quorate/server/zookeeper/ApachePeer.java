@@ -19,7 +19,7 @@ public final class ApachePeer extends QuorumPeerMain implements AutoCloseable {
     System.setProperty("zookeeper.4lw.commands.whitelist", WORDS);
     System.setProperty("zookeeper.admin.enableServer", "false");
     System.setProperty("zookeeper.forceSync", "no");
-    // Read once in a JVM, which tests that need it may share.
+    // ZooKeeper reads this once per JVM, and other tests in this JVM need it.
     System.setProperty("zookeeper.enforceQuota", "true");
     QuorumPeerConfig config = new QuorumPeerConfig();
     config.parse(zooCfg.toString());

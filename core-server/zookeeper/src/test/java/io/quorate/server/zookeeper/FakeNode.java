@@ -25,7 +25,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Opens a session for everybody, finds no znode whatever it is asked, and remembers the questions.
+ * A fake node that opens every session, answers every request with "no node", and records the
+ * requests.
  */
 final class FakeNode implements ClientInbox {
   private final ClientPort port;
@@ -51,7 +52,7 @@ final class FakeNode implements ClientInbox {
     return channel;
   }
 
-  /** The client sends bytes, and the node answers whatever that comes to. */
+  /** Sends bytes as the client, and lets the node answer the resulting requests. */
   void take(EmbeddedChannel channel, byte[] bytes, int from, int to) {
     if (from == to || !channel.isOpen()) {
       return;
@@ -78,7 +79,7 @@ final class FakeNode implements ClientInbox {
         : new ServerMessage.Response(0, 1, OpResult.Failure.of(ErrorCode.NO_NODE));
   }
 
-  /** What the newest connection asked, as the native protocol would have it. */
+  /** The requests of the newest connection, translated to the native protocol. */
   List<String> heard() {
     return List.copyOf(heard);
   }

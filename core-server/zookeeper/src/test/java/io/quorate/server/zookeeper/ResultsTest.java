@@ -9,9 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ResultsTest {
-  /**
-   * What kazoo 2.8 has an exception for. With another number, its connection never answers again.
-   */
+  /** The error codes that kazoo 2.8 knows. After any other code, its connection hangs. */
   private static final Set<Integer> KNOWN_TO_KAZOO =
       Set.of(
           0, -1, -2, -3, -4, -5, -6, -7, -8, -100, -101, -102, -103, -108, -110, -111, -112, -113,

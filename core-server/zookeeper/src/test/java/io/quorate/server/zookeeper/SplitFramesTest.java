@@ -10,17 +10,17 @@ import io.quorate.server.zookeeper.protocol.Handshake;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Goal: however the bytes of a client arrive, the node is asked the same. */
+/** Goal: the node receives the same requests, however the client's bytes are split. */
 class SplitFramesTest {
   private static final byte[] HELLO =
       ClientFrames.encode(
           new Handshake.Hello(0, 4_000, 0, new byte[Handshake.PASSWORD_BYTES], false));
 
   /**
-   * Says hello and sends a request twice.
+   * Sends a hello and then a request twice.
    *
-   * @param first most bytes of the first piece of each frame
-   * @param others of the pieces after it
+   * @param first the maximum size of the first piece of each frame
+   * @param others the maximum size of the later pieces
    */
   private static List<String> asked(FakeNode node, byte[] request, int first, int others) {
     EmbeddedChannel channel = node.connect(new EmbeddedChannel());

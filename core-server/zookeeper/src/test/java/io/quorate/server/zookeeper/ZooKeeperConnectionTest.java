@@ -36,7 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a real node does too rarely to be waited for: the test answers in its place. */
+/** Tests situations that a real node reaches too rarely. The test answers in place of the node. */
 class ZooKeeperConnectionTest implements ClientInbox {
   private static final ZnodeStat STAT = new ZnodeStat(1, 1, 1, 0, 0, 0, 0, 0, 0, 0, 1);
 
@@ -131,7 +131,7 @@ class ZooKeeperConnectionTest implements ClientInbox {
     answer(response(new OpResult.ChildNames(List.of("c"), false, STAT)));
 
     ByteBuf frame = channel.readOutbound();
-    while (!frame.isReadable()) { // of the earlier answers, which meant nothing to the client yet
+    while (!frame.isReadable()) { // skip the empty output of earlier answers
       frame.release();
       frame = channel.readOutbound();
     }
@@ -144,7 +144,7 @@ class ZooKeeperConnectionTest implements ClientInbox {
     frame.release();
   }
 
-  /** The answer shows the moment of its first page: what came later must not seem to be in it. */
+  /** The answer reflects the time of its first page, so later events must follow it. */
   @Test
   void whatHappensDuringAListing_isToldAfterIt() {
     send(ClientFrames.encode(1, new ZooKeeperRequest.Read(OpCode.GET_CHILDREN, "/", true)));
@@ -221,7 +221,9 @@ class ZooKeeperConnectionTest implements ClientInbox {
     assertThat(messages).as("what the node receives after the end of the connection").isEmpty();
   }
 
-  /** The node calls this on its own thread, which must outlive any mistake about one client. */
+  /**
+   * The node calls this on its own thread, which must survive any error that concerns one client.
+   */
   @Test
   void answerToNothing_costsTheClientItsConnection_andNobodyElseAnything() {
     answer(response(OpResult.Failure.of(ErrorCode.NO_NODE)));

@@ -16,8 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A ZooKeeper client from its first byte on, in pieces of any size. Each request is answered, in
- * its order, or the connection ends; no buffer is left.
+ * Fuzzes a ZooKeeper connection from its first byte, in pieces of any size. Each request must be
+ * answered in order, or the connection must end. No buffer may leak.
  */
 public final class ZooKeeperPortTarget implements FuzzTarget {
   private static final byte[] HELLO =

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: the node hears nothing that it would refuse. Method: no socket, and the node is the test.
+ * Goal: the session passes no message to the node that the node would refuse. Method: no socket,
+ * and the test acts as the node.
  */
 class ZooKeeperSessionTest {
   private final List<ClientMessage> delivered = new ArrayList<>();

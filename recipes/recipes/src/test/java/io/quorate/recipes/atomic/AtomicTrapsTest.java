@@ -27,7 +27,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Goal: an update counts once, an id is given out once. Method: real servers, lost answers. */
+/**
+ * Goal: each update counts once, and each id is issued once. Method: real servers, and a proxy that
+ * drops answers.
+ */
 class AtomicTrapsTest extends EnsembleFixture {
   private final List<FaultProxy> proxies = new ArrayList<>();
 
@@ -44,7 +47,7 @@ class AtomicTrapsTest extends EnsembleFixture {
     return proxy;
   }
 
-  /** After the clients, which would wait for a server. */
+  /** Closes the proxies after the clients, which would otherwise wait for a server. */
   @AfterEach
   void endProxies() throws IOException {
     for (FaultProxy proxy : proxies) {
@@ -57,7 +60,7 @@ class AtomicTrapsTest extends EnsembleFixture {
     proxies.clear();
   }
 
-  /** How many entries the log got since the other call, and one of its own. */
+  /** Returns the current zxid. The call itself adds one log entry. */
   private long zxidNow(QuorateClient client) throws InterruptedException {
     String probe = "/probe";
     if (client.exists(probe).isEmpty()) {
@@ -96,7 +99,7 @@ class AtomicTrapsTest extends EnsembleFixture {
     for (Verb verb : List.of(Verb.DROP_REPLY, Verb.DROP_REQUEST)) {
       for (int later = 0; later <= 1; later++) {
         CompletableFuture<Long> sum = addWhileTheSessionEnds(proxy, client, counter, verb);
-        // The same version is there, or somebody has written over it.
+        // The znode either has the same version, or another client has overwritten it.
         others.addAndGet(1000L * later);
         proxy.heal();
 
@@ -134,7 +137,7 @@ class AtomicTrapsTest extends EnsembleFixture {
     await("the request to be gone", fault::hasHappened);
     assertThatThrownBy(() -> get(sum)).isInstanceOf(OutcomeUnknownException.class);
     proxy.heal();
-    // Its session settles it, before what comes later.
+    // The session resolves the write before any later request.
     assertThat(get(Quorate.on(client).atomicLong(path).addAndGetAsync(1))).isEqualTo(3);
   }
 

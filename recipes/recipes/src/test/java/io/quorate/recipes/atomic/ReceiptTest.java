@@ -8,7 +8,7 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.atomic.Receipt.Fate;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a write that was never answered is judged by what it would have left. Pure. */
+/** Goal: the outcome of an unanswered write is derived from the receipt that it would have left. */
 class ReceiptTest {
   private static final long CZXID = 7;
   private static final Receipt SENT = new Receipt(4, 0xABCDL);

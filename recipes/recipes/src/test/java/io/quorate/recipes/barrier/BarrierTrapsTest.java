@@ -275,7 +275,7 @@ class BarrierTrapsTest extends EnsembleFixture {
 
     QuorateClient admin = client("admin");
     assertThat(names(admin, path)).isEmpty();
-    // What the last round left lets nobody through.
+    // Leftovers of the last round must not let a member pass.
     DistributedDoubleBarrier next = Quorate.on(admin).doubleBarrier(path, members);
     assertThat(timeout("1 of 4", next::enter)).isNotNull();
   }

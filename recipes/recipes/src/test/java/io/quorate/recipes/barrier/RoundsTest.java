@@ -16,13 +16,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a round begins with those who are there and no others. Pure. */
+/** Goal: a round begins with exactly the members that are present. */
 class RoundsTest {
 
-  /** What the member began for others. */
+  /** The operations with which the member started a round for the others. */
   private static final List<Op> begun = new ArrayList<>();
 
-  /** Returns what is decided about the member with number {@code own} when these are there. */
+  /** Returns the decision for member {@code own} when the given members are present. */
   private static Decision decide(String stored, int own, int... numbers) {
     begun.clear();
     List<String> names = IntStream.of(numbers).mapToObj(RoundsTest::name).toList();

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Goal: what is cached is what the ensemble would say, trap by trap. */
+/** Goal: the cache returns the same values as the ensemble. Each test covers one known trap. */
 class NearCacheTest extends EnsembleFixture {
   private SimpleMeterRegistry registry = new SimpleMeterRegistry();
 

@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /**
- * Goal: a subtree is copied whole, and all of its changes are told. Method: real clients on a real
- * ensemble; what is true is what another client reads, or has written.
+ * Goal: the cache copies a whole subtree and reports all its changes. Method: real clients on a
+ * real ensemble, compared with what another client reads or writes.
  */
 class TreeCacheTest extends EnsembleFixture {
   private QuorateClient writer;
@@ -62,7 +62,7 @@ class TreeCacheTest extends EnsembleFixture {
     return Quorate.on(client).treeCache(path);
   }
 
-  /** What a listener knows that applies what it is told, and checks each step. */
+  /** A listener that applies each change to its own copy and checks every step. */
   private final class Mirror {
     final TreeMap<String, Znode> znodes = new TreeMap<>();
     final BlockingQueue<TreeChange> told = new LinkedBlockingQueue<>();

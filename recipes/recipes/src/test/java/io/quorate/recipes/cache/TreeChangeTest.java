@@ -13,7 +13,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Goal: what waits for a listener is put together rightly. Method: it runs when the test says. */
+/**
+ * Goal: changes that wait for a listener are merged correctly. Method: the test decides when the
+ * listener runs.
+ */
 class TreeChangeTest {
   private static final Znode ONE = znode(1, 1);
   private static final Znode TWO = znode(1, 2);

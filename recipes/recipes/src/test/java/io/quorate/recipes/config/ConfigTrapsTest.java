@@ -128,7 +128,7 @@ class ConfigTrapsTest extends EnsembleFixture {
       defaulted.await(LONG);
       assertThat(defaulted.value()).isEqualTo(Limits.DEFAULT);
       assertThat(defaulted.problem()).isEmpty();
-      ensemble.advance(Duration.ofMinutes(2)); // it is read again, and told once
+      ensemble.advance(Duration.ofMinutes(2)); // read again, but reported only once
       createParent(writer);
       writer.create(path, json(3));
 
@@ -356,7 +356,7 @@ class ConfigTrapsTest extends EnsembleFixture {
     try (Config<Limits> other = limits(reader).start()) {
       BlockingQueue<Limits> others = new LinkedBlockingQueue<>();
       other.onChange(now -> others.add(now));
-      // The reader's server may still be behind the writer's, and then 1 is told first.
+      // The reader's server may lag behind the writer's, so the value 1 may arrive first.
       while (take(others).max() != 2) {}
     }
 
@@ -513,7 +513,7 @@ class ConfigTrapsTest extends EnsembleFixture {
       config.await(LONG);
     }
 
-    // Callbacks that a busy machine holds up may take some threads, but not one for each.
+    // On a busy machine, delayed callbacks may use a few threads, but not one per object.
     assertThat(Thread.activeCount() - before).isLessThan(50);
     configs.forEach(Config::close);
   }

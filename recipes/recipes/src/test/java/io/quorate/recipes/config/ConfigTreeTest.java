@@ -27,11 +27,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** Goal: several keys are always seen together, trap by trap. */
+/**
+ * Goal: keys that are written together are always seen together. Each test covers one known trap.
+ */
 class ConfigTreeTest extends EnsembleFixture {
   /**
-   * Each creates and deletes as fast as it is answered, together some thousand times a second; with
-   * many more a picture may take longer than a test.
+   * The writers create and delete a few thousand znodes per second in total. With many more,
+   * loading a snapshot could outlast the test.
    */
   private static final int WRITERS = 4;
 

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Goal: records are made of keys by the names of their components, or an error says which not. */
+/**
+ * Goal: keys are bound to record components by name, and an error names the components that cannot
+ * be bound.
+ */
 class RecordBindingTest {
   enum Mode {
     FAST,

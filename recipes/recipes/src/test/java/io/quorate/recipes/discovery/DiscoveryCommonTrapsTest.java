@@ -39,13 +39,13 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * Goal: the traps that every recipe has, for discovery. C5 is D1, C13 is D6, C20 and C23's order by
- * names concern nothing that discovery decides. Method: as {@link DiscoveryTrapsTest}.
+ * Goal: discovery avoids the traps that are common to all recipes. D1 covers C5, and D6 covers C13.
+ * C20 and the ordering by name in C23 do not apply. Method: as in {@link DiscoveryTrapsTest}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 class DiscoveryCommonTrapsTest {
-  /** Of registering, finding and closing. */
+  /** The number of cycles of registering, discovering and closing. */
   private static final int CYCLES = Boolean.getBoolean("quorate.long") ? 10_000 : 100;
 
   private DiscoveryFixture fixture;
@@ -299,7 +299,7 @@ class DiscoveryCommonTrapsTest {
     assertThat(get(client.childrenAsync("/services/" + service)).names()).containsExactly("stays");
   }
 
-  /** At all servers. */
+  /** Counts the watches on all servers. */
   private int watches() {
     int sum = 0;
     for (int id : fixture.ensemble.ids()) {
@@ -485,7 +485,7 @@ class DiscoveryCommonTrapsTest {
       fixture.discover(client, service);
     }
 
-    // Callbacks that a busy machine holds up may take some threads, but not one for each.
+    // On a busy machine, delayed callbacks may use a few threads, but not one per object.
     assertThat(Thread.activeCount()).isLessThan(before + 50);
   }
 }

@@ -18,9 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/**
- * What the tests of discovery share: an ensemble, its clients, and the truth as a server has it.
- */
+/** The fixture of the discovery tests: an ensemble, its clients, and direct reads from a server. */
 final class DiscoveryFixture implements AutoCloseable {
   static final Duration LONG = Duration.ofSeconds(20);
   static final Duration SHORT = Duration.ofMillis(200);
@@ -51,7 +49,7 @@ final class DiscoveryFixture implements AutoCloseable {
     return registration;
   }
 
-  /** Shows at least what was there before the call, also if that client's server is behind. */
+  /** Starts a discovery that sees all earlier writes, even if this client's server lags. */
   Discovery discover(QuorateClient client, String service) throws InterruptedException {
     client.sync();
     Discovery discovery = keep(Quorate.on(client).discover(service).start());
@@ -78,7 +76,7 @@ final class DiscoveryFixture implements AutoCloseable {
         () -> registration.problem().filter(ZnodeTakenException.class::isInstance).isPresent());
   }
 
-  /** As the ensemble has it. */
+  /** Reads the current stat from the ensemble. */
   static Optional<ZnodeStat> stat(QuorateClient client, String path) {
     return get(client.syncAsync().thenCompose(synced -> client.existsAsync(path)));
   }
@@ -95,7 +93,7 @@ final class DiscoveryFixture implements AutoCloseable {
     return taken;
   }
 
-  /** Ends what a test used, and repairs what it broke. */
+  /** Closes the test's resources and undoes its faults. */
   void clean() throws Exception {
     for (int id : ensemble.ids()) {
       if (!ensemble.isRunning(id)) {

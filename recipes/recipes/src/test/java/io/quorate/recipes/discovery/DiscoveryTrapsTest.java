@@ -47,12 +47,12 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * Goal: traps D1 to D18 of discovery. Method: real clients on a real ensemble of three servers;
- * what counts is what a server says.
+ * Goal: discovery avoids the traps D1 to D18. Method: real clients on three real servers, checked
+ * against the servers' data.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DiscoveryTrapsTest {
-  /** Of the rolling restart. */
+  /** The number of instances in the rolling restart. */
   private static final int MANY = Boolean.getBoolean("quorate.long") ? 1_000 : 10;
 
   private DiscoveryFixture fixture;
@@ -90,7 +90,7 @@ class DiscoveryTrapsTest {
     return Instance.at("10.0.0.7", 8080).id(id);
   }
 
-  /** Every list that an observer is told. */
+  /** Collects every list that a listener receives. */
   private static BlockingQueue<List<String>> changesOf(Discovery discovery) {
     BlockingQueue<List<String>> changes = new LinkedBlockingQueue<>();
     discovery.onChange(
@@ -154,7 +154,7 @@ class DiscoveryTrapsTest {
     QuorateClient observer = fixture.client("observer");
     Discovery discovery = fixture.discover(observer, service);
     BlockingQueue<List<String>> changes = changesOf(discovery);
-    // Stands for an earlier session of the registrant that no server has missed yet.
+    // Simulates an earlier session of the registrant that has not expired yet.
     QuorateClient dying = fixture.client("dying");
     byte[] payload = data(observer, path("a")).getBytes(UTF_8);
 
@@ -368,7 +368,7 @@ class DiscoveryTrapsTest {
     assertThat(stat(operator, path("a"))).isEmpty();
     assertThat(stat(operator, path("a0000000001"))).isPresent();
 
-    // Another incarnation of the znode, which is somebody else's, survives.
+    // A recreated znode that belongs to another client survives.
     QuorateClient other = fixture.client("other");
     QuorateClient frozen = registrant;
     Subscription thaw = fixture.ensemble.freeze(frozen);
@@ -410,7 +410,7 @@ class DiscoveryTrapsTest {
       assertThat(pick.instance().isAvailable()).isTrue();
     }
 
-    // One that was good and is no more: the last that was good is served.
+    // If a valid instance becomes invalid, its last valid value is still served.
     writer.set(path("older"), "]".getBytes(UTF_8));
     assertThat(pathOf(take(problems))).isEqualTo(path("older"));
     fixture.awaitIds(discovery, "good", "newer", "older");
@@ -452,7 +452,7 @@ class DiscoveryTrapsTest {
     assertThat(Instantiated.COUNT).isEmpty();
   }
 
-  /** Would be told if somebody made one. */
+  /** Detects whether this class is ever instantiated. */
   static final class Instantiated {
     static final BlockingQueue<Object> COUNT = new LinkedBlockingQueue<>();
 

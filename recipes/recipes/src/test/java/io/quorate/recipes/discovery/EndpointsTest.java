@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: who is picked, who rests, what counts as open. Method: the arithmetic alone, with a clock
- * and dice of the test's own.
+ * Goal: checks which instance is picked, which instances are avoided, and which calls count as
+ * open. Method: tests only the logic, with a fake clock and fixed random numbers.
  */
 class EndpointsTest {
   private static final Duration REST = Endpoints.REST_FIRST;

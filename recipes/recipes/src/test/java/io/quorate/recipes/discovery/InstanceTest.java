@@ -9,7 +9,7 @@ import java.net.URI;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Goal: what an instance may be, and how it is written. Method: there and back; bad bytes. */
+/** Goal: instances are validated and encoded correctly. Method: round trips and invalid bytes. */
 class InstanceTest {
   private static final Instance FULL =
       Instance.at("10.0.0.7", 8080)

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Goal: shares that are all items, and no move that need not be. */
+/** Goal: the shares cover all items, and no item moves unnecessarily. */
 class DivisionTest {
 
   private static TreeSet<String> items(int count) {
@@ -82,8 +82,8 @@ class DivisionTest {
   }
 
   /**
-   * Members that act on what they saw some time ago. Giving up is only for those who have more than
-   * their share, taking for those who have less: so it comes to an end, whatever they see.
+   * Members act on outdated views. Only members above their share release items, and only members
+   * below it take items, so the process always converges.
    */
   @Test
   void g4_membersThatSeeOldPictures_endWithAllItemsOwned_andNobodyTakesInVain() {
@@ -124,7 +124,7 @@ class DivisionTest {
       return new Division(items, members, Map.copyOf(owners));
     }
 
-    /** All hear of this before they act again; who owns what they hear late. */
+    /** All members learn of this change before they act again. They learn of the owners later. */
     void changeMembers() {
       List<String> next = new ArrayList<>(members);
       if (next.size() > 1 && dice.nextBoolean()) {
@@ -158,7 +158,7 @@ class DivisionTest {
           owners.values().remove(member);
           givenUp++;
         } else if (room > 0 && !view.meantFor(member).isEmpty()) {
-          // The ensemble refuses what somebody else has.
+          // The ensemble refuses an item that another member owns.
           owners.putIfAbsent(view.meantFor(member).get(0), member);
         }
       }

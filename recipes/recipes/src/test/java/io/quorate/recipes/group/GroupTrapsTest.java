@@ -23,7 +23,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 
-/** Goal: who is shown as a member is one, and everybody comes to see the same. */
+/** Goal: a group lists only real members, and all clients eventually see the same list. */
 class GroupTrapsTest extends EnsembleFixture {
 
   private Group<String> group(QuorateClient client) throws InterruptedException {
@@ -65,7 +65,7 @@ class GroupTrapsTest extends EnsembleFixture {
       MembersChange<String> told = take(changes);
       assertThat(told.left()).extracting(Member::id).containsExactly("self");
       assertThat(group.members().ids()).containsExactly("other");
-      // What it still shows of others is as old as it is.
+      // Its view of the other members is stale, and the age says so.
       assertThat(group.age()).isGreaterThan(SESSION.dividedBy(2));
 
       proxy.heal();

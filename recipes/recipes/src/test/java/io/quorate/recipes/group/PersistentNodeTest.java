@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 
-/** Goal: the znode is there as long as its user wants it, and holds what the user gave it. */
+/** Goal: the znode exists with the user's data for as long as the user wants it. */
 class PersistentNodeTest extends EnsembleFixture {
 
   private PersistentNode<String> keep(QuorateClient client, String value)
@@ -33,7 +33,7 @@ class PersistentNodeTest extends EnsembleFixture {
     return node;
   }
 
-  /** As the ensemble has it. */
+  /** Reads the current znode from the ensemble. */
   private Znode znode(QuorateClient reader) {
     return get(reader.syncAsync().thenCompose(synced -> reader.getAsync(path)));
   }
@@ -125,7 +125,7 @@ class PersistentNodeTest extends EnsembleFixture {
                   .build());
       PersistentNode<String> node = keep(client, "1");
       long before = client.sessionId();
-      // The client knows a tenth of the timeout before the ensemble does.
+      // The client notices the loss a tenth of the timeout before the ensemble does.
       Subscription losses = client.onSessionLost(loss -> proxy.heal());
 
       proxy.blackhole();

@@ -106,7 +106,7 @@ class SetPartitionerTest extends EnsembleFixture {
               .start();
     }
 
-    /** The session ends, and nobody has given anything up. */
+    /** Ends the session without releasing any item. */
     void die() {
       open.values().forEach(GrantHistory.End::now);
       client.close();

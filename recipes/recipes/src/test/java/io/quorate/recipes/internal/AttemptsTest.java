@@ -18,7 +18,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a write is repeated as long as that can help, and its failure tells what may be applied.
+ * Goal: a write is retried while a retry can help, and its failure says whether it may have been
+ * applied.
  */
 class AttemptsTest extends EnsembleFixture {
   private static final int WRONG_VERSION = 7;
@@ -93,7 +94,7 @@ class AttemptsTest extends EnsembleFixture {
                   calls.incrementAndGet();
                   return inTime.setAsync("/closed", null, WRONG_VERSION);
                 });
-    // By now it pauses nearly all the time.
+    // By now it spends nearly all its time in the backoff.
     await("some attempts", () -> calls.get() > 8 || written.isDone());
 
     client.close();

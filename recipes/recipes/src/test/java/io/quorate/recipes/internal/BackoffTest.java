@@ -26,7 +26,7 @@ class BackoffTest {
     }
   }
 
-  /** A shift of 20 s in nanoseconds by 20 places leaves 64 bits and may come out as anything. */
+  /** Shifting 20 s in nanoseconds by 20 bits overflows a long. */
   @Test
   void longFirstPause_neverOverflows() {
     for (int tries = 0; tries < 100; tries++) {

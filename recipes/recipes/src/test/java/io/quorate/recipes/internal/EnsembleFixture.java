@@ -22,20 +22,20 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
 
-/** Three real servers for all tests of a class, and for each test a path and clients of its own. */
+/** Provides three real servers for a test class, and a separate path and clients for each test. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class EnsembleFixture {
   public static final Duration LONG = Duration.ofSeconds(20);
 
-  /** Of clients whose session is to end soon when nothing is heard of them. */
+  /** The session timeout of clients that should expire soon after they fall silent. */
   protected static final Duration SESSION = Duration.ofSeconds(1);
 
-  /** Of all others: a machine that is busy with something else for a while ends no test. */
+  /** The session timeout of all other clients. It is long enough for a busy machine. */
   public static final Duration STEADY_SESSION = Duration.ofSeconds(10);
 
   protected EmbeddedEnsemble ensemble;
 
-  /** Of this test; nothing is there yet. */
+  /** The path for the current test. It does not exist yet. */
   protected String path = "";
 
   private final List<QuorateClient> clients = new ArrayList<>();
@@ -58,11 +58,11 @@ public abstract class EnsembleFixture {
   @AfterEach
   void restore() {
     repair();
-    // Now that all of them reach a server again: else each would wait for one.
+    // Close them only now that they can reach a server, or each would wait for one.
     closeClients();
   }
 
-  /** Undoes what the test did to the servers; returns when all serve. */
+  /** Undoes the test's faults, and waits until all servers serve. */
   protected void repair() {
     for (int id : ensemble.ids()) {
       if (!ensemble.isRunning(id)) {
@@ -73,7 +73,7 @@ public abstract class EnsembleFixture {
     ensemble.awaitServing();
   }
 
-  /** Of this test. */
+  /** Closes the clients of the current test. */
   protected void closeClients() {
     clients.forEach(QuorateClient::close);
     clients.clear();
@@ -110,14 +110,14 @@ public abstract class EnsembleFixture {
                 .sessionTimeout(SESSION)));
   }
 
-  /** Closes a client that waits for a server that there is not; nobody waits for that. */
+  /** Closes a client in the background, because it has no server and would block. */
   public static void closeBeside(QuorateClient lonely) {
     Thread closing = new Thread(lonely::close, "close " + lonely.clientName());
     closing.setDaemon(true);
     closing.start();
   }
 
-  /** Closed after the test. */
+  /** Registers the client to be closed after the test. */
   protected QuorateClient kept(QuorateClient client) {
     clients.add(client);
     return client;
@@ -130,8 +130,8 @@ public abstract class EnsembleFixture {
   }
 
   /**
-   * What the future completes with, within {@link #LONG}; fails with what it fails with. Tests wait
-   * by this and never by {@code join}, which nothing ends when the product is broken.
+   * Returns the future's result within {@link #LONG}, or throws its failure. Tests use this instead
+   * of {@code join}, which would hang forever if the product were broken.
    */
   public static <T> T get(CompletableFuture<T> future) {
     try {
@@ -167,8 +167,8 @@ public abstract class EnsembleFixture {
   }
 
   /**
-   * The timeout of an acquisition, whose message contains the text. On a busy machine a short wait
-   * ends before the client knows why it waits; then it waits longer.
+   * Returns the timeout of an acquisition whose message contains the text. On a busy machine, a
+   * short wait can end before the client knows the reason, so this retries with longer waits.
    */
   protected static WaitTimeoutException timeout(String text, Acquisition acquisition)
       throws InterruptedException {

@@ -10,7 +10,7 @@ import net.bytebuddy.dynamic.loading.ClassLoadingStrategy;
 import net.bytebuddy.implementation.InvocationHandlerAdapter;
 import net.bytebuddy.matcher.ElementMatchers;
 
-/** Creates clients that a test answers for. */
+/** Creates clients whose answers come from the test. */
 public final class FakeClient {
   private FakeClient() {}
 

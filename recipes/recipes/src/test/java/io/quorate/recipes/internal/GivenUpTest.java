@@ -26,9 +26,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a caller that gives up waiting leaves nothing behind, whatever it waits for and however it
- * gives up. Method: real clients on a real ensemble; the requests wait for something that another
- * client holds, and the session of the caller must have no ephemeral znode in the end.
+ * Goal: a caller that stops waiting leaves nothing behind, in every recipe and for every way of
+ * stopping. Method: real clients request something that another client holds. At the end, the
+ * caller's session must have no ephemeral znode.
  */
 class GivenUpTest extends EnsembleFixture {
   /** Longer than any test waits, so that no request ends by itself. */
@@ -77,7 +77,7 @@ class GivenUpTest extends EnsembleFixture {
     }
   }
 
-  /** Lets another client hold what the request asks for; a barrier has nobody else. */
+  /** Lets another client hold the requested resource. A barrier needs no other client. */
   private static void hold(Quorate other, String what, String place) throws InterruptedException {
     switch (what) {
       case "lock", "two locks" -> other.lock(place).acquire(LONG);
@@ -261,7 +261,7 @@ class GivenUpTest extends EnsembleFixture {
     List<String> place = waiter.ephemerals();
 
     thread.interrupt();
-    // Behind whatever the interrupt made the waiter send.
+    // Wait until the requests that the interrupt caused have been sent.
     await("the interrupt to arrive", () -> !thread.isInterrupted() || !thread.isAlive());
     held.close();
 

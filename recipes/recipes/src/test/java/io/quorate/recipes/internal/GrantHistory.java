@@ -7,11 +7,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What holders saw of the grants of one exclusive thing, and whether that can be true: no two of
- * them at the same time, and each token greater than those before. Any thread.
+ * Records the grants of one exclusive resource, and checks that they never overlap and that their
+ * tokens grow. Thread-safe.
  *
- * <p>A holder notes the beginning after it was granted, and the end before it releases, or when it
- * is told of the loss: so what is noted lies within the grant, and an overlap is one.
+ * <p>A holder records the start after the grant. It records the end before it releases, or when it
+ * learns of the loss. The recorded interval therefore lies within the real grant, and any recorded
+ * overlap is real.
  */
 public final class GrantHistory {
   /** One grant as its holder saw it; nanoseconds of {@link System#nanoTime}. */
@@ -37,13 +38,13 @@ public final class GrantHistory {
   /** How a grant is ended. */
   @FunctionalInterface
   public interface End {
-    /** Now; again does nothing. */
+    /** Ends the grant now. Further calls do nothing. */
     void now();
   }
 
   private final List<Entry> entries = new ArrayList<>();
 
-  /** Somebody was granted it just now. */
+  /** Records that a grant has just begun. */
   public synchronized End granted(String holder, long token) {
     Entry entry = new Entry(holder, token, System.nanoTime());
     entries.add(entry);
@@ -66,7 +67,7 @@ public final class GrantHistory {
     return entries.size();
   }
 
-  /** What is wrong, for people; empty if nothing is. Grants without an end go on. */
+  /** Describes the violations, if any. A grant without an end counts as still held. */
   public synchronized List<String> problems() {
     List<String> problems = new ArrayList<>();
     List<Entry> byTime = new ArrayList<>(entries);

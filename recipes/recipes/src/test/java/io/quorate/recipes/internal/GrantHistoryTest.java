@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Goal: the checker finds what it is for. */
+/** Goal: the checker detects overlapping grants and falling tokens. */
 class GrantHistoryTest {
   private final GrantHistory history = new GrantHistory();
 

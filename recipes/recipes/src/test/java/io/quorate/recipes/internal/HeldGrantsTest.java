@@ -25,7 +25,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a process can tell what it holds, and hears of each loss, whichever recipe it used. */
+/** Goal: a process can list its grants and is notified of each loss, whichever recipe it used. */
 class HeldGrantsTest extends EnsembleFixture {
 
   /**

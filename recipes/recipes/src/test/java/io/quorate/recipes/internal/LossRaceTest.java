@@ -19,11 +19,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /**
- * A session that ends in the narrow moment in which nobody listens: after a recipe last looked
- * whether it lives, and before it hears of its end.
+ * Tests a session that ends after a recipe has last checked it, but before the recipe receives the
+ * loss.
  */
 class LossRaceTest extends EnsembleFixture {
-  /** Lets something happen before one method of a client, once. */
+  /** Returns a client that runs an action once, before the given method. */
   private static QuorateClient before(QuorateClient client, String method, Runnable happens) {
     AtomicBoolean happened = new AtomicBoolean();
     return wrapped(
@@ -55,7 +55,7 @@ class LossRaceTest extends EnsembleFixture {
         });
   }
 
-  /** Ends the session; returns when everybody who listened was told. */
+  /** Ends the session and waits until all listeners have been notified. */
   private void endSession(QuorateClient client) {
     BlockingQueue<SessionLoss> losses = new LinkedBlockingQueue<>();
     client.onSessionLost(losses::add);

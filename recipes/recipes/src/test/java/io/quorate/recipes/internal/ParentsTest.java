@@ -21,7 +21,7 @@ class ParentsTest {
   private final List<String> sent = new ArrayList<>();
   private final List<CompletableFuture<Created>> answers = new ArrayList<>();
 
-  /** A client that creates and does nothing else, and answers when the test says so. */
+  /** A client that supports only creates, and answers when the test tells it to. */
   private final QuorateClient client =
       FakeClient.of(
           (self, method, arguments) -> {

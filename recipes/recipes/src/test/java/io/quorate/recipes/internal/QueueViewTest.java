@@ -6,7 +6,7 @@ import io.quorate.recipes.Contender;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Goal: the order of a queue is that of its numbers, whatever else the names say. */
+/** Goal: a queue is ordered by sequence numbers, regardless of the rest of the names. */
 class QueueViewTest {
   private static QueueView look(List<String> names, String own) {
     return QueueView.of(names, own, QueueView.labels("read-", "write-"));

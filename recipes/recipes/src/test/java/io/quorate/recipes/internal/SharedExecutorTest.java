@@ -31,11 +31,11 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: an application may wait for recipes on the very executor that it gave the client for its
- * callbacks. Method: an executor of one thread, and everything that waits, called on that thread.
+ * Goal: an application may block on recipes in the executor that runs the client's callbacks.
+ * Method: calls every blocking method on an executor with one thread.
  */
 class SharedExecutorTest extends EnsembleFixture {
-  /** Something that waits, and succeeds if the client can go on meanwhile. */
+  /** A blocking call that succeeds only if the client can make progress in the meantime. */
   private interface Wait {
     void run(Quorate quorate, String path) throws Exception;
   }

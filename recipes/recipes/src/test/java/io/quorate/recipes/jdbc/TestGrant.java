@@ -7,7 +7,7 @@ import io.quorate.recipes.GrantLoss;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A grant of which only the path and the token count. */
+/** A grant for which only the path and the token matter. */
 record TestGrant(String path, long fencingToken) implements Grant {
   @Override
   public Deadline safeUntil() {
@@ -16,7 +16,7 @@ record TestGrant(String path, long fencingToken) implements Grant {
 
   @Override
   public boolean isHeld() {
-    return true; // as the owner believes that was paused
+    return true; // as a paused owner would believe
   }
 
   @Override

@@ -36,14 +36,14 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /**
- * Goal: the traps of leader election, by number. Method: real clients on a real ensemble of three
+ * Goal: leader election avoids the known traps. Method: real clients on a real ensemble of three
  * servers.
  */
 class LeaderTrapsTest extends EnsembleFixture {
-  /** Ended before the clients: participants want to say that they go. */
+  /** These run before the clients close, because participants need a client to leave. */
   private final List<Runnable> endings = new ArrayList<>();
 
-  /** What one participant is told: "+" elected, "-" deposed, each with the epoch. */
+  /** The events of one participant: "+" for elected and "-" for deposed, each with the epoch. */
   private final BlockingQueue<String> told = new LinkedBlockingQueue<>();
 
   @Override
@@ -61,7 +61,7 @@ class LeaderTrapsTest extends EnsembleFixture {
     return latch;
   }
 
-  /** A started participant that writes down what it is told. */
+  /** Returns a started participant that records its events. */
   private LeaderLatch listening(QuorateClient client, String id) {
     return latch(client, id)
         .onElected(term -> told.add("+" + term.fencingToken()))
@@ -535,7 +535,8 @@ class LeaderTrapsTest extends EnsembleFixture {
     QuorateClient operator = client("operator");
     List<String> names = operator.children(path).names();
 
-    // As depose() does to whoever is first, here to who will be: its watch is not there yet.
+    // Write the znode as depose() would, but that of the next leader, which has not set its watch
+    // yet.
     operator.set(path + "/" + Collections.max(names), "b".getBytes(UTF_8));
     assertThat(waiting.isLeader()).isFalse();
     leading.close();

@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
 /**
- * Goal: the promises of the lock, trap by trap. Method: real clients on a real ensemble of three
- * servers.
+ * Goal: the lock keeps its guarantees. Each test covers one known trap. Method: real clients on a
+ * real ensemble of three servers.
  */
 class DistributedLockTest extends LockTestBase {
   private DistributedLock lock(QuorateClient client) {

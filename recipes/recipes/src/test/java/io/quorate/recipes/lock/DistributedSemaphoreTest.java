@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Goal: never more permits out than the limit. Method: as {@link LockTrapsTest}. */
+/** Goal: the granted permits never exceed the limit. Method: as in {@link LockTrapsTest}. */
 class DistributedSemaphoreTest extends LockTestBase {
 
   @Test

@@ -7,7 +7,7 @@ import io.quorate.recipes.internal.EnsembleFixture;
 import java.time.Duration;
 import java.util.List;
 
-/** What tests of locks need beside an ensemble. */
+/** Helpers for the tests of locks. */
 abstract class LockTestBase extends EnsembleFixture {
   static final Duration SHORT = Duration.ofSeconds(1);
 
@@ -15,7 +15,7 @@ abstract class LockTestBase extends EnsembleFixture {
     return Quorate.on(client(name));
   }
 
-  /** What is in the directory, as of now. */
+  /** Returns the current children of the lock's znode. */
   List<String> names(QuorateClient client) {
     try {
       client.sync();
@@ -33,7 +33,7 @@ abstract class LockTestBase extends EnsembleFixture {
         () -> names(client).stream().filter(name -> !name.startsWith(".")).count() == count);
   }
 
-  /** How many entries the log got between two calls, without the two of the calls themselves. */
+  /** Returns the current zxid, for counting log entries. The call itself adds entries too. */
   long zxidNow(QuorateClient client) throws InterruptedException {
     String probe = "/probe";
     if (client.exists(probe).isEmpty()) {

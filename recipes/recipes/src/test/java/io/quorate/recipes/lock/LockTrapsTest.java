@@ -37,8 +37,8 @@ import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: the traps that locks of others fell into, and the options. Method: real clients on a real
- * ensemble; what is in the queue is read from the ensemble.
+ * Goal: the lock avoids the bugs of other lock libraries, and its options work. Method: real
+ * clients on a real ensemble. The tests read the queue from the ensemble.
  */
 @SuppressWarnings("LockNotBeforeTry") // the locking is what is looked at
 @Tag("slow")
@@ -128,7 +128,7 @@ class LockTrapsTest extends LockTestBase {
     assertThat(history.problems()).isEmpty();
   }
 
-  /** The test ends sessions of which the client still thinks that they are safe. */
+  /** Asks the ensemble, because the test ends sessions that the client still considers safe. */
   static boolean isHeldByTheEnsemble(QuorateClient client, Grant grant)
       throws InterruptedException {
     try {

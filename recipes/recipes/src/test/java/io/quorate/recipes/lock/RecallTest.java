@@ -22,8 +22,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: L15, who is asked for a grant hears of it once, and nothing else changes. Method: as {@link
- * LockTrapsTest}.
+ * Goal: L15, a holder that is asked to release is notified once, and nothing else changes. Method:
+ * as in {@link LockTrapsTest}.
  */
 class RecallTest extends LockTestBase {
 
@@ -54,7 +54,8 @@ class RecallTest extends LockTestBase {
     assertThat(take(heard)).isEqualTo("late");
     assertThat(grant.isHeld()).isTrue();
     assertThat(dataOf(admin, names(admin).get(0))).isEqualTo("holder");
-    // What follows in the order of events was heard: so was the second time, if it ever is.
+    // Events arrive in order. Once this later event is here, a second notification would have
+    // arrived too.
     admin.delete(ZnodePath.child(path, names(admin).get(0)));
     assertThat(take(lost).cause()).isEqualTo(GrantLoss.Cause.ZNODE_DELETED);
     assertThat(heard).isEmpty();
@@ -133,7 +134,7 @@ class RecallTest extends LockTestBase {
     first.close();
     AtomicBoolean mayHear = new AtomicBoolean();
     BlockingQueue<Boolean> heard = new LinkedBlockingQueue<>();
-    // It wrote its znode itself when it was granted, and was told so by its watch.
+    // The holder wrote its own znode when it got the grant, and its watch reported that write.
     Grant second = get(waiting);
     second.onRecall(() -> heard.add(mayHear.get()));
     for (int i = 0; i < 3; i++) {

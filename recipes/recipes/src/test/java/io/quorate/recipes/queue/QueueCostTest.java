@@ -43,7 +43,8 @@ class QueueCostTest extends EnsembleFixture {
         meters.find("quorate.client.requests").tag("op", "children").timers().stream()
             .mapToLong(Timer::count)
             .sum();
-    // It was three for each item; now they depend on time, so on a slow machine there are more.
+    // There used to be three listings per item. Now they depend on time, so a slow machine has
+    // more.
     assertThat(listings).isPositive().isLessThan(ITEMS / 2);
   }
 }

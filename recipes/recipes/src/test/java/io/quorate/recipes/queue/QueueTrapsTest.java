@@ -190,7 +190,7 @@ class QueueTrapsTest extends EnsembleFixture {
     }
     get(client.syncAsync()); // now all have looked at their queues
 
-    // Callbacks that a busy machine holds up may take some threads, but not one for each.
+    // On a busy machine, delayed callbacks may use a few threads, but not one per object.
     assertThat(Thread.activeCount()).isLessThan(before + 50);
     assertThat(waiting).noneMatch(CompletableFuture::isDone);
     waiting.forEach(each -> each.cancel(false));

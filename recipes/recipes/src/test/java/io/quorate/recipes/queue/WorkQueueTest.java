@@ -54,8 +54,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.slf4j.LoggerFactory;
 
 /**
- * Goal: the promises of the queue, trap by trap (q1 to q18). Method: real clients on a real
- * ensemble of three servers.
+ * Goal: the queue keeps its guarantees. The tests cover the traps q1 to q18. Method: real clients
+ * on a real ensemble of three servers.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class WorkQueueTest {
@@ -156,7 +156,9 @@ class WorkQueueTest {
 
   // ---- several clients
 
-  /** Handles of so many clients that wait for items, each with so many workers. */
+  /**
+   * Starts {@code count} idle consumers, each with its own client and the given number of workers.
+   */
   private void consumeByIdleClients(int count, int workers, ItemHandler<String> handler) {
     for (int i = 0; i < count; i++) {
       queue(client("c" + i)).consumer(executor, handler).concurrency(workers).start();
@@ -749,7 +751,7 @@ class WorkQueueTest {
     queue.put("slow");
     Item<String> slow = poll(begun);
 
-    // What nobody extends is delivered again meanwhile.
+    // An item that is not extended is delivered again in the meantime.
     path += "-by-hand";
     WorkQueue<String> byHand = queue(client("b")).visibility(Duration.ofMinutes(1));
     byHand.put("x");
@@ -918,7 +920,7 @@ class WorkQueueTest {
   @Test
   void itemWhoseTimeIsShortened_isNotCountedOnBeforeTheAnswer() throws Exception {
     WorkQueue<String> other = queue(client("other"));
-    // From now on it is the one that brings back.
+    // From now on this client redelivers the abandoned items.
     assertThat(other.poll(NOW)).isNull();
     try (FaultProxy proxy = new FaultProxy(ensemble.connectString(1));
         QuorateClient far =

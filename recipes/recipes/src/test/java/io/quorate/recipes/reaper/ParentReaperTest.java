@@ -25,8 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /**
- * Goal: parents that stay empty go, and nothing else does. Method: real clients on a real ensemble;
- * what must stay is looked at when something that was found later has gone.
+ * Goal: the reaper deletes parents that stay empty, and nothing else. Method: real clients on a
+ * real ensemble. A test checks that a znode has stayed only after a later candidate has been
+ * deleted.
  */
 class ParentReaperTest extends EnsembleFixture {
   private static final Duration SOON = Duration.ofMillis(50);
@@ -44,7 +45,7 @@ class ParentReaperTest extends EnsembleFixture {
     return Quorate.on(client(name)).reaper(path).emptyFor(SOON);
   }
 
-  /** A parent whose only child has gone. */
+  /** Creates a parent whose only child has been deleted. */
   private String empty(String name) throws InterruptedException {
     String parent = path + "/" + name;
     admin.create(parent, null);
@@ -94,7 +95,10 @@ class ParentReaperTest extends EnsembleFixture {
     }
   }
 
-  /** A client for whom a child has come and gone there each time that it looks. */
+  /**
+   * Returns a client that creates and deletes a child of {@code busy} each time it reads that
+   * znode.
+   */
   private QuorateClient lookingAt(String busy, QuorateClient client) {
     return FakeClient.of(
         (self, method, arguments) -> {

@@ -25,7 +25,7 @@ class AtomicLongContractTest extends RecipeContract {
     Quorate.on(client).atomicLong(path).incrementAndGet();
   }
 
-  /** Not the receipts, which go by themselves. */
+  /** Ignores the receipts, which expire by themselves. */
   @Override
   boolean counts(String where, ZnodeStat stat) {
     return stat.dataLength() > 0 && !where.contains("/.receipt-");

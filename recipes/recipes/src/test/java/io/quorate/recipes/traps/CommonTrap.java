@@ -38,7 +38,7 @@ enum CommonTrap {
     this.text = text;
   }
 
-  /** As people write it. */
+  /** The id of the trap as the documentation writes it. */
   String id() {
     return name().replace("B", "b");
   }

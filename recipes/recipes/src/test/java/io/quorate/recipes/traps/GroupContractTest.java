@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Joining a group; in effect is who shows itself as a member. What only concerns a member's znode
- * is not tried a second time.
+ * Runs the recipe contract by joining a group. A use is in effect while the client lists itself as
+ * a member. Traps that concern only the member's znode are not repeated here.
  */
 @Tag("slow")
 class GroupContractTest extends RecipeContract {

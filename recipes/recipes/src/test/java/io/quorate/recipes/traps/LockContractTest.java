@@ -5,7 +5,7 @@ import io.quorate.client.QuorateClient;
 import java.time.Duration;
 import java.util.Map;
 
-/** The mutex. */
+/** Runs the recipe contract with a lock. */
 class LockContractTest extends RecipeContract {
   @Override
   String recipe() {

@@ -27,7 +27,8 @@ class NearCacheContractTest extends RecipeContract {
   @Override
   Use use(QuorateClient client, String path, Runnable heard) {
     NearCache<String> cache = Quorate.on(client).nearCache(path, Codec.TEXT).start();
-    // Its server may not have what was prepared yet; an absence would be cached, and dropped then.
+    // Its server may not have the prepared znode yet. The cache would then store the absence and
+    // drop it later.
     CompletableFuture<Optional<String>> read =
         client.syncAsync().thenCompose(done -> cache.getAsync("k"));
     return new Use(

@@ -8,9 +8,9 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/** Runs one test method in this JVM: {@code CLASS#METHOD}; its exit status says how it ended. */
+/** Runs one test method, given as {@code CLASS#METHOD}. The exit status tells the result. */
 final class OneTest {
-  /** Begins the line that says how it ended. */
+  /** The prefix of the output line with the result. */
   static final String SAYS = "One test: ";
 
   static final int PASSED = 0;

@@ -45,7 +45,7 @@ class PartitionerContractTest extends RecipeContract {
     }
   }
 
-  /** That of the member and that of the item. */
+  /** One znode for the member and one for the item. */
   @Override
   int znodesInEffect() {
     return 2;

@@ -31,7 +31,7 @@ class QueueContractTest extends RecipeContract {
     }
   }
 
-  /** Its places in line, as keeper and among the idle, are for all of its items. */
+  /** Ignores the znodes for the keeper and for idle consumers, which do not belong to one item. */
   @Override
   boolean counts(String where, ZnodeStat stat) {
     return stat.ephemeralOwner() != 0 && where.contains("/claims/");

@@ -40,7 +40,7 @@ class ReaperContractTest extends RecipeContract {
             .onReaped(reaped::complete)
             .onProblem(problem -> refused.set(true))
             .start();
-    // With an answer to the same client, so that it ends with it.
+    // Tie the use to a request of the same client, so that it ends with that client.
     return new Use(
         client.syncAsync().thenCompose(done -> reaped),
         () -> reaped.isDone() && client.state() != ConnectionState.LOST,
@@ -76,7 +76,7 @@ class ReaperContractTest extends RecipeContract {
     get(owner.createAsync(path, null, closed));
   }
 
-  /** It has none. */
+  /** A reaper has no znodes. */
   @Override
   boolean counts(String where, ZnodeStat stat) {
     return false;

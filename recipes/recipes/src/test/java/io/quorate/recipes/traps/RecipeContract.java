@@ -39,24 +39,24 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: the traps that no recipe may fall into, the same for each. Method: real clients on three
- * real servers, most of them by a {@link FaultProxy}; what is true is what another client sees in
- * the tree. What a recipe has no use for it says, with the reason, in {@link #instead}.
+ * Goal: every recipe avoids the same common traps. Method: real clients on three real servers,
+ * usually behind a {@link FaultProxy}. Another client checks the tree. A recipe lists the traps
+ * that do not apply to it in {@link #instead}, with the reasons.
  */
 abstract class RecipeContract extends EnsembleFixture {
   private static final Duration SHORT = Duration.ofMillis(200);
 
-  /** Longer than a recipe waits before it looks after its own znode. */
+  /** Longer than a recipe waits before it checks its own znode. */
   private static final Duration SOON = Duration.ofMillis(50);
 
   private static final boolean LONG_RUN = Boolean.getBoolean("quorate.long");
   private static final int CYCLES = LONG_RUN ? 10_000 : 60;
   private static final int HERD = LONG_RUN ? 1_000 : 40;
 
-  /** System property that names the traps to try, with commas; all without it. */
+  /** The system property with the comma-separated traps to test. All are tested by default. */
   static final String ONLY = "quorate.traps";
 
-  /** Of every recipe. */
+  /** The traps that no recipe tests here, with the reasons. */
   private static final Map<CommonTrap, String> ALWAYS =
       Map.of(
           CommonTrap.C9,
@@ -67,17 +67,20 @@ abstract class RecipeContract extends EnsembleFixture {
   private final List<FaultProxy> proxies = new ArrayList<>();
   private final List<Use> uses = new ArrayList<>();
 
-  /** For people: the column of the matrix. */
+  /** The recipe's column title in the matrix of traps. */
   abstract String recipe();
 
   /**
-   * Begins a use.
+   * Starts to use the recipe.
    *
-   * @param heard called whenever the user is told that it lost what it had, or of a change
+   * @param heard called whenever the user is notified of a loss or a change
    */
   abstract Use use(QuorateClient client, String path, Runnable heard);
 
-  /** Waits for it in a call that blocks; without a server it ends by time-out, in any way. */
+  /**
+   * Makes a blocking call of the recipe. Without a server, it must return or throw after the
+   * timeout.
+   */
   abstract void block(QuorateClient client, String path, Duration timeout)
       throws InterruptedException;
 
@@ -86,7 +89,7 @@ abstract class RecipeContract extends EnsembleFixture {
     return 1;
   }
 
-  /** How many it leaves on purpose. */
+  /** The number of znodes that a use leaves behind on purpose. */
   int znodesLeft() {
     return 0;
   }
@@ -94,13 +97,16 @@ abstract class RecipeContract extends EnsembleFixture {
   /** Whether a second use at the same path waits until the first has ended. */
   abstract boolean exclusive();
 
-  /** What must be there before a use, made by a client that nothing happens to. */
+  /** Creates the znodes that a use needs, with a client that suffers no faults. */
   void prepare(QuorateClient client, String path) {}
 
-  /** Makes more that the user of C15 may not touch. */
+  /** Creates further znodes that the user in C15 may not access. */
   void shutOut(QuorateClient owner) {}
 
-  /** Why a trap needs no test here, or which other test shows it; {@link #ALWAYS} beside that. */
+  /**
+   * Explains for each skipped trap why it does not apply or which other test covers it. Adds to
+   * {@link #ALWAYS}.
+   */
   abstract Map<CommonTrap, String> instead();
 
   /** Why a trap is not tested here; null if it is. */
@@ -172,13 +178,13 @@ abstract class RecipeContract extends EnsembleFixture {
     return proxy;
   }
 
-  /** Its session ends soon when the connection is of no use. */
+  /** Returns a client whose session expires soon after its connection fails. */
   private QuorateClient mortal(FaultProxy proxy) {
     return kept(
         QuorateClient.builder(proxy.address()).clientName("user").sessionTimeout(SESSION).build());
   }
 
-  /** Its session outlives what is done to its connection. */
+  /** Returns a client whose session survives the faults of its connection. */
   private QuorateClient patient(FaultProxy proxy) {
     return kept(
         ensemble.client(
@@ -203,7 +209,10 @@ abstract class RecipeContract extends EnsembleFixture {
     await("it to be in effect", use::inEffect);
   }
 
-  /** Ephemerals, or for those who have none all that has no children: path and czxid. */
+  /**
+   * Returns the path and czxid of each ephemeral znode, or of each leaf if the recipe has no
+   * ephemeral znodes.
+   */
   private Map<String, Long> znodes(QuorateClient admin, String where) {
     try {
       admin.sync();
@@ -250,7 +259,7 @@ abstract class RecipeContract extends EnsembleFixture {
         .build();
   }
 
-  /** Of a use from its beginning to where it is in effect, and to its end. */
+  /** The number of writes that a use needs to take effect, and to end. */
   private record Writes(int begin, int end) {}
 
   private Writes writesOfAUse(QuorateClient admin) throws Exception {
@@ -303,7 +312,7 @@ abstract class RecipeContract extends EnsembleFixture {
     }
   }
 
-  /** Either it never comes, or it is still on its way when the session ends. */
+  /** The acknowledgement is either lost, or still in flight when the session ends. */
   private void ackGoneAndSessionEnded(QuorateClient admin, int write, Verb verb)
       throws InterruptedException, IOException {
     String where = path + write + verb;
@@ -326,7 +335,8 @@ abstract class RecipeContract extends EnsembleFixture {
     await("a new session", () -> client.sessionId() != before && client.sessionId() != 0);
     await("it to come to an end", () -> use.begun().isDone());
     if (!use.begun().isCompletedExceptionally()) {
-      // A late answer may grant what is lost already: then the user is told that, too.
+      // A late answer may grant something that is already lost. The user must then be told of the
+      // loss.
       boolean late = verb == Verb.DELAY_REPLY;
       await("it, or its loss", () -> use.inEffect() || (late && heard.get() > 0));
       if (use.inEffect()) {
@@ -363,7 +373,7 @@ abstract class RecipeContract extends EnsembleFixture {
       use.close();
 
       awaitZnodes(admin, where, znodesLeft());
-      await("the lost ack", fault::hasHappened); // of a queue, the last write follows the close
+      await("the lost ack", fault::hasHappened); // a queue's last write follows the close
     }
   }
 
@@ -431,7 +441,7 @@ abstract class RecipeContract extends EnsembleFixture {
     assertThat(heard).hasValue(heardBefore);
   }
 
-  /** Somebody else attaches the session; the client gets it back. */
+  /** Another connection attaches the session, and the client takes it back. */
   private void duplicate(FaultProxy proxy, QuorateClient client) {
     Fault fault = proxy.on(FaultProxy::isSync, 1, Verb.DUPLICATE_CONNECT);
     get(client.syncAsync());
@@ -714,7 +724,7 @@ abstract class RecipeContract extends EnsembleFixture {
         OpenListeners.of(client) - listenersBefore);
   }
 
-  /** Beside a use: who wants the same waits in vain, unless there is no waiting in that recipe. */
+  /** Lets a second use time out while the first is in effect, if the recipe can wait at all. */
   private void timeOut(QuorateClient client) throws InterruptedException {
     try {
       block(client, path, Duration.ofMillis(1));
@@ -731,7 +741,7 @@ abstract class RecipeContract extends EnsembleFixture {
     }
   }
 
-  /** At all servers. */
+  /** Counts the watches on all servers. */
   private int watches() {
     int sum = 0;
     for (int id : ensemble.ids()) {
@@ -756,7 +766,7 @@ abstract class RecipeContract extends EnsembleFixture {
     await("the next", () -> waiting.stream().filter(Use::inEffect).count() == 1);
     get(client.syncAsync());
 
-    // Whoever is next, and with a semaphore whoever is behind that one; not the other.
+    // Only the next waiter may be woken, and for a semaphore also the one behind it.
     assertThat(proxy.events() - events).isLessThanOrEqualTo(4L * znodesInEffect());
     assertThat(proxy.reads() - reads).isLessThanOrEqualTo(10L * znodesInEffect());
   }
@@ -766,9 +776,9 @@ abstract class RecipeContract extends EnsembleFixture {
     for (int i = 0; i < HERD; i++) {
       waiting.add(begin(client, path));
     }
-    // Of a lock of several, those who wait have queued at the first one only.
+    // The waiters for a multi-lock have queued only at its first lock.
     awaitZnodes(admin, path, znodesInEffect() + HERD);
-    awaitNoMoreReads(proxy, client); // all have looked whom to wait for
+    awaitNoMoreReads(proxy, client); // all have found their predecessor
     return waiting;
   }
 
@@ -972,7 +982,7 @@ abstract class RecipeContract extends EnsembleFixture {
     }
     int after = Thread.activeCount();
     figures("%d threads with one use on a client, %d with 101", before, after);
-    // Callbacks that a busy machine holds up may take some threads, but not one for each.
+    // On a busy machine, delayed callbacks may use a few threads, but not one per object.
     assertThat(after).isLessThanOrEqualTo(before + 50);
   }
 }

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: {@code docs/recipes/traps.md} says what is tested. Method: it is made from the contracts;
- * {@code -Dquorate.test.jvmArgs=-Dquorate.rewrite=true} writes it anew.
+ * Goal: {@code docs/recipes/traps.md} lists what is tested. Method: generates the page from the
+ * contracts. {@code -Dquorate.test.jvmArgs=-Dquorate.rewrite=true} rewrites it.
  */
 class TrapsPageTest {
   private static final Path PAGE = Path.of("../../docs/recipes/traps.md");

@@ -32,12 +32,12 @@ class TreeCacheContractTest extends RecipeContract {
           if (!change.changes().isEmpty()) {
             heard.run();
           }
-          // Its data is the last thing that was prepared: nothing more is told after it.
+          // This data was prepared last, so no further change follows.
           if (change.changes().stream().anyMatch(each -> isWritten(each, path + "/k"))) {
             seen.complete(true);
           }
         });
-    // A read of the same client, so that it ends with it.
+    // Tie the use to a read of the same client, so that it ends with that client.
     return new Use(
         client.syncAsync().thenCompose(done -> seen),
         () -> seen.isDone() && cache.age().compareTo(client.sessionTimeout()) < 0,

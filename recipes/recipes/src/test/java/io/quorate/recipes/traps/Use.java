@@ -9,12 +9,12 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * One client's use of a recipe, the same for all of them.
+ * One client's use of a recipe, in a form that is the same for all recipes.
  *
- * @param begun completes when it has what it wants: the grant, the title, the item, the value
- * @param held whether it has it now, by its own clock
- * @param refusedAlso whether it was told of a refusal in another way than by {@code begun}
- * @param end gives up or gives back; waits for it, within the time-outs of its client
+ * @param begun completes when the client has the grant, the leadership, the item or the value
+ * @param held whether the client still has it, by its own clock
+ * @param refusedAlso whether a refusal was reported in another way than through {@code begun}
+ * @param end cancels or releases the use, and waits for that within the client's timeouts
  */
 record Use(
     CompletableFuture<?> begun, BooleanSupplier held, BooleanSupplier refusedAlso, Runnable end)
@@ -23,7 +23,7 @@ record Use(
     this(begun, held, () -> false, end);
   }
 
-  /** A wish for something, which is something to hold then. */
+  /** Creates a use from a request for something that is then held. */
   static <G> Use of(CompletableFuture<G> wish, Predicate<G> held, Consumer<G> giveBack) {
     return new Use(
         wish,
@@ -40,7 +40,10 @@ record Use(
     return of(wish, Grant::isHeld, Grant::close);
   }
 
-  /** Something that is done and over: nothing to hold, so it is in effect as long as its client. */
+  /**
+   * Creates a use from a one-time operation. It holds nothing, so it is in effect while its client
+   * is open.
+   */
   static Use ofAnswer(QuorateClient client, CompletableFuture<?> answer) {
     return new Use(
         answer,

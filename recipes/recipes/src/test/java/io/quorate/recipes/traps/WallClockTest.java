@@ -19,8 +19,8 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: whatever the wall clock does, nothing is lost early or held too long (C9): nobody looks at
- * it. Method: the compiled classes of recipes and client.
+ * Goal: a change of the wall clock cannot shorten or extend a grant (C9), because no code reads
+ * that clock. Method: inspects the compiled classes of the recipes and the client.
  */
 @Tag("slow")
 class WallClockTest {
@@ -32,7 +32,7 @@ class WallClockTest {
               .withImportOption(location -> !location.contains("/test-classes/"))
               .importPackages("io.quorate.recipes", "io.quorate.client"));
 
-  /** Of a class that is there twice, as a mutant is, the importer takes the last. */
+  /** If a class exists twice, as with a mutant, the importer would take the last one. */
   private static JavaClasses asTheJvmFindsThem(JavaClasses found) {
     List<URL> files = new ArrayList<>();
     for (JavaClass each : found) {
@@ -46,8 +46,7 @@ class WallClockTest {
   void nobodyReadsIt() {
     noClasses()
         .that()
-        // The first one shows the time to tests only, and the second one writes down a leader's
-        // time.
+        // The first class shows the time only to tests, and the second one records a leader's time.
         .doNotBelongToAnyOf(FakeClock.class, LockHolder.class)
         .should()
         .callMethod(System.class, "currentTimeMillis")

@@ -1,4 +1,6 @@
-/** The traps that every recipe has to stand, as one contract, and a network that misbehaves. */
+/**
+ * One contract with the traps that every recipe must avoid, and its implementation for each recipe.
+ */
 @NullMarked
 package io.quorate.recipes.traps;
 

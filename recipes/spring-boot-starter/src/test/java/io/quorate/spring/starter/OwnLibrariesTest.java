@@ -13,8 +13,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /**
- * Goal: client, recipes and embedded servers need no Netty and no protobuf of the application's.
- * Method: uses them where there is none.
+ * Goal: the client, the recipes and embedded servers do not need the application's Netty or
+ * protobuf. Method: uses them on a class path without these libraries.
  */
 @QuorateEnsemble(servers = 1)
 class OwnLibrariesTest {
@@ -31,7 +31,10 @@ class OwnLibrariesTest {
     }
   }
 
-  /** It is found by its name, which the relocation changes; without it everything is slower. */
+  /**
+   * Netty finds the native library by a name that the relocation changes. Without it, everything is
+   * slower.
+   */
   @Test
   @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
   void nativeTransport_isFound() throws ReflectiveOperationException {

@@ -1,4 +1,4 @@
-/** Tests with the jars that users take. */
+/** Tests that use the published jars. */
 @NullMarked
 package io.quorate.spring.starter;
 

@@ -40,7 +40,7 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
 /**
- * Goal: what {@code docs/spring.md} says of Spring Cloud. Method: an application that calls itself,
+ * Goal: Spring Cloud works as {@code docs/spring.md} describes. Method: an application calls itself
  * while servers and sessions are lost.
  */
 @QuorateEnsemble(servers = 3)
@@ -73,7 +73,7 @@ class SpringCloudTest {
     }
   }
 
-  /** Is changed. */
+  /** A refresh updates this bean in place. */
   @ConfigurationProperties("limits")
   public static class Limits {
     private int max;
@@ -87,7 +87,7 @@ class SpringCloudTest {
     }
   }
 
-  /** Is made again. */
+  /** A refresh recreates this bean. */
   static class Desk {
     private final int max;
 
@@ -115,7 +115,7 @@ class SpringCloudTest {
             "--spring.config.import=zookeeper:",
             "--spring.cloud.zookeeper.connect-string=" + ensemble.connectString(),
             "--spring.cloud.zookeeper.discovery.instance-host=127.0.0.1",
-            // Else it would hide for a while that no server answers.
+            // Otherwise the cache would hide for a while that no server answers.
             "--spring.cloud.loadbalancer.cache.enabled=false",
             "--quorate.connect=" + ensemble.connectString(),
             "--spring.main.banner-mode=off",

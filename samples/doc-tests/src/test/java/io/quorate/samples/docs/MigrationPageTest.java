@@ -43,9 +43,9 @@ import org.redisson.api.RReliableQueue;
 import org.redisson.api.RSemaphore;
 
 /**
- * Goal: the pages about a change from another library are right and complete. Method: each pair of
- * blocks is compiled, the first against that library, the second against Quorate. The methods of
- * its main classes are searched in the page.
+ * Goal: the migration pages for other libraries are correct and complete. Method: compiles each
+ * pair of blocks, the first against that library and the second against Quorate. It also checks
+ * that the page mentions the methods of the library's main classes.
  */
 @Tag("slow")
 class MigrationPageTest {
@@ -193,7 +193,7 @@ class MigrationPageTest {
       import io.quorate.server.embedded.*;
       """;
 
-  /** What the blocks leave out: the reader's own code. */
+  /** Stubs for the reader's own code. */
   private static final String HELPERS =
       """
       interface Work { void cancel(); }

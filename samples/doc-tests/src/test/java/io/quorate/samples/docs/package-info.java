@@ -1,4 +1,4 @@
-/** Pages whose code needs the libraries of others to compile. */
+/** Tests of pages whose code needs third-party libraries to compile. */
 @NullMarked
 package io.quorate.samples.docs;
 

@@ -21,7 +21,7 @@ class FencingPageTest {
     assertThat(shown).containsExactly(body("Redis"), body("S3"), body("Kafka"));
   }
 
-  /** What stands in the braces of the record. */
+  /** Returns the body of the example's record. */
   private static String body(String store) throws IOException {
     String source =
         Files.readString(

@@ -22,8 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * What each example promises. Two owners append a word to the same text. The first one is paused
- * before each of its steps, and loses the lock. It wakes up before each step of the next one.
+ * The guarantees of each example. Two owners append a word to the same text. The first owner is
+ * paused before each of its steps in turn, and loses the lock. It resumes before each step of the
+ * second owner in turn.
  */
 @Tag("programs")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -43,7 +44,7 @@ abstract class StoreFencingContract {
       PausedCalls paused, QuorateClient client, Grant grant, String key, String word)
       throws Exception;
 
-  /** What an owner hears that has lost the lock. */
+  /** The exception that an owner gets after it has lost the lock. */
   abstract Class<? extends Exception> refusal();
 
   @AfterAll

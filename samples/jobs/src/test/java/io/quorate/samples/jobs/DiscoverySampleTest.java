@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** Goal: the sample does what it says. Method: runs it, as it is and against an ensemble. */
+/**
+ * Goal: the sample prints the expected output. Method: runs it standalone and against an ensemble.
+ */
 class DiscoverySampleTest {
 
   @Test

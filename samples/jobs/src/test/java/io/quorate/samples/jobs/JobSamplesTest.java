@@ -12,7 +12,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Goal: the samples do what they say. Method: runs each, as it is and by its main. */
+/**
+ * Goal: the samples print the expected output. Method: runs each directly and through its main
+ * method.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JobSamplesTest {
   private final List<String> lines = new CopyOnWriteArrayList<>();

@@ -19,7 +19,9 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** What the tests of storage are written with: a disk, a node, entries that follow each other. */
+/**
+ * The fixture for storage tests. It has a disk and a node id, and generates consecutive entries.
+ */
 final class Bench {
   static final int SEGMENT_BYTES = 4 << 10;
   static final StorageOptions TINY = new StorageOptions(SEGMENT_BYTES, 2);
@@ -72,7 +74,7 @@ final class Bench {
     return entry;
   }
 
-  /** Goes on from another position. */
+  /** Continues the history from another position. */
   Bench after(long zxid, long hash) {
     previousZxid = zxid;
     previousHash = hash;
@@ -133,7 +135,7 @@ final class Bench {
     return blocks;
   }
 
-  /** The whole file of a snapshot, as a peer is sent it. */
+  /** Returns the whole snapshot file, as it is sent to a peer. */
   static byte[] snapshotFile(Storage storage, long zxid) {
     ByteBuffer file = ByteBuffer.allocate(1 << 20);
     long total;
@@ -168,7 +170,10 @@ final class Bench {
     }
   }
 
-  /** Zxids and hashes, to compare with: entries compare by identity of their payloads. */
+  /**
+   * Returns the zxids and hashes for comparisons, because entries compare their payloads by
+   * identity.
+   */
   static List<String> names(List<LogEntry> entries) {
     List<String> names = new ArrayList<>();
     for (LogEntry entry : entries) {
@@ -177,7 +182,7 @@ final class Bench {
     return names;
   }
 
-  /** The same for what was recovered. */
+  /** Returns the hashes of the recovered log. */
   static List<Long> hashes(Recovered recovered) {
     List<Long> hashes = new ArrayList<>();
     for (int i = 0; i < recovered.log().size(); i++) {

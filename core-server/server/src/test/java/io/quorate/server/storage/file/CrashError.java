@@ -1,8 +1,6 @@
 package io.quorate.server.storage.file;
 
-/**
- * The simulated machine stopped here. An error, not an exception: no code under test may handle it.
- */
+/** Signals a simulated crash. It is an error, so that the code under test does not catch it. */
 public final class CrashError extends Error {
   private static final long serialVersionUID = 1L;
 

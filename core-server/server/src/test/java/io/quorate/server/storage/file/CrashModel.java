@@ -14,8 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does things to storage and remembers what must be there after a crash, and what may be there
- * because the step under way had not returned.
+ * Runs operations on storage. It tracks which data must survive a crash, and which may survive
+ * because its operation was still running.
  */
 final class CrashModel {
   private final Storage storage;
@@ -24,10 +24,10 @@ final class CrashModel {
   /** The whole history, purged entries among it. */
   List<LogEntry> entries = new ArrayList<>();
 
-  /** Entries that must be there: a prefix of {@link #entries}, by count. */
+  /** The number of leading {@link #entries} that must survive. */
   int must;
 
-  /** Set while a switch is under way: the other history that may be there. */
+  /** During a switch of histories, the other history that recovery may find. */
   @Nullable List<LogEntry> other;
 
   @Nullable HardState hardState;
@@ -90,7 +90,7 @@ final class CrashModel {
     bench.after(last.zxid(), last.chainHash());
   }
 
-  /** What was recovered is what had to be kept, at most what was begun, and nothing else. */
+  /** Checks that recovery found all durable data, and nothing that was never written. */
   void check(Recovered recovered, Storage reopened) {
     assertThat(recovered.holes()).isEmpty();
     assertThat(recovered.hardState()).isIn(hardState, hardStateUnderWay);

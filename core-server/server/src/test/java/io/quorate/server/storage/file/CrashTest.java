@@ -16,12 +16,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: a crash at any disk operation loses nothing that was promised and invents nothing.
+ * Goal: a crash at any disk operation loses no durable data and invents none.
  *
- * <p>Method: run a scenario again and again, stopping the machine before its first, second, third
- * ... changing operation, until it ends by itself. After each stop what survives is chosen at
- * random; recovery, itself stopped once at a random operation, must then find what the model
- * allows.
+ * <p>Method: repeats a scenario and crashes before its first, second, third and each later disk
+ * change, until it completes. A random part of the unsynced data survives. Recovery is also
+ * interrupted once, and must then find a state that the model allows.
  */
 class CrashTest {
   private static final int OUTCOMES = 3;
@@ -70,7 +69,7 @@ class CrashTest {
     Recovered first;
     FileStorage reopened;
     try {
-      // Recovery is stopped at a random operation, too; most often it ends before.
+      // Recovery also crashes at a random operation, although it usually finishes first.
       disk.crashBefore(random.nextLong(30));
       reopened = bench.storage();
       first = reopened.recover();
@@ -82,7 +81,7 @@ class CrashTest {
     disk.setHook((operation, name) -> {});
     try {
       model.check(first, reopened);
-      // What recovery claimed is durable: a power loss right after it takes nothing away.
+      // The recovered data must be durable, so a power loss right after recovery loses nothing.
       disk.crash();
       FileStorage again = bench.storage();
       Recovered second = again.recover();
@@ -237,7 +236,7 @@ class CrashTest {
       assertThat(e).hasMessageContaining("injected");
       assertRefusesEverything(storage, disk);
     }
-    // The process ends; the machine goes on and shows pages that are not on the disk.
+    // The process dies, but the page cache survives and shows data that is not on the disk.
     disk.kill();
     FileStorage reopened = bench.storage();
     Recovered first = reopened.recover();

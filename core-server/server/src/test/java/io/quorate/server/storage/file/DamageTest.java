@@ -16,17 +16,19 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: each kind of damage has its promised answer, in recovery and in the checker alike.
+ * Goal: recovery and the checker both handle each kind of damage as documented.
  *
- * <p>Method: one data directory with a closed segment, a last segment and two snapshots; damage it,
- * recover, compare with what was written.
+ * <p>Method: damages a data directory with a closed segment, an open segment and two snapshots.
+ * Then it recovers and compares the result with the written data.
  */
 class DamageTest {
   private static final String HISTORY = "history-1/";
   private static final String FIRST = HISTORY + "log-0000000000000000.seg";
   private static final int ENTRIES_OFFSET = 8192 + 4096;
 
-  /** Coprime to the length of a record: each of its bytes gets its turn in some record. */
+  /**
+   * Coprime to the record length, so that every offset within a record is damaged in some record.
+   */
   private static final int ENTRY_STRIDE = 6;
 
   private static final int RECORD_BYTES = 16 + 21 + 90;
@@ -35,7 +37,7 @@ class DamageTest {
   private final SimDisk disk = bench.disk;
   private final List<LogEntry> entries = bench.entries(45, 90);
 
-  /** Writes the directory. The first segment takes 32 entries: that many slots it has. */
+  /** Writes the directory. The first segment has 32 slots and so holds 32 entries. */
   private DamageTest() {
     FileStorage storage = bench.storage();
     storage.recover();
@@ -251,7 +253,7 @@ class DamageTest {
     assertThat(recover().holes()).isEqualTo(recovered.holes());
   }
 
-  /** Whoever asks for more than there is gets what is there, up to the damage and no error. */
+  /** A read that asks for too many entries returns those before the damage, without an error. */
   @Test
   void entriesBeforeADamagedOne_areRead_alsoAtTheEndOfASegment() {
     for (int damaged : new int[] {20, 32}) {
@@ -343,7 +345,7 @@ class DamageTest {
     assertThat(holesAfterPowerLossAndDamage(true)).containsExactly(bench.lastZxid());
   }
 
-  /** What ADR 0002 gives up: power and disk fail together, within 20 ms of the last entry. */
+  /** ADR 0002 accepts this loss: power and disk fail together, within 20 ms of the last entry. */
   @Test
   void lastEntryDamagedAfterAPowerLoss_beforeItsIdentifierWasSynced_isCut() {
     assertThat(holesAfterPowerLossAndDamage(false)).isEmpty();
@@ -438,7 +440,7 @@ class DamageTest {
     disk.remove(FIRST);
     assertRefused("history-1", "log segment");
     disk.put(lastSegment(), last);
-    // The snapshots reach over the lost segment, so this is like a log that was purged.
+    // The snapshots cover the lost segment, so this looks like a purged log.
     assertThat(recover().log().baseZxid()).isEqualTo(entries.get(31).zxid());
     disk.put(FIRST, first);
     assertWhole(recover());
@@ -561,8 +563,8 @@ class DamageTest {
   }
 
   /**
-   * ZOOKEEPER-1621, 2332: what a full disk had left half written kept the server from starting,
-   * also when there was room again.
+   * ZOOKEEPER-1621, 2332: a file that a full disk had left half written prevented the start, even
+   * after space was freed.
    */
   @Test
   void diskFullInASnapshotAndStillAtTheNextStart_harmsNothing() {

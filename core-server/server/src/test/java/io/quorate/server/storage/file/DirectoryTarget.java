@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * A data directory: a superblock, an identity, segments, snapshots. Up to three of its files are
- * damaged, exchanged or gone; then a server starts on it.
+ * Fuzzes a data directory with a superblock, an identity, segments and snapshots. Up to three files
+ * are damaged, swapped or deleted, and then storage recovers.
  *
- * <p>Without {@code sealed}, what was durable is there, or storage says what is missing: nothing is
- * invented, nothing lost in silence. With it the checksums are made right again: then the files say
- * something else in all form, and storage need only start or refuse. Either way a second start
- * finds what the first did, and what is written then is kept.
+ * <p>Without {@code sealed}, storage must return all durable data or report what is missing, and
+ * must invent nothing. With {@code sealed}, the checksums are recomputed, so the files are valid
+ * but different. Storage then only has to start or refuse. In both cases, a second start must find
+ * the same data as the first, and must keep later writes.
  */
 public final class DirectoryTarget implements FuzzTarget {
   private static final int FILES_MAX = 3;
@@ -35,7 +35,7 @@ public final class DirectoryTarget implements FuzzTarget {
     return new DirectoryTarget(false);
   }
 
-  /** Checksums fit, whatever is there. */
+  /** The checksums are recomputed after the damage. */
   public static DirectoryTarget sealed() {
     return new DirectoryTarget(true);
   }
@@ -63,7 +63,7 @@ public final class DirectoryTarget implements FuzzTarget {
     List<LogEntry> entries = bench.entries(ENTRIES, 100);
     prepare(bench, entries);
     if (random.nextInt(8) == 0) {
-      // One at most: a lost end of the log shows by the snapshots alone.
+      // Delete at most one file, because only the snapshots reveal a lost end of the log.
       disk.remove(damage.pick(disk.files()));
     }
     int files = random.nextInt(1, FILES_MAX + 1);
@@ -130,7 +130,7 @@ public final class DirectoryTarget implements FuzzTarget {
     }
   }
 
-  /** Writes go on, and the next start finds everything. */
+  /** Checks that writes still work and that the next start finds them. */
   private static void goesOn(Bench bench, FileStorage storage, Recovered recovered) {
     List<Long> expected = Bench.hashes(recovered);
     if (recovered.holes().isEmpty()) {

@@ -16,7 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What storage promises without faults, on a simulated and on a real disk. */
+/** The guarantees of storage without faults, for both a simulated and a real disk. */
 abstract class FileStorageContract {
   final Bench bench = new Bench(1);
   Storage storage = bench.storage(bench.disk);

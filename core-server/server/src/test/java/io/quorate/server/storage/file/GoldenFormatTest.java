@@ -17,11 +17,11 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: files of every released format version are read, and the present one is written as it was.
+ * Goal: storage reads all released format versions, and the current format does not change.
  *
- * <p>Method: a data directory as text, checked in: a line per file with its length, then its bytes
- * where they are not zero. A change of this file is a change of the format: it needs a new version.
- * {@code -Dquorate.rewrite=true} writes the file anew, for the next run to read.
+ * <p>Method: a data directory is checked in as text, with each file's length and its non-zero
+ * bytes. Any change of that text is a format change and needs a new version. {@code
+ * -Dquorate.rewrite=true} rewrites it for the next run.
  */
 class GoldenFormatTest {
   private static final String FORMAT_1 = "/storage/format-1.txt";

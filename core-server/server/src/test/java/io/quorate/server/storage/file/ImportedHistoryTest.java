@@ -19,7 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Half an import is never taken for a whole one. */
+/** A partial import is never mistaken for a complete one. */
 class ImportedHistoryTest {
   private static final long ZXID = Zxid.of(5, 17);
   private static final SnapshotMeta META =

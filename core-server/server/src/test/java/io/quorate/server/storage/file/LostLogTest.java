@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A log that lost files is noticed; if other servers have the data, it is given up for theirs. */
+/**
+ * Storage detects a log with missing files. If other servers have the data, it discards the log and
+ * uses theirs.
+ */
 class LostLogTest {
   private static final Membership THREE =
       new Membership(
@@ -185,7 +188,10 @@ class LostLogTest {
         .anyMatch(r -> r.contains("3 log entries after " + Zxid.format(common.zxid())));
   }
 
-  /** Two reverted servers may have gone on without what this one had: it has the last copy. */
+  /**
+   * Two reverted servers may have continued without these entries, so this server may have the last
+   * copy.
+   */
   @Test
   void historyThatEndsBeforeThisLog_replacesItAfterACopy() {
     FileStorage storage = bench.storage();

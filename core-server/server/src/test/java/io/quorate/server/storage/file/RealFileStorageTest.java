@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The contract on real files, and what only they have. */
+/** Runs the storage contract on real files, and adds the tests that need a real file system. */
 class RealFileStorageTest extends FileStorageContract {
   @TempDir Path directory;
   private RealDisk disk;
@@ -50,7 +50,7 @@ class RealFileStorageTest extends FileStorageContract {
         .isEqualTo(PosixFilePermissions.fromString("rwx------"));
   }
 
-  /** A volume of a container may belong to root and only its group to the server. */
+  /** A container volume may belong to root, and the server may only be in its group. */
   @Test
   void existingDirectory_keepsItsMode_alsoBehindALink() throws IOException {
     Path volume = Files.createDirectory(directory.resolve("volume"));

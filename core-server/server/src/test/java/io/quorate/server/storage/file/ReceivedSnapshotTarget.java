@@ -12,8 +12,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A snapshot file as another server sends it, in pieces of any size; half of them with checksums
- * that fit. It counts or it doesn't; the log that is there stays as it is until it does.
+ * Fuzzes a snapshot file that arrives from another server in pieces of any size. Half of the files
+ * have valid checksums. The existing log must stay unchanged until the snapshot is accepted.
  */
 public final class ReceivedSnapshotTarget implements FuzzTarget {
   private final List<byte[]> valid;

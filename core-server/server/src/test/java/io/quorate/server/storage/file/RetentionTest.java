@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Goal: what stays of log and snapshots, and that the log thread reads no snapshot for it. */
+/**
+ * Goal: retention keeps the right segments and snapshots, and the log thread reads no snapshot to
+ * decide that.
+ */
 class RetentionTest {
   private static final int PAYLOAD_BYTES = 100;
 
@@ -49,7 +52,8 @@ class RetentionTest {
     Bench.snapshot(storage, entries.get(899));
     long base = storage.retain(List.of());
     long before = (entries.get(899).zxid() - base) * recordBytes();
-    // Whole segments: the one in which the snapshot lies stays anyway, and one may just not fit.
+    // Retention keeps whole segments. The one with the snapshot always stays, and another may just
+    // exceed the limit.
     assertThat(before).isBetween(kept - Bench.SEGMENT_BYTES, kept + 2L * Bench.SEGMENT_BYTES);
     assertThat(storage.read(base, 1)).isNotEmpty();
     storage.close();
@@ -72,7 +76,7 @@ class RetentionTest {
     storage.close();
   }
 
-  /** R24: only what was verified counts; and it is verified beside the log thread. */
+  /** R24: only verified snapshots count, and they are verified off the log thread. */
   @Test
   void snapshotsFoundAtTheStart_countOnceTheyWereVerified() {
     FileStorage storage = storage(2, 0);
@@ -96,8 +100,8 @@ class RetentionTest {
   }
 
   /**
-   * ZOOKEEPER-3231: the newest snapshots were kept, damaged or not, and the log that the last
-   * intact one needs was purged.
+   * ZOOKEEPER-3231: retention kept the newest snapshots even if they were damaged, and purged the
+   * log that the last intact one needed.
    */
   @Test
   void damagedSnapshots_doNotCount_andTheLogAfterTheIntactOnesStays() {
@@ -137,7 +141,7 @@ class RetentionTest {
     return reads;
   }
 
-  /** What is received is verified as it comes: seal and switch read next to nothing of it. */
+  /** A snapshot is verified while it arrives, so sealing and switching read almost none of it. */
   @Test
   void sealAndSwitch_doNotReadTheWholeSnapshotAgain() {
     FileStorage sender = storage(1, 0);

@@ -3,16 +3,15 @@ package io.quorate.server.storage.file;
 import java.nio.ByteBuffer;
 
 /**
- * Makes the checksums of damaged files right again, as far as the lengths in them lead anywhere:
- * what would be refused for its checksum is then judged by what it says. For files that somebody
- * wrote wrongly, and for what a checksum misses.
+ * Recomputes the checksums of damaged files, as far as their length fields allow. The reader must
+ * then judge the content itself. This simulates buggy writers and damage that a checksum misses.
  */
 final class Seals {
   private static final int SLOTS_LOOKED_AT = 1 << 12;
 
   private Seals() {}
 
-  /** The file of that name, sealed in place. */
+  /** Recomputes the checksums of this file in place. */
   static byte[] seal(String name, byte[] bytes) {
     ByteBuffer file = ByteBuffer.wrap(bytes);
     if (name.endsWith(Layout.SUPERBLOCK)) {
@@ -68,7 +67,7 @@ final class Seals {
     }
   }
 
-  /** Header, blocks and footer; without the checksum of the whole, if there is no footer. */
+  /** Seals the header, the blocks and the footer. Without a footer there is no overall checksum. */
   static void sealSnapshot(ByteBuffer file) {
     if (!holds(file, 0, SnapshotFormat.HEADER_START_BYTES)) {
       return;

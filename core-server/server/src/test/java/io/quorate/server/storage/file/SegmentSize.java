@@ -1,6 +1,6 @@
 package io.quorate.server.storage.file;
 
-/** How much room a segment takes, for tests that draw the size of a disk in segments. */
+/** The disk space of a segment, for tests that choose the disk size in segments. */
 public final class SegmentSize {
   private SegmentSize() {}
 

@@ -46,7 +46,7 @@ public final class SimDisk implements Disk {
     WRITE,
     SYNC;
 
-    /** Whether the disk is different afterwards; a crash before any other is none of its own. */
+    /** Whether the operation changes the disk. Only these operations are distinct crash points. */
     public boolean changes() {
       return this != LIST && this != OPEN && this != READ;
     }
@@ -59,7 +59,10 @@ public final class SimDisk implements Disk {
     void before(Operation operation, String name) throws IOException;
   }
 
-  /** A directory: names as processes see them, as they are durable, and the operations between. */
+  /**
+   * A directory with its visible names, its durable names, and the unsynced operations between
+   * them.
+   */
   private static final class Directory {
     final TreeMap<String, Object> seen = new TreeMap<>();
     final TreeMap<String, Object> durable = new TreeMap<>();
@@ -110,7 +113,7 @@ public final class SimDisk implements Disk {
     capacityBytes = bytes;
   }
 
-  /** Everything else on the disk grows until only so much more fits. */
+  /** Fills the disk with foreign data until only {@code usable} bytes are free. */
   public void fillUpTo(long usable) {
     capacityBytes = usedBytes(root) + usable;
   }
@@ -130,7 +133,7 @@ public final class SimDisk implements Disk {
     return operations;
   }
 
-  /** Stops the machine at the changing operation of this number, 0 being the next. */
+  /** Crashes the machine before the changing operation with this number. 0 is the next one. */
   public void crashBefore(long number) {
     long target = operations + number;
     setHook(
@@ -177,7 +180,7 @@ public final class SimDisk implements Disk {
     setHook((operation, name) -> {});
   }
 
-  /** Damage, or a prepared file: the content becomes what {@code change} makes of it, durably. */
+  /** Durably replaces the content of a file with the result of {@code change}. */
   public void alter(String name, UnaryOperator<byte[]> change) {
     SimFile file = (SimFile) node(name);
     Invariant.check(file != null, "no file %s", name);
@@ -186,7 +189,7 @@ public final class SimDisk implements Disk {
     }
   }
 
-  /** A write of one sector that was acknowledged as durable was never made. */
+  /** Undoes the write of one sector that was acknowledged as durable. */
   public void loseWrite(String name) {
     if (node(name) instanceof SimFile file) {
       file.loseWrite(random);
@@ -209,7 +212,7 @@ public final class SimDisk implements Disk {
     return file instanceof SimFile found ? found.content() : new byte[0];
   }
 
-  /** Puts a file there, durably, with its directories. */
+  /** Durably creates a file and its directories. */
   public void put(String name, byte[] bytes) {
     Directory at = root;
     String[] parts = name.split("/");
@@ -224,7 +227,7 @@ public final class SimDisk implements Disk {
     at.durable.put(parts[parts.length - 1], file);
   }
 
-  /** Takes a name away, durably. */
+  /** Durably deletes a file. */
   public void remove(String name) {
     Directory parent = (Directory) node(parent(name));
     if (parent != null) {
@@ -340,7 +343,7 @@ public final class SimDisk implements Disk {
         : Math.max(0, capacityBytes - usedBytes(root));
   }
 
-  /** Every file with its length, for who wants to know what took the room. */
+  /** Lists every file with its length, to show what uses the space. */
   public String listing() {
     StringBuilder text = new StringBuilder();
     list(root, "", text);

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Content of one simulated file, in sectors, sparse: what the processes see, what is durable, and
- * what was written since.
+ * The sparse content of one simulated file, in sectors. It tracks the visible content, the durable
+ * content and the writes in between.
  *
- * <p>Each sector and the length remember every version since the last sync; a crash picks any one
- * of them, for each sector on its own. Sector arrays are never changed once stored.
+ * <p>Each sector and the length keep every version since the last sync. A crash picks one version
+ * for each sector independently. Stored sector arrays are never modified.
  */
 final class SimFile {
   static final int SECTOR_BYTES = 512;
@@ -22,7 +22,7 @@ final class SimFile {
   private final TreeMap<Long, byte[]> durable = new TreeMap<>();
   private final TreeMap<Long, List<byte[]>> unsynced = new TreeMap<>();
 
-  /** Of each sector, what the last sync replaced. */
+  /** The content that each sector had before the last sync. */
   private final TreeMap<Long, byte[]> replaced = new TreeMap<>();
 
   private final List<Long> unsyncedLengths = new ArrayList<>();
@@ -81,14 +81,14 @@ final class SimFile {
   }
 
   /**
-   * A failed sync: any part reached the disk, the rest is marked clean and lost, though it can
-   * still be read until the machine stops.
+   * Simulates a failed sync. A random part reaches the disk. The rest is marked clean, and stays
+   * readable until the machine stops.
    */
   void failSync(RandomSource random) {
     settle(random, false);
   }
 
-  /** The machine stops: any part of what was not synced survives. */
+  /** Simulates a power failure. A random part of the unsynced data survives. */
   void crash(RandomSource random, boolean tornSectors) {
     settle(random, tornSectors);
     seen.clear();
@@ -134,8 +134,7 @@ final class SimFile {
   }
 
   /**
-   * The device had acknowledged the last write of one sector and never made it: what was there
-   * before is there again.
+   * Restores the previous content of one sector, as if the device had lost an acknowledged write.
    */
   void loseWrite(RandomSource random) {
     if (!replaced.isEmpty()) {

@@ -6,11 +6,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a simulated disk holds of snapshots, read behind the back of whoever uses it. */
+/** Reads the snapshots on a simulated disk directly, bypassing the storage. */
 public final class SnapshotFiles {
   private SnapshotFiles() {}
 
-  /** Zxids of those that verify, in order. */
+  /** Returns the zxids of the intact snapshots, in order. */
   public static List<Long> intact(SimDisk disk) {
     List<Long> zxids = new ArrayList<>();
     for (String name : disk.files()) {
@@ -19,7 +19,7 @@ public final class SnapshotFiles {
           Disk.File file = new Bytes(disk.content(name));
           zxids.add(new SnapshotReader(file).verifyRest().meta().zxid());
         } catch (IllegalArgumentException | IOException e) {
-          continue; // damaged: that is what is asked for
+          continue; // skip a damaged snapshot
         }
       }
     }

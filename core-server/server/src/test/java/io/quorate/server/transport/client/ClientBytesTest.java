@@ -28,7 +28,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The whole pipeline of a connection without a socket: every split, many damages. */
+/**
+ * Tests the whole pipeline of a connection without a socket, with every split of the bytes and many
+ * kinds of damage.
+ */
 class ClientBytesTest {
   private static final ClientMessage OPEN = new ClientMessage.OpenSession(5_000, "test");
   private static final ClientMessage SYNC = new ClientMessage.Sync(2);
@@ -96,7 +99,7 @@ class ClientBytesTest {
     }
   }
 
-  /** A body above 4 KiB that came in pieces once ended the process. */
+  /** A body above 4 KiB that arrived in pieces used to end the process. */
   @Test
   void largeBodyInPieces_arrivesWhole() {
     // The first message of a connection is small; only then may a large one follow.
@@ -247,7 +250,9 @@ class ClientBytesTest {
     drain();
   }
 
-  /** The messages delivered, if the connection was opened: then it was closed, too. */
+  /**
+   * Returns the delivered messages. If the connection was opened, it must also have been closed.
+   */
   private List<ClientMessage> drain() {
     List<ClientMessage> messages = new ArrayList<>();
     if (inbox.isQuiet()) {

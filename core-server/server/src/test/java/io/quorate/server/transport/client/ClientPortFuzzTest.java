@@ -12,8 +12,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random bytes at every stage of a conversation on the client port: each ends in a closed
- * connection, and afterwards a well-formed client is served as before.
+ * Sends random bytes at every stage of a conversation on the client port. Each attempt must end
+ * with a closed connection, and a valid client must still be served afterwards.
  */
 class ClientPortFuzzTest {
   private static final int SEEDS_PER_STAGE = Boolean.getBoolean("quorate.long") ? 2_000 : 40;
@@ -27,7 +27,7 @@ class ClientPortFuzzTest {
 
   @Test
   void randomBytesAtEveryStage_endInAClosedConnection() throws IOException {
-    // Each noise is refused for what it says, so that no deadline has to pass but the last.
+    // Each input is refused for its content, so only the last one has to wait for a deadline.
     try (TestClientPort port =
         new TestClientPort("client.handshake.timeout", "20s", "client.linger.timeout", "20ms")) {
       for (Stage stage : Stage.values()) {

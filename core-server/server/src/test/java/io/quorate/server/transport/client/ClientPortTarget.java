@@ -24,9 +24,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A connection of the client port from its first byte on, before and after it has a session, in
- * pieces of any size. It is served, refused in its own protocol, or closed; the node hears of each
- * connection that it is opened, then closed; no buffer is left.
+ * Fuzzes a connection of the client port from its first byte, with and without a session, in pieces
+ * of any size. The connection must be served, refused in its own protocol, or closed. The node must
+ * see it opened and then closed, and no buffer may leak.
  */
 public final class ClientPortTarget implements FuzzTarget {
   private static final ClientMessage OPEN = new ClientMessage.OpenSession(5_000, "fuzz");
@@ -119,7 +119,7 @@ public final class ClientPortTarget implements FuzzTarget {
     }
   }
 
-  /** Whatever is said without the node is one refusal, well formed. */
+  /** Checks that the only output without the node is one well-formed refusal. */
   private static boolean readRefusal(EmbeddedChannel channel) throws ProtocolException {
     int refusals = channel.isOpen() ? 0 : 1;
     for (ByteBuf out = channel.readOutbound(); out != null; out = channel.readOutbound()) {

@@ -35,7 +35,7 @@ class ClientPortTest {
   private static final ServerMessage OPENED =
       new ServerMessage.SessionOpened(7, new byte[Framing.SECRET_BYTES], 5_000, 7, 100, 1);
 
-  /** Deadlines that pass soon. The first is long enough for a test whose thread stands still. */
+  /** Short deadlines. The first one is long enough to survive a pause of the test's thread. */
   private static final Object[] SOON = {
     "client.handshake.timeout", "1s",
     "client.idle.timeout", "50ms",
@@ -325,7 +325,7 @@ class ClientPortTest {
           () -> {
             connection.send(bulky);
             connection.flush();
-            // Cut off by its own limit, not only by that of all together.
+            // The client was cut off by its own limit, not by the total limit.
             assertThat(port.waitingBytes()).isLessThan(2 << 20);
             return port.closed(Cause.TOO_SLOW) > 0;
           });
@@ -353,8 +353,8 @@ class ClientPortTest {
               List.of(
                   new ServerMessage.Fired(
                       1, io.quorate.data.WatchEvent.Type.values()[0], "/" + "x".repeat(20_000))));
-      // Kernel buffers take some megabytes of each; none gets to its own 2 MiB before the sum ends
-      // it.
+      // Kernel buffers take some megabytes from each client. The total limit applies before any
+      // client reaches its own 2 MiB.
       Await.until(
           "somebody is cut off",
           () -> {
@@ -529,7 +529,10 @@ class ClientPortTest {
     return new ClientMessage.Write(1, 1, 0, new WriteOp.SetData("/a", new byte[bytes], -1));
   }
 
-  /** Small messages take more memory than their bytes: the bound is to hold for that. */
+  /**
+   * The bound must apply to memory, and small messages need more memory than their size on the
+   * wire.
+   */
   @Test
   void smallMessages_countForWhatTheyTake() throws IOException {
     try (TestClientPort port = new TestClientPort();
@@ -567,8 +570,8 @@ class ClientPortTest {
         most = Math.max(most, port.untakenBytes());
         assertThat(port.inbox.nextMessage()).isInstanceOf(ClientMessage.AddWatch.class);
       }
-      // Each may have one read and the frame that it ends: without the bound in sum, 40 times 256
-      // KiB.
+      // Each client may add one read and the frame that this read completes. Without the total
+      // bound it would be 40 times 256 KiB.
       assertThat(most).isLessThan(total + clients * ((64 << 10) + 40_000.0));
       assertThat(port.untakenBytes()).isZero();
     } finally {

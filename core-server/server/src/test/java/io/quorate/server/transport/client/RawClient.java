@@ -48,7 +48,7 @@ public final class RawClient implements AutoCloseable {
     }
   }
 
-  /** Writes all parts at once: the server has deadlines, and this thread may stand still. */
+  /** Writes all parts at once, because the server has deadlines and this thread may be paused. */
   public void write(byte[]... parts) throws IOException {
     ByteArrayOutputStream whole = new ByteArrayOutputStream();
     for (byte[] part : parts) {
@@ -58,7 +58,7 @@ public final class RawClient implements AutoCloseable {
     socket.getOutputStream().flush();
   }
 
-  /** Writes what may meet a closed connection. */
+  /** Writes the bytes and ignores a closed connection. */
   public void tryWrite(byte[] bytes) throws IOException {
     try {
       write(bytes);
@@ -92,7 +92,9 @@ public final class RawClient implements AutoCloseable {
     write(Framing.magic(), frames(first));
   }
 
-  /** Reads to the end of the stream; fails if the server does not close. Gives what it read. */
+  /**
+   * Reads and returns everything up to the end of the stream. Fails if the server does not close.
+   */
   public byte[] readToEnd() throws IOException {
     ByteArrayOutputStream read = new ByteArrayOutputStream();
     try {

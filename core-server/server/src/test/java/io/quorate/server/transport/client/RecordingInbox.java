@@ -19,8 +19,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node would get. Checks the incarnation of each connection: opened, received, closed once.
- * The test plays the node: its calls of a connection run on the connection's event loop.
+ * Records the calls that a node would receive. It checks that each connection is opened, receives
+ * messages, and is closed once. The test acts as the node, and its calls of a connection run on
+ * that connection's event loop.
  */
 final class RecordingInbox implements ClientInbox {
   /** One call; the message is null for opened and closed. */

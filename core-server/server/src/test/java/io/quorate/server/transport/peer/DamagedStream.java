@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What the transport makes of a stream of frames in which a byte was changed on its way: frames go
- * through its own reader, so that it finds or misses what it does.
+ * Passes a stream of frames with a corrupted byte through the transport's real reader. So the
+ * simulation detects or misses the same errors as the transport.
  */
 public final class DamagedStream {
   private final ByteBuf arrived = Unpooled.buffer();
@@ -26,9 +26,9 @@ public final class DamagedStream {
   /**
    * Sends one message.
    *
-   * @param damagedByte of its frame; -1 for none
-   * @param flippedBits what changes in that byte
-   * @return messages that come out
+   * @param damagedByte the offset of the corrupted byte in its frame; -1 for none
+   * @param flippedBits the bits to flip in that byte
+   * @return the messages that the reader delivers
    */
   public List<byte[]> send(byte[] body, int damagedByte, int flippedBits) {
     ByteBuf frame = Unpooled.buffer();

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a link lives as long as its other side does, also if there is nothing to say. Method: no
- * socket, and a clock that only the test moves.
+ * Goal: a link stays up as long as the other side is alive, even without messages. Method: no
+ * socket, and a clock that the test controls.
  */
 class PeerConnectionTest implements PeerConnection.Owner {
   private static final int SILENCE_MILLIS = 1_000;
@@ -155,7 +155,7 @@ class PeerConnectionTest implements PeerConnection.Owner {
     }
     assertThat(ends).isEmpty();
     passABeat();
-    // The proof came after the beat that the link began with.
+    // The proof arrived after the first beat of the link.
     passABeat();
     assertThat(ends).containsExactly(LinkRefusal.SILENT);
     assertThat(channel.isOpen()).isFalse();

@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Frames out of bytes, however these are cut or damaged. */
+/** Tests the decoding of frames from bytes that are split or damaged in any way. */
 class PeerFramesTest {
   private static final int LIMIT = 1_000;
 
-  /** What came out of a stream. */
+  /** The result of reading a stream. */
   private static final class Found {
     final List<byte[]> frames = new ArrayList<>();
     LinkRefusal illegal;

@@ -10,8 +10,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random bytes at every stage of a conversation on the peer port, while another link works: each
- * ends in a closed connection, none in a fault, and the other link does not notice.
+ * Sends random bytes at every stage of a conversation on the peer port. Each attempt must end with
+ * a closed connection and without a fault. Another link must not be affected.
  */
 class PeerPortFuzzTest {
   private static final int SEEDS_PER_STAGE = Boolean.getBoolean("quorate.long") ? 2_000 : 40;
@@ -34,7 +34,7 @@ class PeerPortFuzzTest {
               List.of(
                   TestPeer.member(1, one.address.getPort()),
                   TestPeer.member(2, two.address.getPort()),
-                  TestPeer.member(3, 1))); // played by the noise
+                  TestPeer.member(3, 1))); // the random bytes act as this server
       one.start(membership);
       two.start(membership);
       one.skipTo("up 2");
@@ -80,7 +80,7 @@ class PeerPortFuzzTest {
       }
       raw.tryWrite(noise);
       if (stage == Stage.AUTHENTICATED && seed % 3 == 0) {
-        raw.tryWrite(new byte[16]); // a legal frame is the node's to judge; zeros end the link
+        raw.tryWrite(new byte[16]); // the node judges a legal frame; zeros end the link
       }
       raw.awaitClosed();
     }

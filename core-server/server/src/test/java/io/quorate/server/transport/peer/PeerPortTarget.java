@@ -15,9 +15,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection of the peer port, in pieces of any size, damaged at one stage of its conversation,
- * half of the time with checksums that fit. Nobody is let in without the proof, no message arrives
- * that was not sent, every connection ends once, no buffer is left.
+ * Fuzzes a connection of the peer port. The bytes arrive in pieces of any size and are damaged at
+ * one stage, half of the time with valid checksums. No peer may be admitted without the proof, and
+ * no message may be invented. Every connection must end once, and no buffer may leak.
  */
 public final class PeerPortTarget implements FuzzTarget {
   private static final EnsembleConfig CONFIG = TestPeer.config(1).ensemble();
@@ -44,7 +44,7 @@ public final class PeerPortTarget implements FuzzTarget {
     return 800;
   }
 
-  /** What the transport would hear. */
+  /** Records the calls that the transport would receive. */
   private static final class Heard implements PeerConnection.Owner {
     final List<byte[]> received = new ArrayList<>();
     final List<Throwable> failures = new ArrayList<>();
@@ -97,7 +97,7 @@ public final class PeerPortTarget implements FuzzTarget {
     return !refused;
   }
 
-  /** Whether the handshake was left alone. */
+  /** Runs the conversation, and returns whether the handshake was undamaged. */
   private boolean converse(EmbeddedChannel channel, Damage damage, Heard heard) {
     boolean damagedHandshake = damage.random().nextBoolean();
     boolean damagedHello = damagedHandshake && damage.random().nextBoolean();
@@ -144,7 +144,7 @@ public final class PeerPortTarget implements FuzzTarget {
     }
   }
 
-  /** Feeds these bytes, damaged or not; whether they were what they should be. */
+  /** Feeds these bytes, possibly damaged. Returns whether they were unchanged. */
   private boolean feed(EmbeddedChannel channel, byte[] valid, Damage damage, boolean damaged) {
     byte[] bytes = damaged ? damage.of(valid, bodies) : valid;
     if (damaged && damage.random().nextBoolean()) {

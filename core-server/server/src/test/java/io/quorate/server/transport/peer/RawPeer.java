@@ -13,7 +13,7 @@ import java.net.SocketException;
 import java.util.Arrays;
 import java.util.Random;
 
-/** A plain socket that dials a peer port and says what the test wants, byte by byte. */
+/** A plain socket that dials a peer port and sends exactly the bytes that the test chooses. */
 final class RawPeer implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 20_000;
 
@@ -59,7 +59,7 @@ final class RawPeer implements AutoCloseable {
     socket.getOutputStream().flush();
   }
 
-  /** Writes what may meet a closed connection. */
+  /** Writes the bytes and ignores a closed connection. */
   void tryWrite(byte[] bytes) throws IOException {
     try {
       write(bytes);
@@ -72,7 +72,7 @@ final class RawPeer implements AutoCloseable {
     assertThat(in.readInt()).isEqualTo(PeerFrames.PREAMBLE);
   }
 
-  /** The next frame that says something. */
+  /** Reads the next frame that is not a heartbeat. */
   byte[] readFrame() throws IOException {
     byte[] body = readAnyFrame();
     while (Arrays.equals(body, PeerFrames.NOTHING)) {

@@ -35,7 +35,7 @@ import java.util.concurrent.TimeUnit;
 final class TestPeer implements PeerInbox, AutoCloseable {
   static final byte[] SECRET = "of the ensemble".getBytes(StandardCharsets.UTF_8);
 
-  /** What came: {@code up 2}, {@code down 2}, or {@code 2: text}. */
+  /** The received events: {@code up 2}, {@code down 2}, or {@code 2: text}. */
   private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
   private final Set<Integer> up = ConcurrentHashMap.newKeySet();
@@ -65,7 +65,7 @@ final class TestPeer implements PeerInbox, AutoCloseable {
     return new TestPeer(config(id), faults);
   }
 
-  /** At any free port, with deadlines that a test meets even if its thread stands still. */
+  /** Uses any free port, and deadlines that survive a pause of the test's thread. */
   static ServerConfig config(int id, Object... settings) {
     return ServerConfig.of(
             "server.id",

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Files as they are found beside ZooKeeper servers. */
+/** Tests configuration files from real ZooKeeper installations. */
 class ZooCfgTest {
   @TempDir private Path directory;
 
@@ -37,7 +37,7 @@ class ZooCfgTest {
     return read(text, Map.of());
   }
 
-  /** What we would write for the same: both ways must come to one configuration. */
+  /** Parses the equivalent Quorate file. Both files must give the same configuration. */
   private ServerConfig ours(String text) {
     return ConfigParser.parse(
         directory.resolve("quorate.conf"),
@@ -382,8 +382,8 @@ class ZooCfgTest {
   }
 
   /**
-   * As in files for containers: each has 0.0.0.0 for itself and long names for the others, while
-   * the machine knows its short name only, or none.
+   * Container setups use 0.0.0.0 for the local server and long names for the others. The machine
+   * itself knows only its short name, or none.
    */
   @ParameterizedTest
   @ValueSource(strings = {"zoo2", ""})

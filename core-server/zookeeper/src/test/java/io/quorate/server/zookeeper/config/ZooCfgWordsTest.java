@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a zoo.cfg says to monitors, readers without a quorum, and clients that look for servers. */
+/** Tests the zoo.cfg settings for four-letter words, read-only mode and client addresses. */
 class ZooCfgWordsTest {
   @TempDir private Path directory;
 
@@ -36,7 +36,7 @@ class ZooCfgWordsTest {
     return read("4lw.commands.whitelist=" + whitelist, Map.of()).words();
   }
 
-  /** As a real server was seen to do. */
+  /** The expected values were observed on a real ZooKeeper server. */
   @Test
   void whitelist_isReadAsByZooKeeper() throws IOException {
     assertThat(words("mntr, ruok")).isEqualTo(EnumSet.of(SRVR, MNTR, RUOK));

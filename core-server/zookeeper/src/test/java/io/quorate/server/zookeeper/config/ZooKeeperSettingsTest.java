@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Goal: no setting of ZooKeeper is ignored in silence. Method: read the names of its properties out
- * of its class files, and give each to a server.
+ * Goal: no ZooKeeper setting is silently ignored. Method: reads the property names from ZooKeeper's
+ * class files, and gives each to a server.
  */
 class ZooKeeperSettingsTest {
   private static final Pattern PROPERTY =
@@ -96,7 +96,7 @@ class ZooKeeperSettingsTest {
     return found;
   }
 
-  /** Whether it is honoured, as is one whose value is found to be wrong; or named with a reason. */
+  /** Whether the setting takes effect, is rejected for its value, or is reported with a reason. */
   private boolean isTakenSeriously(String name, String line, Map<String, String> properties)
       throws IOException {
     try {

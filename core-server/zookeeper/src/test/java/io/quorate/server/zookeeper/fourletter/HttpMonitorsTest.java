@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who may read the commands and the metrics from another machine. */
+/** Checks which clients on other machines may read the commands and the metrics. */
 class HttpMonitorsTest {
   private static final Identity REMOTE = new Identity(Identity.IP, "10.0.0.7");
   private static final List<Identity> VIEWER =

@@ -11,7 +11,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.server.NIOServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
 
-/** A real ZooKeeper server in this JVM that goes on with the data of an earlier one. */
+/** A real ZooKeeper server in this JVM, which continues with the data of an earlier one. */
 public final class SourceServer implements AutoCloseable {
   private static final int TICK_MILLIS = 2_000;
   private static final int TIMEOUT_MILLIS = 20_000;
@@ -48,8 +48,8 @@ public final class SourceServer implements AutoCloseable {
   }
 
   /**
-   * What a disk would hold if the machine ended now: the files as they are, but for most of the 64
-   * MiB of zeros that a log ends in.
+   * Copies the files as a crash would leave them. It omits most of the 64 MiB of zeros at the end
+   * of a log.
    */
   public static void copy(Path from, Path to) throws IOException {
     Path target = Files.createDirectories(to.resolve("version-2"));

@@ -1,2 +1,2 @@
-/** Tests of what reads ZooKeeper's data, with data that a real ZooKeeper has written. */
+/** Tests of the import of ZooKeeper's data, with files that a real ZooKeeper has written. */
 package io.quorate.server.zookeeper.migration;

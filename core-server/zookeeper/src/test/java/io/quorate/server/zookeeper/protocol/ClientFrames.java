@@ -53,7 +53,7 @@ public final class ClientFrames {
       switch (r.code()) {
         case EXISTS, GET_DATA, GET_CHILDREN, GET_CHILDREN2 -> out.bool(r.watch());
         default -> {
-          // The path is all.
+          // These requests have only a path.
         }
       }
     } else if (request instanceof ZooKeeperRequest.SetData r) {

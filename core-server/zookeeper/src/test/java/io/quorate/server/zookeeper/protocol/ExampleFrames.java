@@ -10,7 +10,7 @@ import java.util.List;
 
 /** A request of every operation that a client has, with an answer. */
 public final class ExampleFrames {
-  /** Of each request, and of its answer. */
+  /** The xid of each request and its answer. */
   public static final int XID = 7;
 
   private static final byte[] DATA = "data".getBytes(UTF_8);
@@ -18,7 +18,7 @@ public final class ExampleFrames {
       List.of(new Acl(Acl.ALL, Identity.ANYONE), new Acl(Acl.READ, new Identity("digest", "a:x")));
   private static final ZnodeStat STAT = new ZnodeStat(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11);
 
-  /** One of them. */
+  /** A request and its answer. */
   public record Example(ZooKeeperRequest request, ZooKeeperReply reply) {
     /** As a client sends it, with its length. */
     public byte[] requestFrame() {

@@ -13,11 +13,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: the bytes of no operation change unseen, in neither direction.
+ * Goal: the bytes of requests and answers never change unnoticed.
  *
- * <p>Method: one line per operation, with a request and its answer, length included, checked in.
- * {@link RecordsTest} holds the same codec against ZooKeeper's own classes. {@code
- * -Dquorate.rewrite=true} writes the file anew.
+ * <p>Method: a checked-in file has one line per operation, with the frames of a request and its
+ * answer. {@link RecordsTest} compares the same codec with ZooKeeper's own classes. {@code
+ * -Dquorate.rewrite=true} rewrites the file.
  */
 class GoldenFramesTest {
   private static final Path FILE = Path.of("src/test/resources/zookeeper/frames.txt");

@@ -68,9 +68,9 @@ import org.apache.zookeeper.proto.WhoAmIResponse;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: frames are byte for byte those of ZooKeeper's own records, and are read back as they were.
- * Method: each message is written twice, here and by ZooKeeper's generated classes; and a few
- * frames are written out in full, from its documentation.
+ * Goal: our frames equal ZooKeeper's byte for byte, and decode to the original values. Method: both
+ * our codec and ZooKeeper's generated classes write each message. A few frames are also copied from
+ * its documentation.
  */
 class RecordsTest {
   private static final byte[] DATA = {1, 2, 3};
@@ -375,7 +375,7 @@ class RecordsTest {
         .hasMessageContaining("expected an operation for this multi, found 3");
   }
 
-  /** Any bytes are a request or refused, and never take more memory than they have. */
+  /** Any input is either decoded or refused, and never needs more memory than its size. */
   @Test
   void randomBytes_areReadOrRefused() {
     SplittableRandom random = new SplittableRandom(11);
