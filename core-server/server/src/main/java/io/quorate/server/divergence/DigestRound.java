@@ -23,7 +23,7 @@ final class DigestRound {
   }
 
   /**
-   * @param counts whether it is the answer of a voter in its incarnation that is in force
+   * @param counts whether it is the answer of a voter in its valid incarnation
    * @param rebuilt whether that server was rebuilt already because it differed, and still does
    */
   record Answer(StateDigest state, boolean counts, boolean rebuilt) {}

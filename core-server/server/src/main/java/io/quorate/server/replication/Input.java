@@ -22,7 +22,7 @@ public sealed interface Input {
    */
   record PeerDown(int peer, String reason) implements Input {}
 
-  /** A message arrived: in order of sending within one incarnation of the link. */
+  /** A message arrived: in order of sending within one connection of the link. */
   record Receive(int from, Message message) implements Input {}
 
   /**

@@ -454,6 +454,7 @@ final class Machine {
   private void recover() {
     Divergence rebuilt = toRebuild;
     toRebuild = null;
+    // The fixed seeds depend on the name of this stream.
     Recovered found = worker.recover(rebuilt, world.random("life/" + id + "/" + incarnation));
     if (found.snapshot() != null) {
       world.marks().hit(Mark.RESTART_FROM_SNAPSHOT);
