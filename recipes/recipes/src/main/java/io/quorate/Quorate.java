@@ -61,7 +61,7 @@ public final class Quorate implements AutoCloseable {
 
   private Quorate(QuorateClient client) {
     this.client = client;
-    this.internal = client.forRecipes();
+    this.internal = client.spi().forRecipes();
   }
 
   /**

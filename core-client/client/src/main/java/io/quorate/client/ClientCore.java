@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.quorate.client.connection.ClientPlatform;
 import io.quorate.client.connection.SessionDriver;
 import io.quorate.client.connection.SessionIo;
 import io.quorate.client.dispatch.CallbackDispatcher;
@@ -57,7 +58,7 @@ final class ClientCore {
   final SessionIo io;
   final String clientName;
   private final Settings settings;
-  private final LongSupplier random;
+  final LongSupplier random;
   final Listeners<ConnectionState> stateListeners = new Listeners<>("onStateChange");
   final Listeners<SessionLoss> lossListeners = new Listeners<>("onSessionLost");
   final AtomicLong watchIds = new AtomicLong();
@@ -65,7 +66,7 @@ final class ClientCore {
   /** The registry from the settings, or an empty one that records nothing. */
   final MeterRegistry registry;
 
-  /** See {@link QuorateClient#shared}. */
+  /** See {@link ClientSpi#shared}. */
   final ConcurrentMap<Class<?>, Object> shared = new ConcurrentHashMap<>();
 
   /** Runs the callbacks of recipes and blocking calls, on threads of the client itself. */
@@ -77,7 +78,7 @@ final class ClientCore {
   /** Runs the callbacks of the application, on its executor if there is one. */
   final CallbackDispatcher callbacks;
 
-  private final List<CallbackDispatcher> dispatchers;
+  final List<CallbackDispatcher> dispatchers;
   private final SessionDriver driver;
   private final ClientMeters meters;
   private final AtomicBoolean overtakingScheduled = new AtomicBoolean();
@@ -97,9 +98,9 @@ final class ClientCore {
   private volatile String servers;
 
   /** Whether every server belongs to an ensemble that this client cannot use. */
-  private volatile boolean serversAreForeign;
+  volatile boolean serversAreForeign;
 
-  private volatile long disconnectedNanos;
+  volatile long disconnectedNanos;
 
   /** See {@link SessionMachine#safeUntilNanos}. */
   volatile long safeUntilNanos = Long.MIN_VALUE / 2;
@@ -148,20 +149,6 @@ final class ClientCore {
   String describeConnection() {
     String connected = server;
     return connected != null ? state + " to " + connected : state + " (" + servers + ")";
-  }
-
-  /** See {@link QuorateClient#unavailable}. */
-  UnavailableException unavailable(String failure) {
-    String message = failure + "the client is " + describeConnection();
-    return server == null && serversAreForeign
-        ? new OtherEnsembleException(message)
-        : new UnavailableException(message);
-  }
-
-  /** See {@link QuorateClient#isOutOfReach}. */
-  boolean isOutOfReach() {
-    return state != ConnectionState.CONNECTED
-        && clock.getAsLong() - disconnectedNanos >= SessionMachine.CLOSE_PATIENCE_NANOS;
   }
 
   /**
@@ -381,83 +368,7 @@ final class ClientCore {
     }
   }
 
-  private boolean onCallbackThread() {
+  boolean onCallbackThread() {
     return io.inThread() || dispatchers.stream().anyMatch(CallbackDispatcher::onCallbackThread);
-  }
-
-  /** The scheduler of one view of the client. */
-  final class Scheduler implements ClientScheduler {
-    private final Lane lane;
-    private final Executor shared;
-
-    Scheduler(Lane lane) {
-      this.lane = lane;
-      this.shared = newSerialExecutor(lane, "a scheduled task");
-    }
-
-    @Override
-    public long nanoTime() {
-      return clock.getAsLong();
-    }
-
-    @Override
-    public long nextLong() {
-      return random.getAsLong();
-    }
-
-    @Override
-    public Executor executor() {
-      return shared;
-    }
-
-    @Override
-    public Executor newSerialExecutor(String name) {
-      return newSerialExecutor(lane == steps ? internal : lane, name);
-    }
-
-    @Override
-    public Executor newCallbackExecutor(String name) {
-      return newSerialExecutor(callbacks, name);
-    }
-
-    private static Executor newSerialExecutor(Lane runner, String name) {
-      return new Executor() {
-        @Override
-        public void execute(Runnable task) {
-          runner.execute(this, task);
-        }
-
-        @Override
-        public String toString() {
-          return name;
-        }
-      };
-    }
-
-    @Override
-    public Subscription schedule(Duration delay, Runnable task) {
-      AtomicBoolean cancelled = new AtomicBoolean();
-      Runnable unlessCancelled =
-          () -> {
-            if (!cancelled.get()) {
-              task.run();
-            }
-          };
-      Runnable cancel = io.schedule(Deadline.nanos(delay), () -> shared.execute(unlessCancelled));
-      return () -> {
-        cancelled.set(true);
-        cancel.run();
-      };
-    }
-
-    @Override
-    public Subscription keepJvmAlive(String why) {
-      return io.keepJvmAlive(why)::run;
-    }
-
-    @Override
-    public boolean onCallbackThread() {
-      return ClientCore.this.onCallbackThread();
-    }
   }
 }

@@ -21,7 +21,7 @@ public final class Deadline {
    * Creates a deadline at the given time.
    *
    * @param atNanos the time on this clock, in nanoseconds
-   * @param clock for example {@link ClientScheduler#nanoTime}
+   * @param clock for example {@link ClientSpi#nanoTime}
    */
   public static Deadline at(long atNanos, LongSupplier clock) {
     return new Deadline(atNanos, clock);

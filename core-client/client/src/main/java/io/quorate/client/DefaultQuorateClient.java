@@ -1,6 +1,5 @@
 package io.quorate.client;
 
-import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.client.dispatch.Lane;
 import io.quorate.client.session.SessionRequest;
 import io.quorate.data.Acl;
@@ -20,7 +19,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +31,7 @@ final class DefaultQuorateClient extends QuorateClient {
   /** The largest size of all operations in a request. The rest of the frame is for other fields. */
   private static final int OPERATIONS_BYTES_MAX = Framing.BODY_BYTES_MAX - 1024;
 
-  private static final Duration NO_TIMEOUT = Duration.ofMillis(Long.MAX_VALUE);
+  static final Duration NO_TIMEOUT = Duration.ofMillis(Long.MAX_VALUE);
 
   final ClientCore core;
   private final Paths paths;
@@ -45,7 +43,7 @@ final class DefaultQuorateClient extends QuorateClient {
   /** Calls listeners. */
   private final Lane listeners;
 
-  private final ClientScheduler scheduler;
+  private final ClientSpi spi;
 
   /** See {@link Call#awaited}. */
   private final boolean awaited;
@@ -54,14 +52,13 @@ final class DefaultQuorateClient extends QuorateClient {
     this(core, requestTimeout, core.callbacks, core.callbacks);
   }
 
-  private DefaultQuorateClient(
-      ClientCore core, Duration requestTimeout, Lane futures, Lane listeners) {
+  DefaultQuorateClient(ClientCore core, Duration requestTimeout, Lane futures, Lane listeners) {
     this.core = core;
     this.paths = core.paths;
     this.requestTimeout = requestTimeout;
     this.futures = futures;
     this.listeners = listeners;
-    this.scheduler = core.new Scheduler(listeners);
+    this.spi = new DefaultClientSpi(core, requestTimeout, futures, listeners);
     this.awaited = false;
   }
 
@@ -72,7 +69,7 @@ final class DefaultQuorateClient extends QuorateClient {
     this.requestTimeout = client.requestTimeout;
     this.futures = client.core.internal;
     this.listeners = client.listeners;
-    this.scheduler = client.scheduler;
+    this.spi = client.spi;
     this.awaited = true;
   }
 
@@ -80,21 +77,6 @@ final class DefaultQuorateClient extends QuorateClient {
   public QuorateClient withRequestTimeout(Duration timeout) {
     return new DefaultQuorateClient(
         core, QuorateClientBuilder.positive(timeout, "request timeout"), futures, listeners);
-  }
-
-  @Override
-  public QuorateClient withoutRequestTimeout() {
-    return new DefaultQuorateClient(core, NO_TIMEOUT, futures, listeners);
-  }
-
-  @Override
-  public QuorateClient forRecipes() {
-    return new DefaultQuorateClient(core, requestTimeout, core.internal, core.internal);
-  }
-
-  @Override
-  public QuorateClient onIoThread() {
-    return new DefaultQuorateClient(core, requestTimeout, core.steps, core.steps);
   }
 
   @Override
@@ -437,23 +419,8 @@ final class DefaultQuorateClient extends QuorateClient {
   }
 
   @Override
-  public UnavailableException unavailable(String failure) {
-    return core.unavailable(failure);
-  }
-
-  @Override
-  public boolean isOutOfReach() {
-    return core.isOutOfReach();
-  }
-
-  @Override
   public Deadline safeUntil() {
     return Deadline.at(core.safeUntilNanos, core.clock);
-  }
-
-  @Override
-  public long lastContactNanos() {
-    return core.contactNanos;
   }
 
   @Override
@@ -477,18 +444,8 @@ final class DefaultQuorateClient extends QuorateClient {
   }
 
   @Override
-  public ClientScheduler scheduler() {
-    return scheduler;
-  }
-
-  @Override
-  public MeterRegistry meters() {
-    return core.registry;
-  }
-
-  @Override
-  public <T> T shared(Class<T> type, Supplier<T> creator) {
-    return type.cast(core.shared.computeIfAbsent(type, missing -> creator.get()));
+  public ClientSpi spi() {
+    return spi;
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.quorate.client;
 
-import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.client.connection.ClientPlatform;
 import io.quorate.client.connection.ConnectionSecurity;
 import io.quorate.client.connection.ServerAddress;
 import io.quorate.data.Acl;
@@ -18,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -509,35 +508,12 @@ public abstract class QuorateClient implements AutoCloseable {
   public abstract String describeConnection();
 
   /**
-   * Creates the exception for a recipe that has waited for the servers in vain. It is an {@link
-   * OtherEnsembleException} if the client refuses the ensemble of all its servers.
-   *
-   * @param failure the beginning of the message, which continues with "the client is" and {@link
-   *     #describeConnection}
-   */
-  public abstract UnavailableException unavailable(String failure);
-
-  /**
-   * Whether there has been no connection for 2 s. Then {@link #close} does not wait for servers.
-   */
-  public abstract boolean isOutOfReach();
-
-  /**
    * Returns until when the ensemble keeps the session and everything that it holds, such as locks.
    *
    * <p>Pings and writes extend this time while a server serves the session. Without a session, it
    * is in the past.
    */
   public abstract Deadline safeUntil();
-
-  /**
-   * Returns when the client sent the newest ping or write that a server has confirmed. The client
-   * has received the events of all changes before this time.
-   *
-   * @return nanoseconds of {@link ClientScheduler#nanoTime}; a very low value before the first
-   *     session
-   */
-  public abstract long lastContactNanos();
 
   /** Returns the name of this client. */
   public abstract String clientName();
@@ -557,46 +533,8 @@ public abstract class QuorateClient implements AutoCloseable {
    */
   public abstract QuorateClient withRequestTimeout(Duration timeout);
 
-  /**
-   * Returns a view of this client without a request timeout: each operation ends with a definite
-   * result, or with its session. If the servers can't tell the outcome of a write, because their
-   * disks are full, the client gives its session up.
-   */
-  public abstract QuorateClient withoutRequestTimeout();
-
-  /**
-   * Returns a view of this client for a library that builds on it, such as a recipe. Both share the
-   * same session.
-   *
-   * <p>Futures complete and listeners run on threads of the client itself. They must not block. The
-   * library keeps working while all threads of {@link QuorateClientBuilder#executor} are busy.
-   */
-  public abstract QuorateClient forRecipes();
-
-  /**
-   * Returns a view of this client for a recipe whose own code is all that follows an answer or an
-   * event: futures complete, and listeners and {@link ClientScheduler#executor} run, on the I/O
-   * thread. This saves a change of threads for each answer.
-   *
-   * <p>What runs there must neither wait nor call code of the application, because the client keeps
-   * its session on the same thread. {@link ClientScheduler#newSerialExecutor} uses other threads.
-   */
-  public abstract QuorateClient onIoThread();
-
-  /** Returns the clock, the random numbers and the executors of this client. */
-  public abstract ClientScheduler scheduler();
-
-  /**
-   * Returns the meter registry of this client, so that recipes can add their own meters. If the
-   * client has none, the result is an empty registry that records nothing.
-   */
-  public abstract MeterRegistry meters();
-
-  /**
-   * Returns the object of this type that all recipes of this client share. The first call creates
-   * it.
-   */
-  public abstract <T> T shared(Class<T> type, Supplier<T> creator);
+  /** Returns the interface for libraries that build on this client. Applications do not need it. */
+  public abstract ClientSpi spi();
 
   /**
    * Ends the session and closes the client. The ephemeral znodes of the session are deleted at
@@ -625,7 +563,7 @@ public abstract class QuorateClient implements AutoCloseable {
   abstract QuorateClient forWaiting();
 
   private void requireWaitingAllowed() {
-    if (scheduler().onCallbackThread()) {
+    if (spi().onCallbackThread()) {
       throw new IllegalStateException(
           "Client '%s' cannot wait on its callback thread, because the result needs this thread."
                   .formatted(clientName())

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.client.connection.ClientPlatform;
 import io.quorate.client.connection.ConnectString;
 import io.quorate.client.connection.ConnectionSecurity;
 import io.quorate.client.session.SessionConfig;

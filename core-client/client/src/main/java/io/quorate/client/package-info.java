@@ -11,8 +11,9 @@
  * callback executor, never on the I/O thread. If one is slow, the others continue without it.
  *
  * <p>Starting points: {@link io.quorate.client.QuorateClient}, {@link io.quorate.client.Op}, {@link
- * io.quorate.client.QuorateException}. The package {@code client.session} contains the logic of a
- * session, {@code client.connection} its sockets.
+ * io.quorate.client.QuorateException}. Libraries such as the recipes also use {@link
+ * io.quorate.client.ClientSpi}. The subpackages are internal: {@code session} contains the logic of
+ * a session, {@code connection} its sockets, and {@code dispatch} its callback threads.
  */
 @NullMarked
 package io.quorate.client;

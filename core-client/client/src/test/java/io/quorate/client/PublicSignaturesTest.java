@@ -14,10 +14,11 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The public signatures of the client contain no internal types, and no types of libraries except
- * for Micrometer's registry.
+ * for Micrometer's registry. Only {@link ClientSpi#builder} takes internal types.
  */
 final class PublicSignaturesTest {
   private static final Set<String> PACKAGES = Set.of("io.quorate.client", "io.quorate.data");
+  private static final String SPI_BUILDER = ClientSpi.class.getName() + ".builder(";
   private static final String REGISTRY = "io.micrometer.core.instrument.MeterRegistry";
 
   @Test
@@ -33,7 +34,7 @@ final class PublicSignaturesTest {
         continue;
       }
       for (JavaMember member : type.getMembers()) {
-        if (!isVisible(member.getModifiers())) {
+        if (!isVisible(member.getModifiers()) || member.getFullName().startsWith(SPI_BUILDER)) {
           continue;
         }
         members++;

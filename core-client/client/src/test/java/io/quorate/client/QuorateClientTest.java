@@ -688,7 +688,7 @@ final class QuorateClientTest {
                     return e;
                   }
                 },
-                client.scheduler().executor());
+                client.spi().executor());
     assertThatThrownBy(() -> inside.get(20, TimeUnit.SECONDS))
         .hasCauseInstanceOf(IllegalStateException.class);
 
@@ -697,7 +697,7 @@ final class QuorateClientTest {
 
   @Test
   void executors_areNamedForTheLog() {
-    assertThat(client.scheduler().newSerialExecutor("onChange of config /a"))
+    assertThat(client.spi().newSerialExecutor("onChange of config /a"))
         .hasToString("onChange of config /a");
   }
 

@@ -1,7 +1,7 @@
 package io.quorate.spring;
 
 import io.quorate.Quorate;
-import io.quorate.client.ClientScheduler;
+import io.quorate.client.ClientSpi;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.data.Zxid;
@@ -68,7 +68,7 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
   public synchronized void start() {
     stopped = false;
     if (latch == null) {
-      QuorateClient client = quorate.client().forRecipes();
+      QuorateClient client = quorate.client().spi().forRecipes();
       latch =
           quorate
               .leader(path, client.clientName())
@@ -78,7 +78,7 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
               .start();
       CompletableFuture<Boolean> first = new CompletableFuture<>();
       decided = first;
-      client.scheduler().schedule(FIRST_RESULT, () -> first.complete(true));
+      client.spi().schedule(FIRST_RESULT, () -> first.complete(true));
       lookForAnotherLeader(latch, client, first);
     }
   }
@@ -95,7 +95,7 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
                     decided.complete(true);
                   } else if (!decided.isDone()) {
                     client
-                        .scheduler()
+                        .spi()
                         .schedule(
                             LOOK_AGAIN, () -> lookForAnotherLeader(election, client, decided));
                   }
@@ -187,7 +187,7 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
 
   private synchronized void awaitLastCalls() throws InterruptedException {
     stopped = true;
-    ClientScheduler clock = quorate.client().scheduler();
+    ClientSpi clock = quorate.client().spi();
     long endNanos = clock.nanoTime() + handOver.toNanos();
     while (!holds.isEmpty() && endNanos - clock.nanoTime() > 0) {
       TimeUnit.NANOSECONDS.timedWait(this, endNanos - clock.nanoTime());

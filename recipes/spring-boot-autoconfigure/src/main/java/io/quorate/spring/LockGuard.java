@@ -1,7 +1,7 @@
 package io.quorate.spring;
 
 import io.quorate.Quorate;
-import io.quorate.client.ClientScheduler;
+import io.quorate.client.ClientSpi;
 import io.quorate.client.CreateOptions;
 import io.quorate.client.NodeExistsException;
 import io.quorate.client.Op;
@@ -112,8 +112,8 @@ final class LockGuard implements Guard {
   }
 
   private Hold hold(Grant grant, boolean marked) {
-    ClientScheduler scheduler = client().scheduler();
-    long acquiredNanos = scheduler.nanoTime();
+    ClientSpi spi = client().spi();
+    long acquiredNanos = spi.nanoTime();
     Runnable release =
         () -> {
           if (marked) {
@@ -126,11 +126,11 @@ final class LockGuard implements Guard {
         new Hold(
             grant,
             ended -> {
-              Duration left = ended.minimum().minusNanos(scheduler.nanoTime() - acquiredNanos);
+              Duration left = ended.minimum().minusNanos(spi.nanoTime() - acquiredNanos);
               if (left.isNegative() || left.isZero()) {
                 release.run();
               } else {
-                scheduler.schedule(left, release);
+                spi.schedule(left, release);
               }
             });
     hold.keepAtLeast(minimum);
@@ -139,6 +139,6 @@ final class LockGuard implements Guard {
   }
 
   private QuorateClient client() {
-    return quorate.get().client().forRecipes();
+    return quorate.get().client().spi().forRecipes();
   }
 }

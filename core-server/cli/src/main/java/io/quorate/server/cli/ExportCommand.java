@@ -46,7 +46,7 @@ final class ExportCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     CliContext context = quorate.context();
-    QuorateClient client = quorate.client.connect().onIoThread();
+    QuorateClient client = quorate.client.connect().spi().onIoThread();
     client.sync();
     Subtree.Walk walk = new Subtree(client, root).walk();
     RequestWindow window = new RequestWindow();

@@ -115,7 +115,9 @@ final class ImportCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw new CommandFailure(ExitCodes.USAGE, name + ": " + Cli.reason(e));
     }
-    lines.writeTo(quorate.client.connect().onIoThread(), overwrite).forEach(context.err()::println);
+    lines
+        .writeTo(quorate.client.connect().spi().onIoThread(), overwrite)
+        .forEach(context.err()::println);
   }
 
   private void importZooKeeper(Path source) throws IOException {

@@ -3,9 +3,10 @@ package io.quorate.server.console;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.quorate.Quorate;
-import io.quorate.client.InProcessClients;
+import io.quorate.client.ClientSpi;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateException;
+import io.quorate.client.connection.ClientPlatform;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodePath;
@@ -147,9 +148,10 @@ final class Edits {
     if (edit.permit() == null || !user.identities().equals(permits.getIfPresent(edit.permit()))) {
       throw new Problem(403, "Editing is not enabled, or its time is over. Enable it again.");
     }
+    LocalIo io = new LocalIo(server, user, lastConnectionId::decrementAndGet);
     try (Quorate quorate =
         Quorate.on(
-            InProcessClients.builder(new LocalIo(server, user, lastConnectionId::decrementAndGet))
+            ClientSpi.builder("localhost", security -> ClientPlatform.ofJvm(io))
                 .clientName("console of server " + server.id())
                 .requestTimeout(TIMEOUT)
                 .build())) {

@@ -1,7 +1,5 @@
 package io.quorate.server.embedded;
 
-import io.quorate.client.ClientFreeze;
-import io.quorate.client.FakeClock;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.Subscription;

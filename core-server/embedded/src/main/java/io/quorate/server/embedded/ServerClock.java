@@ -1,6 +1,5 @@
 package io.quorate.server.embedded;
 
-import io.quorate.client.FakeClock;
 import io.quorate.server.base.NodeClock;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;

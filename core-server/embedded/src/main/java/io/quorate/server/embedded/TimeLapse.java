@@ -1,7 +1,6 @@
 package io.quorate.server.embedded;
 
 import io.quorate.client.ConnectionState;
-import io.quorate.client.FakeClock;
 import io.quorate.client.QuorateClient;
 import io.quorate.server.node.Node;
 import io.quorate.server.status.NodeStatus;

@@ -70,7 +70,7 @@ class AdvanceTest {
   void timersAndTheClock_goAlong(QuorateClient client) throws InterruptedException {
     CountDownLatch rang = new CountDownLatch(1);
     Instant before = ensemble.clock().instant();
-    var unused = client.scheduler().schedule(Duration.ofMinutes(10), rang::countDown);
+    var unused = client.spi().schedule(Duration.ofMinutes(10), rang::countDown);
 
     ensemble.advance(Duration.ofMinutes(9));
     assertThat(rang.getCount()).isEqualTo(1);

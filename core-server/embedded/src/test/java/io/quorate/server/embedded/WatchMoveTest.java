@@ -3,7 +3,6 @@ import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.client.ClientFreeze;
 import io.quorate.client.CreateOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;

@@ -2,7 +2,7 @@ package io.quorate.recipes.sim;
 
 import io.quorate.Quorate;
 import io.quorate.client.ClientClosedException;
-import io.quorate.client.ClientOnPlatform;
+import io.quorate.client.ClientSpi;
 import io.quorate.client.InsufficientSpaceException;
 import io.quorate.client.NodeExistsException;
 import io.quorate.client.OutcomeUnknownException;
@@ -10,6 +10,7 @@ import io.quorate.client.OverloadedException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.SessionLostException;
 import io.quorate.client.UnavailableException;
+import io.quorate.client.connection.ClientPlatform;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.history.Kind;
 import io.quorate.recipes.internal.Settled;
@@ -61,12 +62,14 @@ final class ClientContext {
             .collect(Collectors.joining(","));
     Dice own = dice("client");
     this.client =
-        ClientOnPlatform.builder(
+        ClientSpi.builder(
                 servers,
-                () -> clock.nanos() - origin,
-                own.source()::nextLong,
-                process,
-                process.callbacks())
+                security ->
+                    new ClientPlatform(
+                        () -> clock.nanos() - origin,
+                        own.source()::nextLong,
+                        process,
+                        process.callbacks()))
             .namespace(Stage.ROOT)
             .clientName(name)
             .sessionTimeout(Duration.ofMillis(stage.sessionTimeoutMillis()))
@@ -106,7 +109,7 @@ final class ClientContext {
     }
     if (jobs.stream().allMatch(Job::isSettled)) {
       closing = true;
-      client.scheduler().executor().execute(client::close);
+      client.spi().executor().execute(client::close);
     } else {
       stage.after(100 * Dice.MILLI, this::look);
     }
@@ -162,7 +165,7 @@ final class ClientContext {
 
   /** Runs the task as a callback after a delay on this process's clock. */
   void after(long nanos, Runnable task) {
-    var unused = client.scheduler().schedule(Duration.ofNanos(nanos), task);
+    var unused = client.spi().schedule(Duration.ofNanos(nanos), task);
   }
 
   /** Handles the result of a call. An exception in a handler is reported as a bug. */

@@ -48,7 +48,7 @@ final class Held {
           writeLate();
           // By then the ensemble has expired the session too, and other clients have held the
           // grant.
-          context.client().scheduler().schedule(context.client().sessionTimeout(), this::writeLate);
+          context.client().spi().schedule(context.client().sessionTimeout(), this::writeLate);
         });
   }
 

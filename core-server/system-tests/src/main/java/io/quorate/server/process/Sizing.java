@@ -328,6 +328,7 @@ public final class Sizing {
   private QuorateClient client(int server) {
     return QuorateClient.builder(ServerProcesses.LOOPBACK + ":" + servers.clientPort(server))
         .build()
+        .spi()
         .onIoThread();
   }
 

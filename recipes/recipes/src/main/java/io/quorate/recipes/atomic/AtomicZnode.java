@@ -72,8 +72,8 @@ final class AtomicZnode {
     this.path = RecipePaths.valid(path, what);
     this.name = what + " " + path;
     this.receipts = receipts;
-    this.executor = client.scheduler().newSerialExecutor(name);
-    this.meters = new RecipeMeters(client.meters(), what);
+    this.executor = client.spi().newSerialExecutor(name);
+    this.meters = new RecipeMeters(client.spi().meters(), what);
   }
 
   String path() {
@@ -128,7 +128,7 @@ final class AtomicZnode {
     private final Function<@Nullable Znode, Step<R>> change;
     private final CompletableFuture<R> result = new CompletableFuture<>();
     private final Attempts attempts = new Attempts(client, name);
-    private final long begunNanos = client.scheduler().nanoTime();
+    private final long begunNanos = client.spi().nanoTime();
     private final List<Doubtful<R>> doubtful = new ArrayList<>();
 
     Update(Function<@Nullable Znode, Step<R>> change) {
@@ -142,7 +142,7 @@ final class AtomicZnode {
 
     private boolean end(@Nullable R value, @Nullable Throwable failure) {
       Throwable cause = failure == null ? null : Settled.unwrap(failure);
-      meters.attempted(cause, client.scheduler().nanoTime() - begunNanos);
+      meters.attempted(cause, client.spi().nanoTime() - begunNanos);
       if (cause == null) {
         return result.complete(value);
       }
@@ -222,7 +222,7 @@ final class AtomicZnode {
     private CompletableFuture<R> write(@Nullable Znode current, Step<R> step) {
       List<Op> ops = Parents.replace(path, current, step.data());
       long session = client.sessionId();
-      Receipt receipt = new Receipt(version(current), client.scheduler().nextLong());
+      Receipt receipt = new Receipt(version(current), client.spi().nextLong());
       if (receipts) {
         if (session == 0) {
           throw new SessionLostException(name + ": the session ended before the write was sent");

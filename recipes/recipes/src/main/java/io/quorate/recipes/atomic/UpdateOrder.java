@@ -24,7 +24,8 @@ final class UpdateOrder {
   /** Starts {@code update} on {@code executor} when all earlier updates have ended. */
   static void append(
       QuorateClient client, String path, Supplier<CompletableFuture<?>> update, Executor executor) {
-    Map<Key, CompletableFuture<?>> last = client.shared(UpdateOrder.class, UpdateOrder::new).last;
+    Map<Key, CompletableFuture<?>> last =
+        client.spi().shared(UpdateOrder.class, UpdateOrder::new).last;
     Key key = new Key(path, client.requestTimeout());
     CompletableFuture<?> ended = new CompletableFuture<>();
     CompletableFuture<?> before = last.put(key, ended);

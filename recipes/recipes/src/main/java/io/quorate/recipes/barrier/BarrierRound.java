@@ -52,7 +52,11 @@ public final class BarrierRound extends ForwardingGrant {
       return CompletableFuture.failedFuture(lost(own));
     }
     CompletableFuture<Range> range =
-        client.withoutRequestTimeout().getAsync(own).handle((znode, gone) -> range(own, znode));
+        client
+            .spi()
+            .withoutRequestTimeout()
+            .getAsync(own)
+            .handle((znode, gone) -> range(own, znode));
     // The ensemble applies this after the read, because it is sent later.
     var unused = releaseAsync();
     return new ZnodeWait(

@@ -45,7 +45,7 @@ public final class DistributedBarrier {
     this.client = Objects.requireNonNull(client, "client");
     this.path = RecipePaths.valid(path, "a barrier");
     this.fixed = ZnodePath.child(path, "set");
-    this.meters = new RecipeMeters(client.meters(), "barrier");
+    this.meters = new RecipeMeters(client.spi().meters(), "barrier");
   }
 
   public String path() {

@@ -49,7 +49,7 @@ public final class DistributedCountDownLatch {
     this.path = RecipePaths.valid(path, "a latch");
     this.counted = ZnodePath.child(path, "counted");
     this.count = Numbers.inRange("the count of a latch", count, 1, COUNT_MAX);
-    this.meters = new RecipeMeters(client.meters(), "latch");
+    this.meters = new RecipeMeters(client.spi().meters(), "latch");
   }
 
   public String path() {
@@ -74,7 +74,7 @@ public final class DistributedCountDownLatch {
   /** As {@link #countDown()}, with a future. */
   public CompletableFuture<Integer> countDownAsync() {
     // With a unique name, a repetition after a lost session does not count twice.
-    return countDownAsync("anonymous-%016x".formatted(client.scheduler().nextLong()));
+    return countDownAsync("anonymous-%016x".formatted(client.spi().nextLong()));
   }
 
   /** As {@link #countDown(String)}, with a future. */

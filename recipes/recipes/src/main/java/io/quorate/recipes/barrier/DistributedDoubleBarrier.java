@@ -37,7 +37,7 @@ public final class DistributedDoubleBarrier {
     this.client = Objects.requireNonNull(client, "client");
     this.path = RecipePaths.valid(path, "a double barrier");
     this.size = Numbers.inRange("the size of a double barrier", size, 1, SIZE_MAX);
-    this.meters = new RecipeMeters(client.meters(), "double-barrier");
+    this.meters = new RecipeMeters(client.spi().meters(), "double-barrier");
   }
 
   public String path() {
@@ -59,7 +59,8 @@ public final class DistributedDoubleBarrier {
    * As {@link #enter}, with a future. If you end the future in any way, this member leaves again.
    */
   public CompletableFuture<BarrierRound> enterAsync(Duration timeout) {
-    Rounds rounds = new Rounds(path, size, ops -> client.withoutRequestTimeout().multiAsync(ops));
+    Rounds rounds =
+        new Rounds(path, size, ops -> client.spi().withoutRequestTimeout().multiAsync(ops));
     AcquireRequest request =
         new AcquireRequest(toString(), path, Rounds.PREFIX)
             .policy(QueueView.labels(Rounds.PREFIX), rounds)

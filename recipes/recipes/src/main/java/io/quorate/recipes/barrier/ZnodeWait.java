@@ -50,7 +50,7 @@ final class ZnodeWait {
     this.what = what;
     this.timeout = timeout;
     this.condition = condition;
-    this.executor = client.scheduler().newSerialExecutor(what);
+    this.executor = client.spi().newSerialExecutor(what);
   }
 
   private boolean mayWait() {
@@ -59,18 +59,17 @@ final class ZnodeWait {
 
   /** Completes when the condition holds. Cancelling the future ends the wait. Call once. */
   CompletableFuture<@Nullable Void> begin(RecipeMeters meters) {
-    long begunNanos = client.scheduler().nanoTime();
+    long begunNanos = client.spi().nanoTime();
     Subscription waiting = meters.waiting();
     Duration patience = mayWait() ? timeout : client.requestTimeout();
-    Subscription timer =
-        client.scheduler().schedule(patience, () -> executor.execute(this::onTimeout));
+    Subscription timer = client.spi().schedule(patience, () -> executor.execute(this::onTimeout));
     // Also called when the client is closed. The next read fails then.
     Subscription sessionLost = client.onSessionLost(loss -> executor.execute(this::read));
     executor.execute(this::read);
     var unused =
         result.whenCompleteAsync(
             (done, failure) -> {
-              meters.attempted(failure, client.scheduler().nanoTime() - begunNanos);
+              meters.attempted(failure, client.spi().nanoTime() - begunNanos);
               waiting.close();
               timer.close();
               sessionLost.close();
@@ -83,7 +82,10 @@ final class ZnodeWait {
   private void read() {
     if (!result.isDone()) {
       Settled.then(
-          condition.apply(client.withoutRequestTimeout()), executor, this::onRead, this::onFailure);
+          condition.apply(client.spi().withoutRequestTimeout()),
+          executor,
+          this::onRead,
+          this::onFailure);
     }
   }
 
@@ -111,8 +113,8 @@ final class ZnodeWait {
     if (failure instanceof SessionLostException
         || failure instanceof UnavailableException
         || failure instanceof OverloadedException) {
-      Duration pause = Backoff.jittered(client.scheduler(), PAUSE);
-      var unused = client.scheduler().schedule(pause, () -> executor.execute(this::read));
+      Duration pause = Backoff.jittered(client.spi(), PAUSE);
+      var unused = client.spi().schedule(pause, () -> executor.execute(this::read));
     } else {
       result.completeExceptionally(failure);
     }
@@ -122,7 +124,7 @@ final class ZnodeWait {
     String waited = mayWait() ? " after " + timeout.toMillis() + " ms" : "";
     result.completeExceptionally(
         watched == null
-            ? client.unavailable(what + waited + ": ")
+            ? client.spi().unavailable(what + waited + ": ")
             : new WaitTimeoutException(what + waited + ": it waits for a change of " + watched));
   }
 }

@@ -71,9 +71,8 @@ public abstract class LocalCopy<C> implements AutoCloseable {
     this.path = path;
     this.name = what + " " + path;
     this.merge = merge;
-    this.executor = client.scheduler().newSerialExecutor(name);
-    this.problem =
-        new Problem(name, client.scheduler().newCallbackExecutor("onProblem of " + name));
+    this.executor = client.spi().newSerialExecutor(name);
+    this.problem = new Problem(name, client.spi().newCallbackExecutor("onProblem of " + name));
     this.follower = new SubtreeFollower(client, path, executor, new Owner());
   }
 
@@ -175,7 +174,7 @@ public abstract class LocalCopy<C> implements AutoCloseable {
         () -> {
           ConflatingListener<C> added =
               new ConflatingListener<>(
-                  client.scheduler().newCallbackExecutor("onChange of " + name),
+                  client.spi().newCallbackExecutor("onChange of " + name),
                   change -> {
                     if (!closed) {
                       listener.accept(change);
@@ -271,7 +270,7 @@ public abstract class LocalCopy<C> implements AutoCloseable {
           }
         });
     Subscription timeout =
-        client.scheduler().schedule(client.requestTimeout(), () -> shown.complete(null));
+        client.spi().schedule(client.requestTimeout(), () -> shown.complete(null));
     return shown.whenComplete((done, failure) -> timeout.close());
   }
 

@@ -56,8 +56,8 @@ public final class NearCache<T> implements AutoCloseable {
         Caffeine.newBuilder()
             .maximumSize(SIZE)
             .expireAfterWrite(RELOAD_AFTER)
-            .executor(client.scheduler().executor())
-            .ticker(client.scheduler()::nanoTime)
+            .executor(client.spi().executor())
+            .ticker(client.spi()::nanoTime)
             .build();
   }
 
@@ -89,7 +89,7 @@ public final class NearCache<T> implements AutoCloseable {
             .whenComplete(
                 (done, failure) -> {
                   if (failure == null) {
-                    staleness.confirmed(client.scheduler().nanoTime());
+                    staleness.confirmed(client.spi().nanoTime());
                   } else if (!(Settled.unwrap(failure) instanceof UnavailableException)) {
                     // If no server answered, the client registers it later.
                     unwatch(added);
@@ -118,7 +118,7 @@ public final class NearCache<T> implements AutoCloseable {
       if (event.type() == ZnodeEvent.Type.RESYNC) {
         dropAll();
         // From now on, events tell every change again.
-        staleness.confirmed(client.scheduler().nanoTime());
+        staleness.confirmed(client.spi().nanoTime());
         return;
       }
       entries.invalidate(event.path());

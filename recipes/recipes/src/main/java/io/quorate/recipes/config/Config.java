@@ -266,7 +266,7 @@ public final class Config<T> extends LocalCopy<T> {
 
   /** Returns an executor for functions of the application, which may take long. */
   private Executor slow() {
-    return client.scheduler().newSerialExecutor("a write of " + this);
+    return client.spi().newSerialExecutor("a write of " + this);
   }
 
   private byte[] encoded(T next) {

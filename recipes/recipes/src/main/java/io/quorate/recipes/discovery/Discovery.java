@@ -49,8 +49,7 @@ public final class Discovery extends LocalCopy<Instances> {
         (earlier, later) -> later);
     this.service = service;
     this.strategy = strategy;
-    this.endpoints =
-        new Endpoints(strategy, client.scheduler()::nanoTime, client.scheduler()::nextLong);
+    this.endpoints = new Endpoints(strategy, client.spi()::nanoTime, client.spi()::nextLong);
   }
 
   /** Returns an object that picks by this strategy. The default is {@link Strategy#random}. */

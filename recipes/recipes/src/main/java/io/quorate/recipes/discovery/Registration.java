@@ -28,7 +28,7 @@ public final class Registration extends PersistentNode<Instance> {
         "/services",
         RecipePaths.validName(service, "name of a service"),
         instance,
-        "%016x%016x".formatted(client.scheduler().nextLong(), client.scheduler().nextLong()));
+        "%016x%016x".formatted(client.spi().nextLong(), client.spi().nextLong()));
   }
 
   /**

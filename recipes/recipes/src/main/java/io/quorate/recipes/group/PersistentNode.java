@@ -116,15 +116,15 @@ public class PersistentNode<T> implements AutoCloseable {
    */
   protected PersistentNode(
       QuorateClient client, String path, Codec<T> codec, T value, String recipe) {
-    this.client = client.onIoThread();
-    this.patient = this.client.withoutRequestTimeout();
+    this.client = client.spi().onIoThread();
+    this.patient = this.client.spi().withoutRequestTimeout();
     this.path = RecipePaths.valid(path, "a persistent node");
     this.codec = Objects.requireNonNull(codec, "codec");
     this.wanted = new AtomicReference<>(wanted(value));
-    this.lane = this.client.scheduler().executor();
-    this.pause = new Backoff(this.client.scheduler(), RETRY_FIRST, RETRY_MAX);
-    this.meters = new RecipeMeters(client.meters(), recipe);
-    Executor callbacks = client.scheduler().newCallbackExecutor("a listener of " + path);
+    this.lane = this.client.spi().executor();
+    this.pause = new Backoff(this.client.spi(), RETRY_FIRST, RETRY_MAX);
+    this.meters = new RecipeMeters(client.spi().meters(), recipe);
+    Executor callbacks = client.spi().newCallbackExecutor("a listener of " + path);
     this.present = new ObservableValue<>(callbacks, false);
     this.problem = new Problem(path, callbacks);
   }
@@ -146,7 +146,7 @@ public class PersistentNode<T> implements AutoCloseable {
           if (end != null) {
             return;
           }
-          missingSinceNanos = client.scheduler().nanoTime();
+          missingSinceNanos = client.spi().nanoTime();
           count(meters.waiting());
           losses =
               client.onSessionLost(loss -> lane.execute(() -> onSessionLost(loss.sessionId())));
@@ -522,7 +522,7 @@ public class PersistentNode<T> implements AutoCloseable {
           cancelRetry();
           step();
         };
-    retry = client.scheduler().schedule(delay, () -> lane.execute(again));
+    retry = client.spi().schedule(delay, () -> lane.execute(again));
   }
 
   private void cancelRetry() {
@@ -567,7 +567,7 @@ public class PersistentNode<T> implements AutoCloseable {
       return;
     }
     present.set(now);
-    long nanos = client.scheduler().nanoTime();
+    long nanos = client.spi().nanoTime();
     if (now) {
       meters.attempted(null, nanos - missingSinceNanos);
       count(meters.held());

@@ -133,15 +133,15 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
       QuorateClient client, String path, String memberId, Collection<String> items) {
     super(
         client, "partitioner", RecipePaths.valid(path, "a partitioner"), (earlier, later) -> later);
-    this.patient = client.withoutRequestTimeout();
+    this.patient = client.spi().withoutRequestTimeout();
     this.id = RecipePaths.validName(memberId, "id of a member");
     this.set = ItemSet.of(items);
-    this.listeners = client.scheduler().newCallbackExecutor("a listener of " + this);
+    this.listeners = client.spi().newCallbackExecutor("a listener of " + this);
     this.membership =
         new PersistentNode<>(
             client, ZnodePath.child(path, MEMBER + id), Codec.TEXT, set.summary(), "group");
-    this.meters = new RecipeMeters(client.meters(), "partitioner");
-    this.pause = new Backoff(client.scheduler(), PAUSE_FIRST, PAUSE_LONGEST);
+    this.meters = new RecipeMeters(client.spi().meters(), "partitioner");
+    this.pause = new Backoff(client.spi(), PAUSE_FIRST, PAUSE_LONGEST);
   }
 
   /**
@@ -373,7 +373,7 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
           action.run();
           step();
         };
-    return client.scheduler().schedule(delay, () -> lane.execute(then));
+    return client.spi().schedule(delay, () -> lane.execute(then));
   }
 
   private void step() {
@@ -426,7 +426,7 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
   }
 
   private void take(String name) {
-    long askedNanos = client.scheduler().nanoTime();
+    long askedNanos = client.spi().nanoTime();
     CompletableFuture<Void> settled = new CompletableFuture<>();
     asked.put(name, settled);
     Settled.then(
@@ -443,7 +443,7 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
           if (closing || !grant.isHeld() || owned().size() >= share) {
             Settled.then(grant.releaseAsync(), lane, settled::complete, failure -> {});
           } else {
-            meters.attempted(null, client.scheduler().nanoTime() - askedNanos);
+            meters.attempted(null, client.spi().nanoTime() - askedNanos);
             own(name, grant);
           }
           step();

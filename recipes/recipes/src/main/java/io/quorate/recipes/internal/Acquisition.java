@@ -79,14 +79,14 @@ public final class Acquisition<G> {
       Duration timeout,
       RecipeMeters meters,
       Function<ZnodeGrant, G> view) {
-    this.client = client.onIoThread();
-    this.patient = this.client.withoutRequestTimeout();
+    this.client = client.spi().onIoThread();
+    this.patient = this.client.spi().withoutRequestTimeout();
     this.request = request;
     this.timeout = timeout;
     this.meters = meters;
     this.view = view;
-    this.executor = this.client.scheduler().executor();
-    this.begunNanos = client.scheduler().nanoTime();
+    this.executor = this.client.spi().executor();
+    this.begunNanos = client.spi().nanoTime();
   }
 
   /** A place in the queue. */
@@ -145,7 +145,7 @@ public final class Acquisition<G> {
         client.onSessionLost(loss -> executor.execute(() -> onSessionEnd(loss.sessionId()))));
     if (!timeout.equals(ENDLESS)) {
       Duration patience = mayWait() ? timeout : client.requestTimeout();
-      untilOver.add(client.scheduler().schedule(patience, () -> executor.execute(this::onTimeout)));
+      untilOver.add(client.spi().schedule(patience, () -> executor.execute(this::onTimeout)));
     }
     if (entry != null && client.sessionId() != entry.znode.sessionId()) {
       // It ended before this listened.
@@ -441,7 +441,7 @@ public final class Acquisition<G> {
   }
 
   private UnavailableException noAnswer() {
-    return client.unavailable(notGranted() + "no server answered in time; ");
+    return client.spi().unavailable(notGranted() + "no server answered in time; ");
   }
 
   private String notGranted() {
@@ -493,7 +493,7 @@ public final class Acquisition<G> {
   private void end(@Nullable Throwable failure) {
     over = true;
     untilOver.forEach(Subscription::close);
-    meters.attempted(failure, client.scheduler().nanoTime() - begunNanos);
+    meters.attempted(failure, client.spi().nanoTime() - begunNanos);
   }
 
   private void leaveQueue() {

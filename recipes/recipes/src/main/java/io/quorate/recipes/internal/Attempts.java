@@ -43,8 +43,8 @@ public final class Attempts {
   public Attempts(QuorateClient client, String what) {
     this.client = client;
     this.what = what;
-    this.deadline = Deadline.after(client.requestTimeout(), client.scheduler()::nanoTime);
-    this.backoff = new Backoff(client.scheduler(), PAUSE_FIRST, PAUSE_LONGEST);
+    this.deadline = Deadline.after(client.requestTimeout(), client.spi()::nanoTime);
+    this.backoff = new Backoff(client.spi(), PAUSE_FIRST, PAUSE_LONGEST);
   }
 
   public boolean isOver() {
@@ -113,7 +113,7 @@ public final class Attempts {
     if (client.sessionId() == 0) {
       over.complete(null);
     }
-    var unused = client.scheduler().schedule(backoff.next(), () -> over.complete(null));
+    var unused = client.spi().schedule(backoff.next(), () -> over.complete(null));
     return over.thenRun(lost::close);
   }
 

@@ -1,7 +1,7 @@
 package io.quorate.recipes.internal;
 
 import io.github.resilience4j.core.IntervalFunction;
-import io.quorate.client.ClientScheduler;
+import io.quorate.client.ClientSpi;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
@@ -13,20 +13,20 @@ public final class Backoff {
   /** The library takes longer to compute later intervals, and they are all at the limit. */
   private static final int ATTEMPTS_MAX = 30;
 
-  private final ClientScheduler scheduler;
+  private final ClientSpi spi;
   private final Duration first;
   private final Duration longest;
   private int failures;
 
-  public Backoff(ClientScheduler scheduler, Duration first, Duration longest) {
-    this.scheduler = scheduler;
+  public Backoff(ClientSpi spi, Duration first, Duration longest) {
+    this.spi = spi;
     this.first = first;
     this.longest = longest;
   }
 
   /** Returns how long to wait after one more failure. */
   public Duration next() {
-    return after(failures++, first, longest, scheduler::nextLong);
+    return after(failures++, first, longest, spi::nextLong);
   }
 
   /** Starts again with the first interval, after a success. */
@@ -49,8 +49,8 @@ public final class Backoff {
   }
 
   /** Returns a random time between half of {@code duration} and all of it. */
-  public static Duration jittered(ClientScheduler scheduler, Duration duration) {
-    return jittered(duration, scheduler::nextLong);
+  public static Duration jittered(ClientSpi spi, Duration duration) {
+    return jittered(duration, spi::nextLong);
   }
 
   private static Duration jittered(Duration duration, LongSupplier random) {

@@ -1,6 +1,6 @@
 package io.quorate.recipes.internal;
 
-import io.quorate.client.ClientScheduler;
+import io.quorate.client.ClientSpi;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.recipes.GrantLoss;
@@ -17,19 +17,19 @@ import java.util.function.Consumer;
 
 /** The grants that the application holds, whichever recipe they come from. Thread-safe. */
 public final class HeldGrants {
-  private final ClientScheduler scheduler;
+  private final ClientSpi spi;
 
-  /** The value is the time of the grant, in nanoseconds of the scheduler. */
+  /** The value is the time of the grant, in nanoseconds of the spi. */
   private final Map<ZnodeGrant, Long> held = new ConcurrentHashMap<>();
 
   private final List<Consumer<GrantLoss>> listeners = new CopyOnWriteArrayList<>();
 
-  private HeldGrants(ClientScheduler scheduler) {
-    this.scheduler = scheduler;
+  private HeldGrants(ClientSpi spi) {
+    this.spi = spi;
   }
 
   public static HeldGrants of(QuorateClient client) {
-    return client.shared(HeldGrants.class, () -> new HeldGrants(client.scheduler()));
+    return client.spi().shared(HeldGrants.class, () -> new HeldGrants(client.spi()));
   }
 
   /**
@@ -38,14 +38,14 @@ public final class HeldGrants {
    * @param lost completes if the grant is lost
    */
   Subscription add(ZnodeGrant grant, CompletableFuture<GrantLoss> lost) {
-    held.put(grant, scheduler.nanoTime());
+    held.put(grant, spi.nanoTime());
     var unused = lost.thenAccept(loss -> listeners.forEach(listener -> listener.accept(loss)));
     return () -> held.remove(grant);
   }
 
   /** Returns the grants, the oldest first. */
   public List<HeldGrant> list() {
-    long now = scheduler.nanoTime();
+    long now = spi.nanoTime();
     return held.entrySet().stream()
         .filter(each -> each.getKey().isHeld())
         .map(
@@ -60,7 +60,7 @@ public final class HeldGrants {
 
   /** Calls {@code listener} after each loss, one call after the other. */
   public Subscription onLost(Consumer<GrantLoss> listener) {
-    Executor executor = scheduler.newCallbackExecutor("onGrantLost");
+    Executor executor = spi.newCallbackExecutor("onGrantLost");
     Consumer<GrantLoss> added = loss -> executor.execute(() -> listener.accept(loss));
     listeners.add(added);
     return () -> listeners.remove(added);

@@ -27,7 +27,7 @@ final class HeldMarker implements QueuePolicy {
   private final Duration delay;
 
   HeldMarker(QuorateClient client, String directory, Duration delay) {
-    this.client = client.withoutRequestTimeout();
+    this.client = client.spi().withoutRequestTimeout();
     this.path = ZnodePath.child(directory, NAME);
     this.delay = delay;
   }

@@ -39,7 +39,7 @@ final class OwnZnode implements Subscription {
 
   /** Looks at the znode in a moment. */
   void lookSoon() {
-    timer = client.scheduler().schedule(SOON, this::look);
+    timer = client.spi().schedule(SOON, this::look);
   }
 
   /** Looks at the znode now, and after each event. */
@@ -49,7 +49,7 @@ final class OwnZnode implements Subscription {
     }
     Settled.then(
         client.existsAsync(znode.path(), this::onEvent),
-        client.scheduler().executor(),
+        client.spi().executor(),
         stat -> {
           if (stat.isEmpty() || stat.get().czxid() != znode.czxid()) {
             whenGone.run();
@@ -70,7 +70,7 @@ final class OwnZnode implements Subscription {
 
   private void onFailure(Throwable failure) {
     if (!Settled.isSessionEnd(failure) && !(failure instanceof ClientClosedException)) {
-      timer = client.scheduler().schedule(RETRY, this::look);
+      timer = client.spi().schedule(RETRY, this::look);
     }
   }
 

@@ -34,7 +34,7 @@ public final class Removal {
     this.znode = znode;
     this.also = List.copyOf(also);
     this.whenGone = whenGone;
-    this.pause = new Backoff(client.scheduler(), Duration.ofMillis(200), Duration.ofSeconds(10));
+    this.pause = new Backoff(client.spi(), Duration.ofMillis(200), Duration.ofSeconds(10));
   }
 
   public void begin() {
@@ -48,7 +48,7 @@ public final class Removal {
     ops.addAll(also);
     Settled.then(
         client.multiAsync(ops),
-        client.scheduler().executor(),
+        client.spi().executor(),
         deleted -> whenGone.run(),
         this::onFailure);
   }
@@ -67,7 +67,7 @@ public final class Removal {
       Duration wait = pause.next();
       LOG.debug(
           "Deleting {} again in {} ms: {}", znode.path(), wait.toMillis(), failure.toString());
-      var unused = client.scheduler().schedule(wait, this::begin);
+      var unused = client.spi().schedule(wait, this::begin);
     }
   }
 }

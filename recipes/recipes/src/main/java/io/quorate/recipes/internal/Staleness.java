@@ -31,7 +31,7 @@ public final class Staleness {
 
   public Staleness(QuorateClient client) {
     this.client = client;
-    this.proof = new Proof(client.scheduler().nanoTime(), 0);
+    this.proof = new Proof(client.spi().nanoTime(), 0);
   }
 
   private synchronized void onState(ConnectionState state) {
@@ -69,11 +69,11 @@ public final class Staleness {
 
   /** Returns the time since the last proof, or since the start if there was none. */
   public synchronized Duration age() {
-    return Duration.ofNanos(Math.max(0, client.scheduler().nanoTime() - newestNanos()));
+    return Duration.ofNanos(Math.max(0, client.spi().nanoTime() - newestNanos()));
   }
 
   private long newestNanos() {
-    long contactNanos = client.lastContactNanos();
+    long contactNanos = client.spi().lastContactNanos();
     // The session is compared afterwards: the contact may have been one of the next session.
     return proof.sessionId() != 0 && client.sessionId() == proof.sessionId()
         ? Math.max(proof.nanos(), contactNanos)

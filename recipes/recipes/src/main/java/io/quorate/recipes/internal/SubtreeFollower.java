@@ -148,13 +148,13 @@ public final class SubtreeFollower {
    * @param ownersExecutor runs tasks one after another
    */
   public SubtreeFollower(QuorateClient client, String root, Executor ownersExecutor, Owner owner) {
-    this.client = client.onIoThread().withRequestTimeout(PATIENCE);
+    this.client = client.spi().onIoThread().withRequestTimeout(PATIENCE);
     this.root = root;
-    this.lane = this.client.scheduler().executor();
+    this.lane = this.client.spi().executor();
     this.ownersExecutor = ownersExecutor;
     this.owner = owner;
     this.staleness = new Staleness(client);
-    this.pause = new Backoff(client.scheduler(), RETRY_FIRST, RETRY_LONGEST);
+    this.pause = new Backoff(client.spi(), RETRY_FIRST, RETRY_LONGEST);
   }
 
   /** Any thread. */
@@ -214,8 +214,7 @@ public final class SubtreeFollower {
       roundRuns = false;
       long spread = SPREAD_PER_ZNODE.toNanos() * known.size();
       nextRoundIn(
-          Backoff.jittered(
-              client.scheduler(), Duration.ofNanos(Math.min(SPREAD_MAX.toNanos(), spread))));
+          Backoff.jittered(client.spi(), Duration.ofNanos(Math.min(SPREAD_MAX.toNanos(), spread))));
       return;
     }
     heardZxid = Math.max(heardZxid, event.zxid());
@@ -247,7 +246,7 @@ public final class SubtreeFollower {
 
   private void nextRoundIn(Duration delay) {
     timer.close();
-    timer = client.scheduler().schedule(delay, this::nextRound);
+    timer = client.spi().schedule(delay, this::nextRound);
   }
 
   private void nextRound() {
@@ -261,10 +260,10 @@ public final class SubtreeFollower {
     }
     roundRuns = true;
     roundFailed = false;
-    roundSentNanos = client.scheduler().nanoTime();
+    roundSentNanos = client.spi().nanoTime();
     if (reloadDue || roundSentNanos - reloadNanos >= 0) {
       reloadDue = false;
-      reloadNanos = roundSentNanos + Backoff.jittered(client.scheduler(), RELOAD_AFTER).toNanos();
+      reloadNanos = roundSentNanos + Backoff.jittered(client.spi(), RELOAD_AFTER).toNanos();
       reloading = true;
       listed.clear();
       changing.clear();
@@ -340,7 +339,7 @@ public final class SubtreeFollower {
       nextRound();
     } else if (refused.isEmpty()) {
       pause.reset();
-      long left = reloadNanos - client.scheduler().nanoTime();
+      long left = reloadNanos - client.spi().nanoTime();
       nextRoundIn(Duration.ofNanos(Math.max(0, left)));
     } else {
       nextRoundIn(pause.next());

@@ -87,7 +87,7 @@ public final class Tenure extends ForwardingGrant {
     }
     ending = true;
     if (grant.isHeld()) {
-      overdue = client.scheduler().schedule(handOver, () -> lane.execute(this::onOverdue));
+      overdue = client.spi().schedule(handOver, () -> lane.execute(this::onOverdue));
     } else {
       giveBack();
     }

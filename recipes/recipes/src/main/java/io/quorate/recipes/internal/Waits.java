@@ -58,7 +58,7 @@ public final class Waits {
 
   private static <T> CompletableFuture<T> send(
       QuorateClient client, String what, Supplier<CompletableFuture<T>> request) {
-    if (client.scheduler().onCallbackThread()) {
+    if (client.spi().onCallbackThread()) {
       throw new IllegalStateException(
           "A callback thread cannot wait for "
               + what
@@ -91,7 +91,7 @@ public final class Waits {
     CompletableFuture<T> result = new CompletableFuture<>();
     Settled.then(
         request,
-        client.scheduler().newSerialExecutor("a future of a recipe"),
+        client.spi().newSerialExecutor("a future of a recipe"),
         value -> {
           if (!result.complete(value)) {
             release.accept(value);
@@ -112,7 +112,7 @@ public final class Waits {
   public static void forEnsemble(QuorateClient client, CompletableFuture<?> begun) {
     Duration left = client.requestTimeout();
     while (left.compareTo(Duration.ZERO) > 0
-        && !client.isOutOfReach()
+        && !client.spi().isOutOfReach()
         && !quietly(client, begun, left.compareTo(LOOK) < 0 ? left : LOOK)) {
       left = left.minus(LOOK);
     }
@@ -126,7 +126,7 @@ public final class Waits {
    */
   public static boolean quietly(QuorateClient client, CompletableFuture<?> begun, Duration atMost) {
     try {
-      return client.scheduler().onCallbackThread() || settles(begun, atMost);
+      return client.spi().onCallbackThread() || settles(begun, atMost);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return true;
@@ -160,7 +160,7 @@ public final class Waits {
     }
     String waited = "waited %d ms for %s; ".formatted(timeout.toMillis(), what);
     if (client.state() != ConnectionState.CONNECTED) {
-      throw client.unavailable(waited);
+      throw client.spi().unavailable(waited);
     }
     throw new WaitTimeoutException(waited + hindrance.get());
   }

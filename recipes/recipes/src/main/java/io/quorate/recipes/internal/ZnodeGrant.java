@@ -66,7 +66,7 @@ public final class ZnodeGrant implements Grant {
       @Nullable Deadline holdUntil,
       List<Op> atRelease,
       RecipeMeters meters) {
-    this.client = client.onIoThread();
+    this.client = client.spi().onIoThread();
     this.path = path;
     this.node = node;
     this.token = token;
@@ -90,7 +90,7 @@ public final class ZnodeGrant implements Grant {
    * is a tenth earlier, like the end of a session, because the ensemble uses the leader's clock.
    */
   public static Deadline holdUntil(QuorateClient client, Duration maxHold) {
-    return Deadline.after(maxHold.minus(maxHold.dividedBy(10)), client.scheduler()::nanoTime);
+    return Deadline.after(maxHold.minus(maxHold.dividedBy(10)), client.spi()::nanoTime);
   }
 
   /** Starts to notice the end of the grant. */
@@ -138,7 +138,7 @@ public final class ZnodeGrant implements Grant {
             onHoldExpired();
           }
         };
-    closeAtEnd(client.scheduler().schedule(until.remaining(), expire));
+    closeAtEnd(client.spi().schedule(until.remaining(), expire));
   }
 
   /** Closes something when the grant ends, or now if it is over. */
@@ -241,7 +241,7 @@ public final class ZnodeGrant implements Grant {
   @Override
   public Deadline safeUntil() {
     if (over.get() || client.sessionId() != node.sessionId()) {
-      return Deadline.at(client.scheduler().nanoTime(), client.scheduler()::nanoTime);
+      return Deadline.at(client.spi().nanoTime(), client.spi()::nanoTime);
     }
     Deadline session = client.safeUntil();
     Deadline hold = holdUntil;
@@ -267,7 +267,7 @@ public final class ZnodeGrant implements Grant {
 
   /** Each listener has an executor of its own, so that none delays the others. */
   private void tell(String what, Runnable listener) {
-    client.scheduler().newCallbackExecutor(what + " of " + node.path()).execute(listener);
+    client.spi().newCallbackExecutor(what + " of " + node.path()).execute(listener);
   }
 
   @Override
@@ -288,10 +288,11 @@ public final class ZnodeGrant implements Grant {
     moving = true;
     Settled.then(
         client
+            .spi()
             .withoutRequestTimeout()
             .multiAsync(
                 guard(), Op.delete(node.path()), Op.create(newNode, data, CreateMode.EPHEMERAL)),
-        client.scheduler().executor(),
+        client.spi().executor(),
         answer -> onMoved(Ephemeral.of(answer.created(2)), prepare, moved),
         failure -> {
           moving = false;

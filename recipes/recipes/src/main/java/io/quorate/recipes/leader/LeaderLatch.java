@@ -97,11 +97,11 @@ public final class LeaderLatch implements AutoCloseable {
       throw new IllegalArgumentException("the id of a participant is empty");
     }
     this.id = id;
-    this.lane = client.scheduler().newSerialExecutor(toString());
-    this.listeners = client.scheduler().newCallbackExecutor("a listener of " + this);
+    this.lane = client.spi().newSerialExecutor(toString());
+    this.listeners = client.spi().newCallbackExecutor("a listener of " + this);
     this.problem = new Problem(toString(), listeners);
-    this.meters = new RecipeMeters(client.meters(), "leader");
-    this.pause = new Backoff(client.scheduler(), PAUSE_FIRST, PAUSE_LONGEST);
+    this.meters = new RecipeMeters(client.spi().meters(), "leader");
+    this.pause = new Backoff(client.spi(), PAUSE_FIRST, PAUSE_LONGEST);
   }
 
   /**
@@ -170,7 +170,7 @@ public final class LeaderLatch implements AutoCloseable {
     requireNotStarted();
     started = true;
     if (whileLeading != null) {
-      jvmAlive = client.scheduler().keepJvmAlive("quorate-stands for " + path);
+      jvmAlive = client.spi().keepJvmAlive("quorate-stands for " + path);
     }
     lane.execute(
         () -> {
@@ -385,7 +385,7 @@ public final class LeaderLatch implements AutoCloseable {
   }
 
   private void queueAfter(Duration away) {
-    retry = client.scheduler().schedule(away, () -> lane.execute(this::queue));
+    retry = client.spi().schedule(away, () -> lane.execute(this::queue));
   }
 
   private void onGranted(ZnodeGrant grant) {

@@ -53,7 +53,7 @@ public final class DistributedLock extends Acquirable<Grant> {
     this.maxHold = maxHold;
     this.lockDelay = lockDelay;
     this.policy = policy;
-    this.meters = new RecipeMeters(client.meters(), "lock");
+    this.meters = new RecipeMeters(client.spi().meters(), "lock");
   }
 
   /**

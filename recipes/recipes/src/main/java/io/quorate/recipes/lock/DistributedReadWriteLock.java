@@ -49,7 +49,7 @@ public final class DistributedReadWriteLock {
   public DistributedReadWriteLock(QuorateClient client, String path) {
     this.client = Objects.requireNonNull(client, "client");
     this.path = RecipePaths.valid(path, "a read-write lock");
-    this.meters = new RecipeMeters(client.meters(), "lock");
+    this.meters = new RecipeMeters(client.spi().meters(), "lock");
     this.holds = ThreadHolds.of(client);
     this.readLock = new ReadLock(client);
     this.writeLock = new WriteLock(client);

@@ -74,7 +74,7 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
     this.permits = permits;
     this.maxHold = maxHold;
     this.expected = expected;
-    this.meters = new RecipeMeters(client.meters(), "semaphore");
+    this.meters = new RecipeMeters(client.spi().meters(), "semaphore");
   }
 
   /** Returns this semaphore for requests that get so many permits at once, or none. */

@@ -47,8 +47,8 @@ final class Sequence<G> {
     this.what = what;
     this.steps = steps;
     this.view = view;
-    this.executor = client.scheduler().newSerialExecutor(what);
-    this.deadline = Deadline.after(timeout, client.scheduler()::nanoTime);
+    this.executor = client.spi().newSerialExecutor(what);
+    this.deadline = Deadline.after(timeout, client.spi()::nanoTime);
     this.mayWait = !timeout.isZero() && !timeout.isNegative();
   }
 

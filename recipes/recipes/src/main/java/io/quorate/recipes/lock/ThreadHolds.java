@@ -33,7 +33,7 @@ final class ThreadHolds {
   private ThreadHolds() {}
 
   static ThreadHolds of(QuorateClient client) {
-    return client.shared(ThreadHolds.class, ThreadHolds::new);
+    return client.spi().shared(ThreadHolds.class, ThreadHolds::new);
   }
 
   /** Returns the hold of the current thread, or null if it has not locked the path. */

@@ -54,7 +54,7 @@ record Turn(QuorateClient client, String lock, LockPolicy policy) implements Que
     List<Contender> all = queue.contenders().stream().map(Turn::withoutPrefix).toList();
     return CompletableFuture.supplyAsync(
             () -> policy.decide(all.get(queue.index()), all),
-            client.scheduler().newSerialExecutor("the policy of lock " + lock))
+            client.spi().newSerialExecutor("the policy of lock " + lock))
         .thenCompose(
             decision ->
                 decision instanceof Decision.Granted

@@ -128,8 +128,10 @@ final class Dispatcher {
       waiter.taken.complete(null);
     } else {
       waiter.taken.completeExceptionally(
-          core.client.unavailable(
-              "no server said in time whether queue %s has an item; ".formatted(core.root)));
+          core.client
+              .spi()
+              .unavailable(
+                  "no server said in time whether queue %s has an item; ".formatted(core.root)));
     }
   }
 

@@ -86,7 +86,7 @@ final class Keeper {
   }
 
   private void readAll() {
-    readAllAfter(Backoff.jittered(core.client.scheduler(), ROUND));
+    readAllAfter(Backoff.jittered(core.client.spi(), ROUND));
     readAll(QueueCore.INFLIGHT, QueueCore.CLAIMS);
     readAll(QueueCore.DELAYED, QueueCore.TIMERS);
   }

@@ -66,7 +66,7 @@ public final class QueueConsumer implements AutoCloseable {
       throw new IllegalStateException(
           "this consumer of queue " + core.root + " was started before");
     }
-    Subscription alive = core.client.scheduler().keepJvmAlive("quorate-consumes " + core.root);
+    Subscription alive = core.client.spi().keepJvmAlive("quorate-consumes " + core.root);
     var unused = ended.whenComplete((done, never) -> alive.close());
     core.lane.execute(
         () -> {

@@ -92,22 +92,22 @@ final class QueueCore {
 
   QueueCore(QuorateClient client, String root, QueueSettings settings) {
     this.callers = client;
-    this.client = client.onIoThread();
-    this.patient = this.client.withoutRequestTimeout();
-    this.lane = this.client.scheduler().executor();
-    this.callbacks = client.scheduler().newSerialExecutor("a future of queue " + root);
+    this.client = client.spi().onIoThread();
+    this.patient = this.client.spi().withoutRequestTimeout();
+    this.lane = this.client.spi().executor();
+    this.callbacks = client.spi().newSerialExecutor("a future of queue " + root);
     this.problem =
         new Problem(
-            "queue " + root, client.scheduler().newCallbackExecutor("onProblem of queue " + root));
+            "queue " + root, client.spi().newCallbackExecutor("onProblem of queue " + root));
     this.root = root;
     this.settings = settings;
-    this.meters = new RecipeMeters(client.meters(), "queue");
-    this.lineMeters = new RecipeMeters(client.meters(), "queue-line");
+    this.meters = new RecipeMeters(client.spi().meters(), "queue");
+    this.lineMeters = new RecipeMeters(client.spi().meters(), "queue-line");
     this.wakeUps =
         Counter.builder("quorate.recipes.queue.wakeups")
             .description("Times that an idle client heard of something and looked.")
-            .register(client.meters());
-    this.idPrefix = String.format(Locale.ROOT, "%016x", client.scheduler().nextLong());
+            .register(client.spi().meters());
+    this.idPrefix = String.format(Locale.ROOT, "%016x", client.spi().nextLong());
     for (int priority = 0; priority <= Envelope.PRIORITY_MAX; priority++) {
       appenders.add(new Appender(this, priority));
     }
@@ -156,22 +156,22 @@ final class QueueCore {
   }
 
   long nanoTime() {
-    return client.scheduler().nanoTime();
+    return client.spi().nanoTime();
   }
 
   Subscription after(Duration delay, Runnable task) {
-    return client.scheduler().schedule(delay, () -> lane.execute(task));
+    return client.spi().schedule(delay, () -> lane.execute(task));
   }
 
   /** Pause before try {@code failures + 1}: exponential, capped, jittered by half. */
   Duration pause(int failures) {
-    return Backoff.after(failures, PAUSE_MIN, PAUSE_MAX, client.scheduler()::nextLong);
+    return Backoff.after(failures, PAUSE_MIN, PAUSE_MAX, client.spi()::nextLong);
   }
 
   /** Pause before the next delivery of an item. */
   Duration backoff(int attempts) {
     return Backoff.after(
-        attempts - 1, settings.backoff, settings.maxBackoff, client.scheduler()::nextLong);
+        attempts - 1, settings.backoff, settings.maxBackoff, client.spi()::nextLong);
   }
 
   // ---- requests
@@ -210,7 +210,7 @@ final class QueueCore {
     Counter.builder("quorate.recipes.queue.moves")
         .description("Items moved by this client, by what became of them.")
         .tags("outcome", outcome)
-        .register(client.meters())
+        .register(client.spi().meters())
         .increment();
   }
 

@@ -100,7 +100,7 @@ final class ReadyReader {
     boolean serveLower = lower > 0 && choices % LOWER_EVERY == 0;
     Shelf shelf = shelves.get(serveLower ? 1 + choices / LOWER_EVERY % lower : 0);
     int among = choices % HEAD_EVERY == 0 ? 1 : Math.min(spread, shelf.items.size());
-    int index = among == 1 ? 0 : Math.floorMod(core.client.scheduler().nextLong(), among);
+    int index = among == 1 ? 0 : Math.floorMod(core.client.spi().nextLong(), among);
     Candidate chosen = shelf.items.remove(index);
     if (shelf.items.isEmpty()) {
       shelves.remove(shelf);

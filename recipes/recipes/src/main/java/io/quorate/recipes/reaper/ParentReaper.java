@@ -79,10 +79,10 @@ public final class ParentReaper implements AutoCloseable {
     if (paths.isEmpty()) {
       throw new IllegalArgumentException("a reaper needs a path to look below");
     }
-    this.lane = client.scheduler().newSerialExecutor(toString());
-    this.listeners = client.scheduler().newCallbackExecutor("a listener of " + this);
+    this.lane = client.spi().newSerialExecutor(toString());
+    this.listeners = client.spi().newCallbackExecutor("a listener of " + this);
     this.problem = new Problem(toString(), listeners);
-    this.meters = new RecipeMeters(client.meters(), "reaper");
+    this.meters = new RecipeMeters(client.spi().meters(), "reaper");
   }
 
   /**
@@ -147,7 +147,7 @@ public final class ParentReaper implements AutoCloseable {
     if (closed) {
       return;
     }
-    long begunNanos = client.scheduler().nanoTime();
+    long begunNanos = client.spi().nanoTime();
     Map<String, Seen> stillEmpty = new HashMap<>();
     List<OperationException> refusals = new ArrayList<>();
     Walk walk =
@@ -169,10 +169,10 @@ public final class ParentReaper implements AutoCloseable {
   }
 
   private void lookAgain(@Nullable Throwable failure, long begunNanos) {
-    meters.attempted(failure, client.scheduler().nanoTime() - begunNanos);
+    meters.attempted(failure, client.spi().nanoTime() - begunNanos);
     if (!closed) {
-      Duration pause = Backoff.jittered(client.scheduler(), emptyFor.dividedBy(2));
-      timer = client.scheduler().schedule(pause, () -> lane.execute(this::look));
+      Duration pause = Backoff.jittered(client.spi(), emptyFor.dividedBy(2));
+      timer = client.spi().schedule(pause, () -> lane.execute(this::look));
     }
   }
 
@@ -182,7 +182,7 @@ public final class ParentReaper implements AutoCloseable {
       ZnodeStat stat,
       Map<String, Seen> stillEmpty,
       Consumer<OperationException> onRefused) {
-    long now = client.scheduler().nanoTime();
+    long now = client.spi().nanoTime();
     Seen before = seen.get(path);
     Seen since =
         before != null && before.czxid() == stat.czxid() && before.pzxid() == stat.pzxid()

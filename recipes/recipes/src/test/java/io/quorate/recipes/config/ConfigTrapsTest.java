@@ -287,15 +287,15 @@ class ConfigTrapsTest extends EnsembleFixture {
                     .sessionTimeout(SESSION)));
     try (Config<Limits> config = limits(reader).start()) {
       await("the value", () -> config.value().max() == 1);
-      long readNanos = reader.scheduler().nanoTime();
-      await("a contact after the read", () -> reader.lastContactNanos() > readNanos);
-      long contactNanos = reader.lastContactNanos();
+      long readNanos = reader.spi().nanoTime();
+      await("a contact after the read", () -> reader.spi().lastContactNanos() > readNanos);
+      long contactNanos = reader.spi().lastContactNanos();
 
       ensemble.isolate(follower);
       await("an age above the session", () -> config.age().compareTo(SESSION.multipliedBy(2)) > 0);
 
       Duration age = config.age();
-      assertThat(reader.scheduler().nanoTime() - age.toNanos())
+      assertThat(reader.spi().nanoTime() - age.toNanos())
           .as("known to be current at the last contact, although that session is over")
           .isGreaterThanOrEqualTo(contactNanos);
       assertThat(config.value().max()).isEqualTo(1);
@@ -451,7 +451,7 @@ class ConfigTrapsTest extends EnsembleFixture {
     try (Config<Limits> config = limits(lonely).start()) {
       BlockingQueue<Throwable> thrown = new LinkedBlockingQueue<>();
       lonely
-          .scheduler()
+          .spi()
           .executor()
           .execute(
               () -> {
@@ -474,7 +474,7 @@ class ConfigTrapsTest extends EnsembleFixture {
       BlockingQueue<String> changes = new LinkedBlockingQueue<>();
       BlockingQueue<Throwable> thrown = new LinkedBlockingQueue<>();
       client
-          .scheduler()
+          .spi()
           .executor()
           .execute(
               () -> {

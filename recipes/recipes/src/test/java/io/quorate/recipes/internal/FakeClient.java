@@ -1,10 +1,12 @@
 package io.quorate.recipes.internal;
 
+import io.quorate.client.ClientSpi;
 import io.quorate.client.QuorateClient;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import net.bytebuddy.ByteBuddy;
 import net.bytebuddy.dynamic.loading.ClassLoadingStrategy;
 import net.bytebuddy.implementation.InvocationHandlerAdapter;
@@ -36,12 +38,18 @@ public final class FakeClient {
     }
   }
 
-  /** Passes a call on to another client. */
-  public static Object call(QuorateClient client, Method method, Object[] arguments)
-      throws Throwable {
+  /** Returns an SPI that passes each call to {@code answers}. */
+  public static ClientSpi spi(InvocationHandler answers) {
+    return (ClientSpi)
+        Proxy.newProxyInstance(
+            ClientSpi.class.getClassLoader(), new Class<?>[] {ClientSpi.class}, answers);
+  }
+
+  /** Passes a call on to another client, or to its SPI. */
+  public static Object call(Object target, Method method, Object[] arguments) throws Throwable {
     try {
       method.setAccessible(true);
-      return method.invoke(client, arguments);
+      return method.invoke(target, arguments);
     } catch (InvocationTargetException e) {
       throw e.getCause();
     }

@@ -3,12 +3,14 @@ package io.quorate.recipes.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
+import io.quorate.client.ClientSpi;
 import io.quorate.client.Deadline;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.SessionLoss;
 import io.quorate.data.CreateMode;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
+import java.lang.reflect.InvocationHandler;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -45,14 +47,21 @@ class LossRaceTest extends EnsembleFixture {
   }
 
   private static QuorateClient wrapped(QuorateClient client, Answer answer, Ahead ahead) {
-    return FakeClient.of(
-        (self, method, arguments) -> {
-          ahead.of(method.getName());
-          Object result = FakeClient.call(client, method, arguments);
-          return result instanceof QuorateClient other
-              ? wrapped(other, answer, ahead)
-              : answer.of(method.getName(), result);
-        });
+    return FakeClient.of(forwarding(client, answer, ahead));
+  }
+
+  /** Passes calls on to a client or its SPI, and wraps the views that they return. */
+  private static InvocationHandler forwarding(Object target, Answer answer, Ahead ahead) {
+    return (self, method, arguments) -> {
+      ahead.of(method.getName());
+      Object result = FakeClient.call(target, method, arguments);
+      if (result instanceof ClientSpi spi) {
+        return FakeClient.spi(forwarding(spi, answer, ahead));
+      }
+      return result instanceof QuorateClient other
+          ? wrapped(other, answer, ahead)
+          : answer.of(method.getName(), result);
+    };
   }
 
   /** Ends the session and waits until all listeners have been notified. */
@@ -81,7 +90,7 @@ class LossRaceTest extends EnsembleFixture {
             own.czxid(),
             null,
             List.of(),
-            new RecipeMeters(client.meters(), "test"));
+            new RecipeMeters(client.spi().meters(), "test"));
     grant.begin();
 
     BlockingQueue<GrantLoss> losses = new LinkedBlockingQueue<>();
@@ -98,7 +107,7 @@ class LossRaceTest extends EnsembleFixture {
     Ephemeral own = Ephemeral.of(created);
     AtomicLong now = new AtomicLong();
     Deadline holdUntil = Deadline.after(Duration.ofDays(1), now::get);
-    RecipeMeters meters = new RecipeMeters(client.meters(), "test");
+    RecipeMeters meters = new RecipeMeters(client.spi().meters(), "test");
     ZnodeGrant grant =
         new ZnodeGrant(client, own.path(), own, own.czxid(), holdUntil, List.of(), meters);
     grant.begin();
@@ -116,7 +125,7 @@ class LossRaceTest extends EnsembleFixture {
     QuorateClient client = client("owner");
     get(client.createAsync("/taken", null));
     Ephemeral own = Ephemeral.of(get(client.createAsync("/own", null, CreateMode.EPHEMERAL)));
-    RecipeMeters meters = new RecipeMeters(client.meters(), "test");
+    RecipeMeters meters = new RecipeMeters(client.spi().meters(), "test");
     ZnodeGrant grant =
         new ZnodeGrant(client, own.path(), own, own.czxid(), null, List.of(), meters);
     grant.begin();

@@ -166,7 +166,7 @@ class DistributedLockTest extends LockTestBase {
     BlockingQueue<Throwable> thrown = new LinkedBlockingQueue<>();
 
     client
-        .scheduler()
+        .spi()
         .executor()
         .execute(
             () -> {

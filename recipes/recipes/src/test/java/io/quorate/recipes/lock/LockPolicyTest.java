@@ -91,7 +91,7 @@ class LockPolicyTest extends LockTestBase {
     for (int i = 0; i < 5; i++) {
       QuorateClient client = client("holder-" + i);
       holders.add(client);
-      DistributedLock plain = new DistributedLock(client.forRecipes(), path);
+      DistributedLock plain = new DistributedLock(client.spi().forRecipes(), path);
       DistributedLock lock =
           i == 0 ? plain : plain.policy(i == 1 ? new Careless("0") : new ByPriority(i));
       Thread thread =

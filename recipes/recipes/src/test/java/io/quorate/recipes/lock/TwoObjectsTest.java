@@ -29,7 +29,7 @@ class TwoObjectsTest extends LockTestBase {
         Quorate.on(client),
         Quorate.on(client),
         Quorate.on(client.withRequestTimeout(LONG)),
-        Quorate.on(client.forRecipes()));
+        Quorate.on(client.spi().forRecipes()));
   }
 
   private void assertRefused(QuorateClient client, boolean write) throws InterruptedException {

@@ -102,8 +102,12 @@ class ParentReaperTest extends EnsembleFixture {
   private QuorateClient lookingAt(String busy, QuorateClient client) {
     return FakeClient.of(
         (self, method, arguments) -> {
-          if (method.getName().equals("forRecipes")) {
-            return self;
+          if (method.getName().equals("spi")) {
+            return FakeClient.spi(
+                (spi, call, values) ->
+                    call.getName().equals("forRecipes")
+                        ? self
+                        : FakeClient.call(client.spi(), call, values));
           }
           if (!method.getName().equals("childrenPageAsync") || !arguments[0].equals(busy)) {
             return FakeClient.call(client, method, arguments);

@@ -57,11 +57,11 @@ record Levels(List<String> paths, List<String> profiles) {
   Map<String, String> read(QuorateClient client, Map<String, String> known)
       throws InterruptedException {
     client.sync();
-    long endNanos = client.scheduler().nanoTime() + client.requestTimeout().toNanos();
+    long endNanos = client.spi().nanoTime() + client.requestTimeout().toNanos();
     Map<String, String> before = known;
     Map<String, String> now = readOnce(client);
     for (int round = 1; !now.equals(before); round++) {
-      if (round > 1 && client.scheduler().nanoTime() - endNanos > 0) {
+      if (round > 1 && client.spi().nanoTime() - endNanos > 0) {
         throw new WaitTimeoutException(
             "The levels %s have changed during each of %d reads. Stop the client that keeps writing them."
                 .formatted(paths, round));

@@ -96,7 +96,7 @@ final class Reloader implements SmartLifecycle, ProblemSource {
     threads.setDaemon(true);
     thread = Executors.newSingleThreadExecutor(threads);
     for (String level : central.levels.paths()) {
-      watches.add(client.forRecipes().watch(level, WatchScope.RECURSIVE, event -> request()));
+      watches.add(client.spi().forRecipes().watch(level, WatchScope.RECURSIVE, event -> request()));
     }
     request();
   }
@@ -124,11 +124,11 @@ final class Reloader implements SmartLifecycle, ProblemSource {
       Thread.currentThread().interrupt();
     } catch (UnavailableException | SessionLostException | ClientClosedException e) {
       // The client reports an outage itself.
-      client.forRecipes().scheduler().schedule(RETRY, this::request);
+      client.spi().forRecipes().spi().schedule(RETRY, this::request);
     } catch (QuorateException e) {
       report(e);
       // No event tells us that a permission was granted.
-      client.forRecipes().scheduler().schedule(RETRY, this::request);
+      client.spi().forRecipes().spi().schedule(RETRY, this::request);
     } catch (RuntimeException | LinkageError e) {
       report(e);
     }

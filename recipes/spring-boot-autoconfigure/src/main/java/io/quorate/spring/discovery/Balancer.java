@@ -87,20 +87,20 @@ final class Balancer implements AutoCloseable {
   Balancer(Quorate quorate, Strategy strategy) {
     this.quorate = quorate;
     this.strategy = strategy;
-    this.client = quorate.client().forRecipes();
-    this.recoveredNanos = client.scheduler().nanoTime();
+    this.client = quorate.client().spi().forRecipes();
+    this.recoveredNanos = client.spi().nanoTime();
     this.states = client.onStateChange(this::onState);
   }
 
   private void onState(ConnectionState state) {
     if (state == ConnectionState.CONNECTED && away) {
-      recoveredNanos = client.scheduler().nanoTime() + RECOVERY.toNanos();
+      recoveredNanos = client.spi().nanoTime() + RECOVERY.toNanos();
     }
     away = state != ConnectionState.CONNECTED;
   }
 
   private boolean isRecovering() {
-    return away || recoveredNanos - client.scheduler().nanoTime() > 0;
+    return away || recoveredNanos - client.spi().nanoTime() > 0;
   }
 
   /**
@@ -110,7 +110,7 @@ final class Balancer implements AutoCloseable {
   void onChange(Consumer<String> listener) {
     listeners.add(listener);
     listeners.add(
-        name -> client.scheduler().schedule(Duration.ofSeconds(1), () -> listener.accept(name)));
+        name -> client.spi().schedule(Duration.ofSeconds(1), () -> listener.accept(name)));
   }
 
   private Service service(String name) {
@@ -129,7 +129,7 @@ final class Balancer implements AutoCloseable {
               });
           discovery.onProblem(problem -> tried.complete(true));
           var unused = discovery.awaitAsync().whenComplete((done, e) -> tried.complete(true));
-          client.scheduler().schedule(client.requestTimeout(), () -> tried.complete(true));
+          client.spi().schedule(client.requestTimeout(), () -> tried.complete(true));
           return new Service(discovery, tried, last);
         });
   }

@@ -84,8 +84,8 @@ final class CloudDiscovery implements DiscoveryClient {
   /** Fails at once in an outage, because Spring Cloud's health indicator calls this. */
   private CompletableFuture<List<String>> services() {
     QuorateClient client = quorate.client();
-    return client.isOutOfReach()
-        ? CompletableFuture.failedFuture(client.unavailable("Cannot list the services; "))
+    return client.spi().isOutOfReach()
+        ? CompletableFuture.failedFuture(client.spi().unavailable("Cannot list the services; "))
         : Quorate.on(client.withRequestTimeout(Duration.ofSeconds(2))).servicesAsync();
   }
 

@@ -174,7 +174,7 @@ final class SelfRegistration implements SmartApplicationListener, ProblemSource 
 
   private void awaitBriefly(CompletableFuture<Void> write) throws InterruptedException {
     try {
-      if (!quorate.client().isOutOfReach()) {
+      if (!quorate.client().spi().isOutOfReach()) {
         write.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
       }
     } catch (ExecutionException | TimeoutException e) {

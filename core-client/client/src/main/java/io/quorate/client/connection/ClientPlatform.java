@@ -1,29 +1,27 @@
-package io.quorate.client;
+package io.quorate.client.connection;
 
-import io.quorate.client.connection.ClientIo;
-import io.quorate.client.connection.ConnectionSecurity;
-import io.quorate.client.connection.SessionIo;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clock, the random numbers, the network and the threads of a client. Tests replace them.
+ * The clock, the random numbers, the network and the threads of a client.
  *
  * @param clock monotonic nanoseconds that start near 0
  * @param random random bits for jitter
  * @param threads runs callbacks; null for threads of the client itself
  */
-record ClientPlatform(
+public record ClientPlatform(
     LongSupplier clock, LongSupplier random, SessionIo io, @Nullable Executor threads) {
 
   /** Returns the clock and the random numbers of the JVM, and connections through sockets. */
-  static ClientPlatform ofJvm(ConnectionSecurity security) {
+  public static ClientPlatform ofJvm(ConnectionSecurity security) {
     return ofJvm(new ClientIo("quorate-client", security));
   }
 
-  static ClientPlatform ofJvm(SessionIo io) {
+  /** Returns the clock and the random numbers of the JVM, and connections through {@code io}. */
+  public static ClientPlatform ofJvm(SessionIo io) {
     long origin = System.nanoTime();
     return new ClientPlatform(
         () -> System.nanoTime() - origin, () -> ThreadLocalRandom.current().nextLong(), io, null);

@@ -1,8 +1,10 @@
-package io.quorate.client;
+package io.quorate.server.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.server.embedded.EmbeddedEnsemble;
+import io.quorate.client.ConnectionState;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.Subscription;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,7 @@
-package io.quorate.client;
+package io.quorate.server.embedded;
 
-import io.quorate.client.dispatch.CallbackDispatcher;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.Subscription;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -12,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * <p>The I/O thread and the callbacks of the client stop while clocks continue. Other threads are
  * not affected.
  */
-public final class ClientFreeze {
+final class ClientFreeze {
   private ClientFreeze() {}
 
   /**
@@ -20,7 +21,7 @@ public final class ClientFreeze {
    *
    * @return close it to let the client continue
    */
-  public static Subscription freeze(QuorateClient client) throws InterruptedException {
+  static Subscription freeze(QuorateClient client) throws InterruptedException {
     return freeze(client, Duration.ofSeconds(10));
   }
 
@@ -30,30 +31,18 @@ public final class ClientFreeze {
    * @param patience how long to wait for callbacks that are still running
    * @throws IllegalStateException if a callback takes longer
    */
-  public static Subscription freeze(QuorateClient client, Duration patience)
-      throws InterruptedException {
-    if (!(client instanceof DefaultQuorateClient freezable)) {
-      throw new IllegalArgumentException(
-          "expected a client from QuorateClient.builder, found " + client);
-    }
+  static Subscription freeze(QuorateClient client, Duration patience) throws InterruptedException {
     CountDownLatch thaw = new CountDownLatch(1);
-    ClientCore core = freezable.core;
     // The I/O thread is first, because it lets other callbacks overtake the one that blocks.
-    if (!block(core.io::execute, thaw, patience)
-        || !block(core.internal, thaw, patience)
-        || (core.callbacks != core.internal && !block(core.callbacks, thaw, patience))) {
-      thaw.countDown();
-      throw new IllegalStateException(
-          "a callback of client '%s' is still running after %s"
-              .formatted(client.clientName(), patience));
+    for (Executor thread : client.spi().allExecutors("the freeze of a client")) {
+      if (!block(thread, thaw, patience)) {
+        thaw.countDown();
+        throw new IllegalStateException(
+            "a callback of client '%s' is still running after %s"
+                .formatted(client.clientName(), patience));
+      }
     }
     return thaw::countDown;
-  }
-
-  private static boolean block(
-      CallbackDispatcher dispatcher, CountDownLatch thaw, Duration patience)
-      throws InterruptedException {
-    return block(task -> dispatcher.execute("the freeze of a client", task), thaw, patience);
   }
 
   /** Blocks a thread until {@code thaw}. Returns whether it was blocked in time. */

@@ -1,5 +1,6 @@
-package io.quorate.client;
+package io.quorate.server.embedded;
 
+import io.quorate.client.Subscription;
 import io.quorate.client.connection.SessionIo;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,6 +1,11 @@
-package io.quorate.client;
+package io.quorate.server.embedded;
 
+import io.quorate.client.ClientSpi;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateClientBuilder;
+import io.quorate.client.Subscription;
 import io.quorate.client.connection.ClientIo;
+import io.quorate.client.connection.ClientPlatform;
 import io.quorate.client.connection.ConnectionSecurity;
 import java.time.Clock;
 import java.time.Duration;
@@ -75,7 +80,7 @@ public final class FakeClock extends Clock {
 
   /** Returns a builder for clients that use this clock. See {@link QuorateClient#builder}. */
   public QuorateClientBuilder clientBuilder(String servers) {
-    return new QuorateClientBuilder(servers, this::platform);
+    return ClientSpi.builder(servers, this::platform);
   }
 
   private ClientPlatform platform(ConnectionSecurity security) {

@@ -1,0 +1,148 @@
+package io.quorate.client;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.client.connection.ClientPlatform;
+import io.quorate.client.connection.ConnectionSecurity;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The threads, the clock and the shared state of a client, for libraries that build on it.
+ * Applications do not need this interface, and it can change in any release.
+ *
+ * <p>Get it from {@link QuorateClient#spi}. A recipe that takes its threads, time and random
+ * numbers from here also runs in a simulator. All methods are thread-safe and return at once.
+ *
+ * <p>A <em>view</em> is a client that shares the session of this one. Closing it closes both.
+ */
+public interface ClientSpi {
+  /**
+   * {@return a builder for clients with another clock, network or threads than those of the JVM}
+   *
+   * @param servers see {@link QuorateClient#connect}
+   * @param platform creates the platform for each client, from its TLS settings and its login
+   */
+  static QuorateClientBuilder builder(
+      String servers, Function<ConnectionSecurity, ClientPlatform> platform) {
+    return new QuorateClientBuilder(servers, platform);
+  }
+
+  /**
+   * {@return a view whose futures and listeners run on threads of the client itself} They must not
+   * block. A recipe with this view keeps working while all threads of {@link
+   * QuorateClientBuilder#executor} are busy.
+   */
+  QuorateClient forRecipes();
+
+  /**
+   * {@return a view whose futures, listeners and executor run on the I/O thread} This saves a
+   * change of threads for each answer.
+   *
+   * <p>Code on that thread must neither wait nor call the application, because the thread also
+   * keeps the session alive. {@link #newSerialExecutor} uses other threads.
+   */
+  QuorateClient onIoThread();
+
+  /**
+   * {@return a view without a request timeout} Each operation ends with a definite result, or with
+   * its session. If the servers cannot tell the outcome of a write because their disks are full,
+   * the client gives its session up.
+   */
+  QuorateClient withoutRequestTimeout();
+
+  /** {@return the time of a monotonic clock in nanoseconds, from an arbitrary origin} */
+  long nanoTime();
+
+  /** {@return random bits for jitter} They are not suitable for secrets. */
+  long nextLong();
+
+  /**
+   * {@return an executor that runs tasks in order, on the threads that complete this view's
+   * futures} It never runs a task on the calling thread.
+   */
+  Executor executor();
+
+  /**
+   * {@return a new serial executor that slow tasks of other executors do not delay} It uses the
+   * threads of {@link #executor()}, but never the I/O thread.
+   *
+   * @param name appears in the log if a task is slow or throws an exception
+   */
+  Executor newSerialExecutor(String name);
+
+  /**
+   * {@return a new serial executor for listeners of the application} It uses {@link
+   * QuorateClientBuilder#executor} if there is one.
+   *
+   * @param name appears in the log if a task is slow or throws an exception
+   */
+  Executor newCallbackExecutor(String name);
+
+  /**
+   * {@return an executor for the I/O thread, followed by one for each queue of callbacks} Blocking
+   * all of them in this order pauses the client.
+   *
+   * @param name appears in the log if a task is slow or throws an exception
+   */
+  List<Executor> allExecutors(String name);
+
+  /**
+   * Runs a task on {@link #executor()} after a delay.
+   *
+   * @param delay the time to wait; a negative one counts as zero
+   * @param task the task to run
+   * @return cancels the task when it is closed, unless the task has already started
+   */
+  Subscription schedule(Duration delay, Runnable task);
+
+  /**
+   * Keeps the JVM running after its main thread has ended. A recipe that works in the background
+   * needs this, because the threads of a client are daemons.
+   *
+   * @param why a name for the thread that keeps the JVM running, as it appears in a thread dump
+   * @return lets the JVM exit when it is closed. Closing the client does the same
+   */
+  Subscription keepJvmAlive(String why);
+
+  /** {@return whether this is a thread of the client, which must not wait for its results} */
+  boolean onCallbackThread();
+
+  /**
+   * {@return whether there has been no connection for 2 s} Then {@link QuorateClient#close} does
+   * not wait for servers.
+   */
+  boolean isOutOfReach();
+
+  /**
+   * Returns when the client sent the newest ping or write that a server has confirmed. The client
+   * has received the events of all changes before this time.
+   *
+   * @return nanoseconds of {@link #nanoTime}; a very low value before the first session
+   */
+  long lastContactNanos();
+
+  /**
+   * Creates the exception for a recipe that has waited for the servers in vain.
+   *
+   * @param failure the beginning of the message, which continues with "the client is" and {@link
+   *     QuorateClient#describeConnection}
+   * @return an {@link OtherEnsembleException} if the client refuses the ensemble of all its
+   *     servers, otherwise a plain {@link UnavailableException}
+   */
+  UnavailableException unavailable(String failure);
+
+  /** {@return the meter registry of the client; an empty one if the builder got none} */
+  MeterRegistry meters();
+
+  /**
+   * {@return the object of a type that all views of the client share}
+   *
+   * @param <T> the type of the object
+   * @param type the key of the object
+   * @param creator creates the object in the first call, on the calling thread
+   */
+  <T> T shared(Class<T> type, Supplier<T> creator);
+}

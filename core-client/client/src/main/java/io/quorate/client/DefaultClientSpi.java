@@ -1,0 +1,146 @@
+package io.quorate.client;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.client.dispatch.Lane;
+import io.quorate.client.session.SessionMachine;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+/** The {@link ClientSpi} of one view of a client. */
+final class DefaultClientSpi implements ClientSpi {
+  private final ClientCore core;
+  private final Duration requestTimeout;
+  private final Lane futures;
+  private final Lane listeners;
+  private final Executor executor;
+
+  DefaultClientSpi(ClientCore core, Duration requestTimeout, Lane futures, Lane listeners) {
+    this.core = core;
+    this.requestTimeout = requestTimeout;
+    this.futures = futures;
+    this.listeners = listeners;
+    this.executor = named(listeners, "a scheduled task");
+  }
+
+  @Override
+  public QuorateClient forRecipes() {
+    return new DefaultQuorateClient(core, requestTimeout, core.internal, core.internal);
+  }
+
+  @Override
+  public QuorateClient onIoThread() {
+    return new DefaultQuorateClient(core, requestTimeout, core.steps, core.steps);
+  }
+
+  @Override
+  public QuorateClient withoutRequestTimeout() {
+    return new DefaultQuorateClient(core, DefaultQuorateClient.NO_TIMEOUT, futures, listeners);
+  }
+
+  @Override
+  public long nanoTime() {
+    return core.clock.getAsLong();
+  }
+
+  @Override
+  public long nextLong() {
+    return core.random.getAsLong();
+  }
+
+  @Override
+  public Executor executor() {
+    return executor;
+  }
+
+  @Override
+  public Executor newSerialExecutor(String name) {
+    return named(listeners == core.steps ? core.internal : listeners, name);
+  }
+
+  @Override
+  public Executor newCallbackExecutor(String name) {
+    return named(core.callbacks, name);
+  }
+
+  @Override
+  public List<Executor> allExecutors(String name) {
+    List<Executor> all = new ArrayList<>();
+    all.add(core.io::execute);
+    core.dispatchers.forEach(dispatcher -> all.add(named(dispatcher, name)));
+    return all;
+  }
+
+  private static Executor named(Lane runner, String name) {
+    return new Executor() {
+      @Override
+      public void execute(Runnable task) {
+        runner.execute(this, task);
+      }
+
+      @Override
+      public String toString() {
+        return name;
+      }
+    };
+  }
+
+  @Override
+  public Subscription schedule(Duration delay, Runnable task) {
+    AtomicBoolean cancelled = new AtomicBoolean();
+    Runnable unlessCancelled =
+        () -> {
+          if (!cancelled.get()) {
+            task.run();
+          }
+        };
+    Runnable cancel =
+        core.io.schedule(Deadline.nanos(delay), () -> executor.execute(unlessCancelled));
+    return () -> {
+      cancelled.set(true);
+      cancel.run();
+    };
+  }
+
+  @Override
+  public Subscription keepJvmAlive(String why) {
+    return core.io.keepJvmAlive(why)::run;
+  }
+
+  @Override
+  public boolean onCallbackThread() {
+    return core.onCallbackThread();
+  }
+
+  @Override
+  public boolean isOutOfReach() {
+    return core.state != ConnectionState.CONNECTED
+        && nanoTime() - core.disconnectedNanos >= SessionMachine.CLOSE_PATIENCE_NANOS;
+  }
+
+  @Override
+  public long lastContactNanos() {
+    return core.contactNanos;
+  }
+
+  @Override
+  public UnavailableException unavailable(String failure) {
+    String message = failure + "the client is " + core.describeConnection();
+    return core.server == null && core.serversAreForeign
+        ? new OtherEnsembleException(message)
+        : new UnavailableException(message);
+  }
+
+  @Override
+  public MeterRegistry meters() {
+    return core.registry;
+  }
+
+  @Override
+  public <T> T shared(Class<T> type, Supplier<T> creator) {
+    return type.cast(core.shared.computeIfAbsent(type, missing -> creator.get()));
+  }
+}
