@@ -70,7 +70,7 @@ final class ClientMemory {
     }
   }
 
-  /** Returns the present time for {@link ClientSocket#stalledSince}. */
+  /** Returns the present time for {@link MemoryAccount#burden}. */
   long age() {
     return age;
   }
@@ -79,7 +79,7 @@ final class ClientMemory {
     ClientSocket worst = null;
     double most = 0;
     for (ClientSocket socket : sockets) {
-      double burden = (double) socket.usedBytes() * (age - socket.stalledSince() + 1);
+      double burden = socket.account().burden();
       if (burden > most) {
         most = burden;
         worst = socket;
@@ -88,7 +88,7 @@ final class ClientMemory {
     if (worst != null) {
       worst.cutOff(
           "the server has %d bytes for data in transit to and from its clients; this client held %d for the longest time"
-              .formatted(socketBytesMax, worst.usedBytes()));
+              .formatted(socketBytesMax, worst.account().usedBytes()));
     }
   }
 

@@ -7,7 +7,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DuplexChannel;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
-import io.quorate.data.WriteOp;
 import io.quorate.protocol.SocketFailure;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
@@ -22,7 +21,6 @@ import io.quorate.server.transport.Unwatched;
 import io.quorate.server.transport.client.PortMeters.Cause;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.ScheduledFuture;
 import java.util.stream.Stream;
@@ -58,12 +56,6 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
   /** Answers may fill this fraction of the outbound limit. The rest is reserved for events. */
   private static final int ENOUGH = 16;
 
-  /** Memory of a waiting message in addition to its bytes. */
-  private static final int MESSAGE_BYTES = 256;
-
-  /** Memory of a decoded operation, watch or ACL entry in addition to its bytes. */
-  private static final int PART_BYTES = 128;
-
   /** Even ten thousand frames of this size may wait for the node. */
   private static final int SMALL_FRAME_BYTES = 4 << 10;
 
@@ -83,6 +75,7 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
 
   private final PortMeters meters;
   private final ClientMemory memory;
+  private final MemoryAccount account;
   private final FaultHandler faults;
 
   /** Of the certificate, then of the login. */
@@ -90,20 +83,6 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
 
   /** Messages to the client since the last flush. */
   private @Nullable ByteBuf out;
-
-  /** Bytes that the client has not read: in {@link #out} and in the socket's own queue. */
-  private long unreadBytes;
-
-  /** Memory of unfinished frames and requests, as of the last {@link #noteHeld}. */
-  private int heldBytes;
-
-  /** The {@link ClientMemory#age} at which this client last freed memory or had none. */
-  private long stalledSince;
-
-  /** Input that is not cut into frames yet, because messages take much more memory than bytes. */
-  private final ArrayDeque<ByteBuf> unparsed = new ArrayDeque<>();
-
-  private int unparsedBytes;
 
   /** Unanswered messages of the client. Events are no answers. */
   private int unanswered;
@@ -159,6 +138,7 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
     this.unansweredMax = Math.max(1, config.pendingRequestsMax() / 2);
     this.meters = port.meters();
     this.memory = port.memory();
+    this.account = new MemoryAccount(memory);
     this.faults = port.faults();
   }
 
@@ -220,7 +200,7 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
   /** Whether there is room for the expected answers, and for more. */
   @Override
   public final boolean takesMore() {
-    long expected = unreadBytes + (long) underWay * answerBytes;
+    long expected = account.unreadBytes() + (long) underWay * answerBytes;
     return finishing || (expected <= config.outboundBytesMax() / ENOUGH && memory.allows(expected));
   }
 
@@ -255,14 +235,14 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
         || message instanceof ServerMessage.SessionAttached) {
       established = true;
     }
-    if (unreadBytes > config.outboundBytesMax()) {
+    if (account.unreadBytes() > config.outboundBytesMax()) {
       refuse(
           Cause.TOO_SLOW,
           ErrorCode.OVERLOADED,
           "at most "
               + config.outboundBytesMax()
               + " bytes may wait to be read by this client, found "
-              + unreadBytes);
+              + account.unreadBytes());
       return;
     }
     ByteBuf buffer = out == null ? channel.alloc().buffer(BUFFER_BYTES) : out;
@@ -275,39 +255,21 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
     if (buffer.readableBytes() >= PIECE_BYTES) {
       writeOut();
     }
-    noteUnread(bytes);
+    account.addUnread(bytes);
   }
 
   /** Sends a frame at once that no message of the node has caused. */
   protected final void sendNow(byte[] frame) {
     if (!finishing) {
       writeOut();
-      noteUnread(frame.length);
+      account.addUnread(frame.length);
       write(channel.alloc().buffer(frame.length).writeBytes(frame));
       channel.flush();
     }
   }
 
-  /** Counts more bytes for the client, or fewer if negative. */
-  private void noteUnread(long difference) {
-    noteProgress(difference);
-    unreadBytes += difference;
-    memory.addToSockets(difference);
-  }
-
-  private void noteProgress(long difference) {
-    if (difference < 0 || usedBytes() == 0) {
-      stalledSince = memory.age();
-    }
-  }
-
-  final long stalledSince() {
-    return stalledSince;
-  }
-
-  /** Memory that this client uses, in bytes. */
-  final long usedBytes() {
-    return unreadBytes + heldBytes;
+  final MemoryAccount account() {
+    return account;
   }
 
   @Override
@@ -334,7 +296,7 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
         .write(buffer)
         .addListener(
             written -> {
-              noteUnread(-size);
+              account.addUnread(-size);
               if (heldBack) {
                 updateReading();
               }
@@ -370,16 +332,13 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
       deadline.cancel(false);
     }
     if (out != null) {
-      noteUnread(-out.readableBytes());
+      account.addUnread(-out.readableBytes());
       out.release();
       out = null;
     }
     frames.release();
-    unparsed.forEach(ByteBuf::release);
-    unparsed.clear();
-    unparsedBytes = 0;
     ended();
-    countHeld(0);
+    account.setHeld(0);
   }
 
   final void refuseFrame(long length, int max) {
@@ -408,7 +367,7 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
     writeOut();
     ByteBuf last = channel.alloc().buffer(BUFFER_BYTES);
     write(new ServerMessage.Refused(code, reason), last);
-    noteUnread(last.readableBytes());
+    account.addUnread(last.readableBytes());
     write(last);
     finish();
   }
@@ -487,9 +446,7 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
 
   @Override
   public final void channelRead(ChannelHandlerContext context, Object message) {
-    ByteBuf in = (ByteBuf) message;
-    unparsed.add(in);
-    unparsedBytes += in.capacity();
+    frames.add((ByteBuf) message);
     parse();
   }
 
@@ -506,19 +463,7 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
 
   private void parse() {
     long before = messages;
-    while (!unparsed.isEmpty() && (finishing || takesFrames())) {
-      ByteBuf in = unparsed.remove();
-      unparsedBytes -= in.capacity();
-      try {
-        frames.read(channel.alloc(), in);
-        if (in.isReadable() && !finishing) {
-          unparsed.addFirst(in.retain());
-          unparsedBytes += in.capacity();
-        }
-      } finally {
-        in.release();
-      }
-    }
+    frames.read(channel.alloc());
     noteHeld();
     if (messages > before) {
       meters.received((int) (messages - before));
@@ -528,14 +473,7 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
 
   /** Counts the memory of unfinished frames and requests. Call it when that has changed. */
   protected final void noteHeld() {
-    countHeld(unparsedBytes + frames.unfinishedBytes() + heldBytes());
-  }
-
-  private void countHeld(int bytes) {
-    int difference = bytes - heldBytes;
-    noteProgress(difference);
-    heldBytes = bytes;
-    memory.addToSockets(difference);
+    account.setHeld(frames.heldBytes() + heldBytes());
   }
 
   /** Tells the node about this client, whose protocol is known now, or refuses one too many. */
@@ -575,8 +513,8 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
     if (finishing) {
       return;
     }
-    int partBytes = PART_BYTES * parts(message);
-    int bytes = MESSAGE_BYTES + bodyBytes + partBytes;
+    int partBytes = MemoryAccount.partBytes(message);
+    int bytes = MemoryAccount.MESSAGE_BYTES + bodyBytes + partBytes;
     if (partBytes > bodyBytes && partBytes > PIECE_BYTES && memory.isFlooded(bytes)) {
       cutOff("the server has no memory for a request that needs " + bytes + " bytes");
       return;
@@ -586,19 +524,6 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
     memory.addToRequests(bytes);
     untakenBytes += bytes;
     inbox.received(this, message, bytes);
-  }
-
-  /** Returns the number of elements in the lists of a message. */
-  private static int parts(ClientMessage message) {
-    if (message instanceof ClientMessage.ResumeWatches resume) {
-      return resume.watches().size();
-    }
-    if (!(message instanceof ClientMessage.Write write)) {
-      return 0;
-    }
-    return write.op() instanceof WriteOp.Multi multi
-        ? multi.ops().stream().mapToInt(op -> Math.max(1, op.acl().size())).sum()
-        : write.op().acl().size();
   }
 
   @Override
@@ -619,10 +544,10 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
     }
     throttled = unanswered > (throttled ? unansweredMax / 2 : unansweredMax);
     heldBack =
-        !unparsed.isEmpty()
-            || memory.holdsBack(untakenBytes, unreadBytes > 0 && !takesMore(), heldBack);
+        frames.hasUnparsed()
+            || memory.holdsBack(untakenBytes, account.unreadBytes() > 0 && !takesMore(), heldBack);
     channel.config().setAutoRead(channel.isWritable() && !throttled && !heldBack && wantsMore());
-    if (!unparsed.isEmpty() && untakenBytes == 0) {
+    if (frames.hasUnparsed() && untakenBytes == 0) {
       if (wouldFlood()) {
         memory.awaitRoom(this);
       } else {

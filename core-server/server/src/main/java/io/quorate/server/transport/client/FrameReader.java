@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.quorate.protocol.Framing;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,11 @@ final class FrameReader {
   private static final int FIRST_BYTES = 4 << 10;
 
   private final ClientSocket socket;
+
+  /** Input that is not cut into frames yet, because messages take much more memory than bytes. */
+  private final ArrayDeque<ByteBuf> unparsed = new ArrayDeque<>();
+
+  private int unparsedBytes;
   private boolean magicSeen;
   private int headerBytes;
   private int header;
@@ -29,8 +35,34 @@ final class FrameReader {
     magicSeen = !magic;
   }
 
-  /** Takes the bytes of {@code in} as long as the socket takes frames. Does not release it. */
-  void read(ByteBufAllocator allocator, ByteBuf in) {
+  /** Queues input for {@link #read}, which releases the buffer. */
+  void add(ByteBuf in) {
+    unparsed.add(in);
+    unparsedBytes += in.capacity();
+  }
+
+  boolean hasUnparsed() {
+    return !unparsed.isEmpty();
+  }
+
+  /** Passes frames on as long as the socket takes them. Discards the input if it is closing. */
+  void read(ByteBufAllocator allocator) {
+    while (!unparsed.isEmpty() && (!socket.isListening() || socket.takesFrames())) {
+      ByteBuf in = unparsed.remove();
+      unparsedBytes -= in.capacity();
+      try {
+        readBuffer(allocator, in);
+        if (in.isReadable() && socket.isListening()) {
+          unparsed.addFirst(in.retain());
+          unparsedBytes += in.capacity();
+        }
+      } finally {
+        in.release();
+      }
+    }
+  }
+
+  private void readBuffer(ByteBufAllocator allocator, ByteBuf in) {
     while (in.isReadable() && socket.takesFrames()) {
       if (length < 0) {
         readHeader(in);
@@ -93,13 +125,16 @@ final class FrameReader {
     return length;
   }
 
-  /** Memory of an unfinished frame. */
-  int unfinishedBytes() {
-    return partial == null ? 0 : partial.capacity();
+  /** Memory of the queued input and of an unfinished frame. */
+  int heldBytes() {
+    return unparsedBytes + (partial == null ? 0 : partial.capacity());
   }
 
-  /** Frees the memory of an unfinished frame. */
+  /** Frees the queued input and an unfinished frame. */
   void release() {
+    unparsed.forEach(ByteBuf::release);
+    unparsed.clear();
+    unparsedBytes = 0;
     if (partial != null) {
       partial.release();
       partial = null;
