@@ -88,7 +88,7 @@ public record Identity(String scheme, String id) {
 
   /** Returns the largest size of the identity in a message, in bytes. */
   long bytes() {
-    return Utf8.length(List.of(scheme, id));
+    return Utf8Size.of(List.of(scheme, id));
   }
 
   /** Returns {@code scheme:id} with the hash, which should not be in a log. */

@@ -28,7 +28,7 @@ public sealed interface OpResult {
   record Created(String path, ZnodeStat stat) implements OpResult {
     @Override
     public long bytes() {
-      return FIXED_BYTES + Utf8.length(path);
+      return FIXED_BYTES + Utf8Size.of(path);
     }
 
     @Override
@@ -104,7 +104,7 @@ public sealed interface OpResult {
 
     @Override
     public long bytes() {
-      return FIXED_BYTES + Utf8.length(paths);
+      return FIXED_BYTES + Utf8Size.of(paths);
     }
 
     @Override
@@ -156,7 +156,7 @@ public sealed interface OpResult {
 
     @Override
     public long bytes() {
-      return FIXED_BYTES + Utf8.length(names);
+      return FIXED_BYTES + Utf8Size.of(names);
     }
   }
 

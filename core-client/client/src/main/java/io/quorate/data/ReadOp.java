@@ -16,7 +16,7 @@ public sealed interface ReadOp {
 
   /** Returns the largest size of the operation in a message, in bytes. */
   default long bytes() {
-    return FIXED_BYTES + Utf8.length(path());
+    return FIXED_BYTES + Utf8Size.of(path());
   }
 
   /** Reads data and stat of a znode. */
@@ -38,7 +38,7 @@ public sealed interface ReadOp {
 
     @Override
     public long bytes() {
-      return ReadOp.super.bytes() + Utf8.length(afterName);
+      return ReadOp.super.bytes() + Utf8Size.of(afterName);
     }
   }
 
@@ -84,7 +84,7 @@ public sealed interface ReadOp {
 
     @Override
     public long bytes() {
-      return ReadOp.super.bytes() + Utf8.length(afterPath);
+      return ReadOp.super.bytes() + Utf8Size.of(afterPath);
     }
   }
 

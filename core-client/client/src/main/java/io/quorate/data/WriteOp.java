@@ -112,7 +112,7 @@ public sealed interface WriteOp {
   /** Returns the largest size of the operation in a message, in bytes. */
   default long bytes() {
     byte[] data = data();
-    long bytes = ReadOp.FIXED_BYTES + Utf8.length(path()) + (data == null ? 0 : data.length);
+    long bytes = ReadOp.FIXED_BYTES + Utf8Size.of(path()) + (data == null ? 0 : data.length);
     for (Acl entry : acl()) {
       bytes += entry.bytes();
     }

@@ -90,13 +90,13 @@ final class GuardAdvisors {
     return chain.stream().<Advisor>map(each -> new DefaultPointcutAdvisor(pointcut, each)).toList();
   }
 
-  private MethodInterceptor interceptor(GuardedMethod method, Guard guard) {
+  private MethodInterceptor interceptor(GuardedMethod method, MethodGuard guard) {
     return ResultShape.of(method) == ResultShape.REACTIVE
         ? new GuardedSubscription(method, guard, current)
         : new GuardedCall(method, guard, current, quorate);
   }
 
-  private Guard lockGuard(GuardedMethod method) {
+  private MethodGuard lockGuard(GuardedMethod method) {
     if (!exists(Quorate.class)) {
       throw new IllegalArgumentException(
           "The application has no client, because quorate.enabled is false. In a test, use"
@@ -110,7 +110,7 @@ final class GuardAdvisors {
         quorate, locked, new LockPath(template, method, annotated, beans), environment);
   }
 
-  private Guard leaderGuard() {
+  private MethodGuard leaderGuard() {
     boolean enabled = exists(Quorate.class);
     if (enabled && !exists(Leadership.class)) {
       throw new IllegalArgumentException(
@@ -118,7 +118,7 @@ final class GuardAdvisors {
               + " /leaders/shop.");
     }
     Supplier<Leadership> leadership = SingletonSupplier.of(() -> beans.getBean(Leadership.class));
-    return new Guard() {
+    return new MethodGuard() {
       @Override
       public boolean skips() {
         return true;

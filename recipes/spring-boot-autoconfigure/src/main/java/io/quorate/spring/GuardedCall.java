@@ -27,13 +27,14 @@ final class GuardedCall implements MethodInterceptor {
           GuardedCall.class.getClassLoader());
 
   private final Method method;
-  private final Guard guard;
+  private final MethodGuard guard;
   private final CurrentGrant current;
   private final Supplier<Quorate> quorate;
   private final boolean returnsFuture;
   private final boolean fenced;
 
-  GuardedCall(GuardedMethod guarded, Guard guard, CurrentGrant current, Supplier<Quorate> quorate) {
+  GuardedCall(
+      GuardedMethod guarded, MethodGuard guard, CurrentGrant current, Supplier<Quorate> quorate) {
     this.method = guarded.method();
     this.guard = guard;
     this.current = current;
@@ -100,7 +101,7 @@ final class GuardedCall implements MethodInterceptor {
           ? request.join()
           : quorate.get().client().join(request);
     } catch (InterruptedException | RuntimeException e) {
-      Guard.withdraw(request);
+      MethodGuard.withdraw(request);
       if (e instanceof InterruptedException) {
         throwUndeclared(e);
       }

@@ -20,11 +20,11 @@ import reactor.util.context.ContextView;
  * method, and holds the grant until it ends. Needs Reactor.
  */
 final class GuardedSubscription implements MethodInterceptor {
-  private final Guard guard;
+  private final MethodGuard guard;
   private final CurrentGrant current;
   private final ReactiveAdapter adapter;
 
-  GuardedSubscription(GuardedMethod guarded, Guard guard, CurrentGrant current) {
+  GuardedSubscription(GuardedMethod guarded, MethodGuard guard, CurrentGrant current) {
     this.guard = guard;
     this.current = current;
     this.adapter = Objects.requireNonNull(ResultShape.adapter(guarded));
@@ -39,7 +39,7 @@ final class GuardedSubscription implements MethodInterceptor {
   public Object invoke(MethodInvocation call) {
     ProxyMethodInvocation original = (ProxyMethodInvocation) call;
     ProxyMethodInvocation template = (ProxyMethodInvocation) original.invocableClone();
-    Guard.Request request = guard.request(call);
+    MethodGuard.Request request = guard.request(call);
     return adapter.fromPublisher(
         adapter.isMultiValue()
             ? Flux.deferContextual(context -> subscribe(template, request, context))
@@ -49,7 +49,7 @@ final class GuardedSubscription implements MethodInterceptor {
   }
 
   private Flux<Object> subscribe(
-      ProxyMethodInvocation call, Guard.Request request, ContextView context) {
+      ProxyMethodInvocation call, MethodGuard.Request request, ContextView context) {
     // The key is the bean, so that two applications in one JVM do not share their holds.
     List<Hold> outer = Objects.requireNonNull(context.getOrDefault(current, List.<Hold>of()));
     List<Hold> enclosing = Stream.concat(current.holds().stream(), outer.stream()).toList();
@@ -60,7 +60,7 @@ final class GuardedSubscription implements MethodInterceptor {
                 // The future completes on a callback thread, which must not run the method.
                 .publishOn(Schedulers.boundedElastic())
                 .flatMapMany(hold -> run(call, hold, hold.inside(enclosing))),
-        Guard::withdraw);
+        MethodGuard::withdraw);
   }
 
   private Flux<Object> run(ProxyMethodInvocation call, Hold hold, List<Hold> holds) {

@@ -158,7 +158,7 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
       start();
       first = decided;
     }
-    return Guard.then(first.copy(), done -> CompletableFuture.completedFuture(admit()));
+    return MethodGuard.then(first.copy(), done -> CompletableFuture.completedFuture(admit()));
   }
 
   private synchronized @Nullable Hold admit() {

@@ -19,7 +19,7 @@ import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.core.env.Environment;
 
 /** The lock of one {@link Locked} method. */
-final class LockGuard implements Guard {
+final class LockGuard implements MethodGuard {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** A child of the lock that expires with the minimum hold, and so outlasts its session. */
@@ -83,8 +83,8 @@ final class LockGuard implements Guard {
       }
       DistributedLock lock = quorate.get().lock(at);
       return skip
-          ? Guard.then(lock.tryAcquireAsync(timeout), this::unlessMarked)
-          : Guard.then(
+          ? MethodGuard.then(lock.tryAcquireAsync(timeout), this::unlessMarked)
+          : MethodGuard.then(
               lock.acquireAsync(timeout),
               grant -> CompletableFuture.completedFuture(hold(grant, false)));
     };

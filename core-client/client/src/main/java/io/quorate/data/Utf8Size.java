@@ -1,14 +1,14 @@
 package io.quorate.data;
 
 /** Computes the size of texts in messages. */
-final class Utf8 {
+final class Utf8Size {
   /** The largest size of the tag and the length of a text, in bytes. */
   private static final int FIXED_BYTES = 8;
 
-  private Utf8() {}
+  private Utf8Size() {}
 
   /** Returns the number of UTF-8 bytes; a surrogate counts as three. */
-  static long length(String text) {
+  static long of(String text) {
     long length = text.length();
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
@@ -18,10 +18,10 @@ final class Utf8 {
   }
 
   /** Returns the largest size of a list of texts, in bytes. */
-  static long length(Iterable<String> texts) {
+  static long of(Iterable<String> texts) {
     long length = 0;
     for (String text : texts) {
-      length += FIXED_BYTES + length(text);
+      length += FIXED_BYTES + of(text);
     }
     return length;
   }
