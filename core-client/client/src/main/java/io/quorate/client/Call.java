@@ -1,6 +1,6 @@
 package io.quorate.client;
 
-import io.quorate.client.dispatch.Lane;
+import io.quorate.client.dispatch.SerialExecutor;
 import io.quorate.client.session.SessionOutput;
 import io.quorate.data.OpResult;
 import java.time.Duration;
@@ -18,7 +18,7 @@ final class Call<T> {
   final CompletableFuture<T> future = new CompletableFuture<>();
 
   /** Completes the future. */
-  final Lane lane;
+  final SerialExecutor executor;
 
   /** Whether a thread waits for the future, and nothing of the application depends on it. */
   final boolean awaited;
@@ -42,7 +42,7 @@ final class Call<T> {
    * @param ops the operations of a write; empty for other requests
    */
   Call(
-      Lane lane,
+      SerialExecutor executor,
       boolean awaited,
       String operation,
       String path,
@@ -50,7 +50,7 @@ final class Call<T> {
       long begunNanos,
       Duration requestTimeout,
       Converter<T> converter) {
-    this.lane = lane;
+    this.executor = executor;
     this.awaited = awaited;
     this.operation = operation;
     this.path = path;
@@ -70,7 +70,7 @@ final class Call<T> {
         : "OK";
   }
 
-  /** Completes the future. Runs on the lane, or on the I/O thread if it is awaited. */
+  /** Completes the future. Runs on the executor, or on the I/O thread if it is awaited. */
   void complete(SessionOutput.Outcome outcome) {
     QuorateException failure = failureOf(outcome);
     if (failure != null) {

@@ -6,7 +6,7 @@ import io.quorate.client.connection.ClientPlatform;
 import io.quorate.client.connection.SessionDriver;
 import io.quorate.client.connection.SessionIo;
 import io.quorate.client.dispatch.CallbackDispatcher;
-import io.quorate.client.dispatch.Lane;
+import io.quorate.client.dispatch.SerialExecutor;
 import io.quorate.client.session.SessionConfig;
 import io.quorate.client.session.SessionInput;
 import io.quorate.client.session.SessionMachine;
@@ -73,7 +73,7 @@ final class ClientCore {
   final CallbackDispatcher internal;
 
   /** Runs the steps of recipes that neither wait nor call code of the application. */
-  final Lane steps;
+  final SerialExecutor steps;
 
   /** Runs the callbacks of the application, on its executor if there is one. */
   final CallbackDispatcher callbacks;
@@ -130,7 +130,7 @@ final class ClientCore {
             () -> Math.max(0, safeUntilNanos - clock.getAsLong()));
     this.internal =
         new CallbackDispatcher(platform.threads(), clock, "quorate-callbacks", meters::callbackRan);
-    this.steps = new IoLane(io, internal);
+    this.steps = new IoThreadExecutor(io, internal);
     this.callbacks =
         settings.executor() == null
             ? internal
@@ -174,7 +174,7 @@ final class ClientCore {
       return;
     }
     long bytes = outcome instanceof SessionOutput.Answered answered ? answered.result().bytes() : 0;
-    call.lane.execute(call, bytes, () -> call.complete(outcome));
+    call.executor.execute(call, bytes, () -> call.complete(outcome));
   }
 
   /** Creates the namespace before the first user operation. Repeats this if the session is lost. */
@@ -261,7 +261,7 @@ final class ClientCore {
       } else if (output instanceof SessionOutput.WatchNotice notice) {
         WatchTarget target = (WatchTarget) notice.listener();
         meters.watchTold(notice);
-        target.lane.execute(target, () -> target.tell(notice));
+        target.executor.execute(target, () -> target.tell(notice));
       } else if (output instanceof SessionOutput.SessionBegan began) {
         sessionId = began.sessionId();
         sessionTimeout = Duration.ofMillis(began.timeoutMillis());

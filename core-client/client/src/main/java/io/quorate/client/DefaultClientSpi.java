@@ -1,7 +1,7 @@
 package io.quorate.client;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.quorate.client.dispatch.Lane;
+import io.quorate.client.dispatch.SerialExecutor;
 import io.quorate.client.session.SessionMachine;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,11 +14,12 @@ import java.util.function.Supplier;
 final class DefaultClientSpi implements ClientSpi {
   private final ClientCore core;
   private final Duration requestTimeout;
-  private final Lane futures;
-  private final Lane listeners;
+  private final SerialExecutor futures;
+  private final SerialExecutor listeners;
   private final Executor executor;
 
-  DefaultClientSpi(ClientCore core, Duration requestTimeout, Lane futures, Lane listeners) {
+  DefaultClientSpi(
+      ClientCore core, Duration requestTimeout, SerialExecutor futures, SerialExecutor listeners) {
     this.core = core;
     this.requestTimeout = requestTimeout;
     this.futures = futures;
@@ -74,7 +75,7 @@ final class DefaultClientSpi implements ClientSpi {
     return all;
   }
 
-  private static Executor named(Lane runner, String name) {
+  private static Executor named(SerialExecutor runner, String name) {
     return new Executor() {
       @Override
       public void execute(Runnable task) {

@@ -1,6 +1,6 @@
 package io.quorate.client;
 
-import io.quorate.client.dispatch.Lane;
+import io.quorate.client.dispatch.SerialExecutor;
 import io.quorate.client.session.SessionRequest;
 import io.quorate.data.Acl;
 import io.quorate.data.Credential;
@@ -38,10 +38,10 @@ final class DefaultQuorateClient extends QuorateClient {
   private final Duration requestTimeout;
 
   /** Completes futures. */
-  private final Lane futures;
+  private final SerialExecutor futures;
 
   /** Calls listeners. */
-  private final Lane listeners;
+  private final SerialExecutor listeners;
 
   private final ClientSpi spi;
 
@@ -52,7 +52,8 @@ final class DefaultQuorateClient extends QuorateClient {
     this(core, requestTimeout, core.callbacks, core.callbacks);
   }
 
-  DefaultQuorateClient(ClientCore core, Duration requestTimeout, Lane futures, Lane listeners) {
+  DefaultQuorateClient(
+      ClientCore core, Duration requestTimeout, SerialExecutor futures, SerialExecutor listeners) {
     this.core = core;
     this.paths = core.paths;
     this.requestTimeout = requestTimeout;

@@ -1,6 +1,6 @@
 package io.quorate.client;
 
-import io.quorate.client.dispatch.Lane;
+import io.quorate.client.dispatch.SerialExecutor;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -14,12 +14,12 @@ final class Listeners<T> {
   /** A registered listener. The same consumer can be registered several times. */
   private final class Registered {
     private final Consumer<T> consumer;
-    private final Lane lane;
+    private final SerialExecutor executor;
     private volatile boolean closed;
 
-    Registered(Consumer<T> consumer, Lane lane) {
+    Registered(Consumer<T> consumer, SerialExecutor executor) {
       this.consumer = consumer;
-      this.lane = lane;
+      this.executor = executor;
     }
 
     void tell(T what) {
@@ -44,8 +44,8 @@ final class Listeners<T> {
     this.event = event;
   }
 
-  Subscription add(Consumer<T> consumer, Lane lane) {
-    Registered registered = new Registered(consumer, lane);
+  Subscription add(Consumer<T> consumer, SerialExecutor executor) {
+    Registered registered = new Registered(consumer, executor);
     all.add(registered);
     return () -> {
       registered.closed = true;
@@ -55,7 +55,7 @@ final class Listeners<T> {
 
   void tell(T what) {
     for (Registered registered : all) {
-      registered.lane.execute(registered, () -> registered.tell(what));
+      registered.executor.execute(registered, () -> registered.tell(what));
     }
   }
 }

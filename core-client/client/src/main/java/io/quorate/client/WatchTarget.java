@@ -1,6 +1,6 @@
 package io.quorate.client;
 
-import io.quorate.client.dispatch.Lane;
+import io.quorate.client.dispatch.SerialExecutor;
 import io.quorate.client.session.SessionOutput.WatchNotice;
 import io.quorate.data.OpResult;
 import io.quorate.data.WatchEvent;
@@ -15,7 +15,7 @@ final class WatchTarget implements Watch {
   private static final Logger LOG = LoggerFactory.getLogger(WatchTarget.class);
 
   /** Calls the listener. */
-  final Lane lane;
+  final SerialExecutor executor;
 
   private final Paths paths;
   private final String path;
@@ -35,13 +35,13 @@ final class WatchTarget implements Watch {
    * @param unwatch removes the watch
    */
   WatchTarget(
-      Lane lane,
+      SerialExecutor executor,
       Paths paths,
       String path,
       WatchListener listener,
       CompletableFuture<Void> registered,
       Runnable unwatch) {
-    this.lane = lane;
+    this.executor = executor;
     this.paths = paths;
     this.path = path;
     this.listener = listener;
@@ -49,7 +49,7 @@ final class WatchTarget implements Watch {
     this.unwatch = unwatch;
   }
 
-  /** Passes a notice to the listener. Runs on the lane. */
+  /** Passes a notice to the listener. Runs on the executor. */
   void tell(WatchNotice notice) {
     if (closed) {
       return;

@@ -100,11 +100,11 @@ record GuardedMethod(Class<?> beanType, Method method) {
    * @throws IllegalArgumentException with the reason
    */
   void requireInterceptable(List<String> callbacks) {
-    int hindrance = method.getModifiers() & (Modifier.FINAL | Modifier.PRIVATE | Modifier.STATIC);
-    if (hindrance != 0) {
+    int forbidden = method.getModifiers() & (Modifier.FINAL | Modifier.PRIVATE | Modifier.STATIC);
+    if (forbidden != 0) {
       throw new IllegalArgumentException(
           "Spring cannot intercept a %s method. Remove this modifier."
-              .formatted(Modifier.toString(hindrance)));
+              .formatted(Modifier.toString(forbidden)));
     }
     boolean packagePrivate = (method.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) == 0;
     if (packagePrivate

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe.
  */
-public final class CallbackDispatcher implements Lane {
+public final class CallbackDispatcher implements SerialExecutor {
   /** After this time, other tasks overtake a running task. */
   public static final long SLOW_NANOS = 100_000_000L;
 

@@ -42,7 +42,7 @@ final class RequestQueue {
   /** A larger request never waits for a turn with room, because it occupies memory itself. */
   private static final int WAITING_BYTES_MAX = 128 << 10;
 
-  private static final Comparator<Lane> EARLIEST = earliest(lane -> lane.bytes);
+  private static final Comparator<ClientQueue> EARLIEST = earliest(client -> client.bytes);
 
   /**
    * A message, or the end of the connection.
@@ -78,7 +78,7 @@ final class RequestQueue {
   }
 
   /** The messages of one client, in their order. */
-  private static final class Lane {
+  private static final class ClientQueue {
     private final ClientConnection connection;
     private final ArrayDeque<Request> requests = new ArrayDeque<>();
 
@@ -88,30 +88,31 @@ final class RequestQueue {
     private final Account bytes = new Account();
     private final Account work = new Account();
 
-    /** Decides between lanes that are due together. */
+    /** Decides between clients that are due together. */
     private long order;
 
     /** Whether it waits for {@link #resume}; then it is in no queue. */
     private boolean isParked;
 
-    Lane(ClientConnection connection) {
+    ClientQueue(ClientConnection connection) {
       this.connection = connection;
     }
   }
 
-  private final Map<Long, Lane> lanes = new HashMap<>();
+  private final Map<Long, ClientQueue> clients = new HashMap<>();
   private final ArrayDeque<Request> pings = new ArrayDeque<>();
 
-  /** Lanes with messages that may be handled now, by the size of their next answer. */
-  private final PriorityQueue<Lane> small = new PriorityQueue<>(EARLIEST);
+  /** Clients with messages that may be handled now, by the size of their next answer. */
+  private final PriorityQueue<ClientQueue> small = new PriorityQueue<>(EARLIEST);
 
-  private final PriorityQueue<Lane> large = new PriorityQueue<>(EARLIEST);
+  private final PriorityQueue<ClientQueue> large = new PriorityQueue<>(EARLIEST);
 
-  /** Open lanes whose next message is an expensive write, whatever the size of its answer. */
-  private final PriorityQueue<Lane> expensive = new PriorityQueue<>(earliest(lane -> lane.work));
+  /** Connected clients whose next message is an expensive write, whatever its answer's size. */
+  private final PriorityQueue<ClientQueue> expensive =
+      new PriorityQueue<>(earliest(client -> client.work));
 
-  /** The lane whose turn continues. It is in no queue. */
-  private @Nullable Lane current;
+  /** The client whose turn continues. It is in no queue. */
+  private @Nullable ClientQueue current;
 
   private int currentMessages;
   private long currentBytes;
@@ -153,9 +154,9 @@ final class RequestQueue {
     this.takesExpensive = takesExpensive;
   }
 
-  private static Comparator<Lane> earliest(Function<Lane, Account> account) {
-    return Comparator.<Lane>comparingLong(lane -> account.apply(lane).due)
-        .thenComparingLong(lane -> lane.order);
+  private static Comparator<ClientQueue> earliest(Function<ClientQueue, Account> account) {
+    return Comparator.<ClientQueue>comparingLong(client -> account.apply(client).due)
+        .thenComparingLong(client -> client.order);
   }
 
   /** Whether a write with this expected work waits while the server has too much in flight. */
@@ -165,23 +166,23 @@ final class RequestQueue {
 
   /** A client connected. */
   void open(ClientConnection connection) {
-    lanes.put(connection.id(), new Lane(connection));
+    clients.put(connection.id(), new ClientQueue(connection));
   }
 
   /** Adds a message; ignored if its connection is closed. */
   void add(Request request) {
-    Lane lane = lanes.get(request.connection().id());
-    if (lane == null) {
+    ClientQueue client = clients.get(request.connection().id());
+    if (client == null) {
       return;
     }
     if (request.message() instanceof ClientMessage.Ping) {
       pings.add(request);
       return;
     }
-    lane.requests.add(request);
-    if (lane.requests.size() == 1 && !lane.isParked) {
-      weigh(lane);
-      enqueue(lane);
+    client.requests.add(request);
+    if (client.requests.size() == 1 && !client.isParked) {
+      weigh(client);
+      enqueue(client);
     }
   }
 
@@ -189,9 +190,9 @@ final class RequestQueue {
   void close(ClientConnection connection) {
     add(new Request(connection, null, 0, 0));
     resume(connection);
-    Lane lane = lanes.remove(connection.id());
-    if (lane != null && isExpensive(lane.work.cost) && expensive.remove(lane)) {
-      enqueue(lane); // closed connections must not pile up there
+    ClientQueue client = clients.remove(connection.id());
+    if (client != null && isExpensive(client.work.cost) && expensive.remove(client)) {
+      enqueue(client); // closed connections must not pile up there
     }
   }
 
@@ -201,38 +202,39 @@ final class RequestQueue {
    * @return whether its messages waited for that
    */
   boolean resume(ClientConnection connection) {
-    Lane lane = lanes.get(connection.id());
-    if (lane == null || !lane.isParked) {
+    ClientQueue client = clients.get(connection.id());
+    if (client == null || !client.isParked) {
       return false;
     }
-    lane.isParked = false;
-    if (lane.requests.isEmpty()) {
+    client.isParked = false;
+    if (client.requests.isEmpty()) {
       return false;
     }
-    weigh(lane);
-    enqueue(lane);
+    weigh(client);
+    enqueue(client);
     return true;
   }
 
-  /** Finds out when the first request of a lane is due. */
-  private void weigh(Lane lane) {
-    Request first = lane.requests.element();
-    lane.answerBytes = answerBytes.applyAsLong(first);
-    lane.bytes.weigh(share, first.bytes() + lane.answerBytes);
-    lane.work.weigh(workShare, work.applyAsLong(first));
+  /** Finds out when the first request of a client is due. */
+  private void weigh(ClientQueue client) {
+    Request first = client.requests.element();
+    client.answerBytes = answerBytes.applyAsLong(first);
+    client.bytes.weigh(share, first.bytes() + client.answerBytes);
+    client.work.weigh(workShare, work.applyAsLong(first));
   }
 
-  private void enqueue(Lane lane) {
-    lane.order = ++lastOrder;
-    (waitsForWork(lane) ? expensive : waitsForRoom(lane) ? large : small).add(lane);
+  private void enqueue(ClientQueue client) {
+    client.order = ++lastOrder;
+    (waitsForWork(client) ? expensive : waitsForRoom(client) ? large : small).add(client);
   }
 
-  private boolean waitsForWork(Lane lane) {
-    return isExpensive(lane.work.cost) && isOpen(lane.connection);
+  private boolean waitsForWork(ClientQueue client) {
+    return isExpensive(client.work.cost) && isOpen(client.connection);
   }
 
-  private static boolean waitsForRoom(Lane lane) {
-    return lane.answerBytes >= LARGE_BYTES && lane.requests.element().bytes() <= WAITING_BYTES_MAX;
+  private static boolean waitsForRoom(ClientQueue client) {
+    return client.answerBytes >= LARGE_BYTES
+        && client.requests.element().bytes() <= WAITING_BYTES_MAX;
   }
 
   /** Removes the next message; null if there is none that may be handled in this turn. */
@@ -242,29 +244,30 @@ final class RequestQueue {
     if (!pings.isEmpty()) {
       return pings.remove();
     }
-    for (Lane lane = nextLane(); lane != null; lane = nextLane()) {
-      if (lane.connection.takesMore()
-          && !(isOverLimit.test(lane.connection) && isOpen(lane.connection))) {
-        return take(lane);
+    for (ClientQueue client = nextClient(); client != null; client = nextClient()) {
+      if (client.connection.takesMore()
+          && !(isOverLimit.test(client.connection) && isOpen(client.connection))) {
+        return take(client);
       }
-      lane.isParked = true;
+      client.isParked = true;
     }
     return null;
   }
 
-  private @Nullable Lane nextLane() {
-    Lane lane = current;
-    if (lane != null) {
+  private @Nullable ClientQueue nextClient() {
+    ClientQueue client = current;
+    if (client != null) {
       current = null;
-      return lane;
+      return client;
     }
     currentMessages = 0;
     currentBytes = 0;
     return earlier(earlier(small, large), expensive).poll();
   }
 
-  /** Returns the gated queue if its first lane may be handled in this turn, and is due first. */
-  private PriorityQueue<Lane> earlier(PriorityQueue<Lane> ready, PriorityQueue<Lane> gated) {
+  /** Returns the gated queue if its first client may be handled in this turn, and is due first. */
+  private PriorityQueue<ClientQueue> earlier(
+      PriorityQueue<ClientQueue> ready, PriorityQueue<ClientQueue> gated) {
     boolean gatedIsNext =
         admitsFirst(gated)
             && (turnBytes < TURN_BYTES_MAX || !waitsForRoom(gated.element()))
@@ -272,33 +275,33 @@ final class RequestQueue {
     return gatedIsNext ? gated : ready;
   }
 
-  /** Whether the server has all that the first lane of a queue waits for. */
-  private boolean admitsFirst(PriorityQueue<Lane> gated) {
-    Lane first = gated.peek();
+  /** Whether the server has all that the first client of a queue waits for. */
+  private boolean admitsFirst(PriorityQueue<ClientQueue> gated) {
+    ClientQueue first = gated.peek();
     return first != null
         && (!waitsForRoom(first) || takesLarge.getAsBoolean())
         && (!waitsForWork(first) || takesExpensive.getAsBoolean());
   }
 
-  private Request take(Lane lane) {
-    share = lane.bytes.pay(share, small.size() + large.size());
-    lastWork = lane.work.cost;
-    if (waitsForWork(lane)) {
-      workShare = lane.work.pay(workShare, expensive.size());
+  private Request take(ClientQueue client) {
+    share = client.bytes.pay(share, small.size() + large.size());
+    lastWork = client.work.cost;
+    if (waitsForWork(client)) {
+      workShare = client.work.pay(workShare, expensive.size());
     }
-    lastAnswerBytes = waitsForRoom(lane) ? lane.answerBytes : 0;
-    turnBytes += lane.answerBytes >= LARGE_BYTES ? lane.answerBytes : 0;
+    lastAnswerBytes = waitsForRoom(client) ? client.answerBytes : 0;
+    turnBytes += client.answerBytes >= LARGE_BYTES ? client.answerBytes : 0;
     currentMessages++;
-    currentBytes += lane.bytes.cost;
-    Request next = lane.requests.remove();
-    if (!lane.requests.isEmpty()) {
-      weigh(lane);
+    currentBytes += client.bytes.cost;
+    Request next = client.requests.remove();
+    if (!client.requests.isEmpty()) {
+      weigh(client);
       if (currentMessages < CLIENTS_TURN
-          && currentBytes + lane.bytes.cost < LARGE_BYTES
-          && !waitsForWork(lane)) {
-        current = lane;
+          && currentBytes + client.bytes.cost < LARGE_BYTES
+          && !waitsForWork(client)) {
+        current = client;
       } else {
-        enqueue(lane);
+        enqueue(client);
       }
     }
     return next;
@@ -329,7 +332,7 @@ final class RequestQueue {
 
   /** Whether a connection is open. A closed one is never skipped, as nothing would resume it. */
   boolean isOpen(ClientConnection connection) {
-    return lanes.containsKey(connection.id());
+    return clients.containsKey(connection.id());
   }
 
   /** Whether no message may be handled in this turn or the next. */

@@ -29,7 +29,7 @@ final class SimProcess implements SessionIo {
   private record Timer(long dueNanos, long number, Runnable task) {}
 
   /** One thread: what it is to do, in order. */
-  private final class Lane implements Executor {
+  private final class TaskQueue implements Executor {
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
 
     @Override
@@ -64,13 +64,13 @@ final class SimProcess implements SessionIo {
   private final Stage.Clock clock;
   private final Dice dice;
   private final Runnable afterEach;
-  private final Lane io = new Lane();
-  private final Lane callbacks = new Lane();
-  private final List<Lane> lanes = List.of(io, callbacks);
+  private final TaskQueue io = new TaskQueue();
+  private final TaskQueue callbacks = new TaskQueue();
+  private final List<TaskQueue> queues = List.of(io, callbacks);
   private final List<SimLink> links = new ArrayList<>();
   private final PriorityQueue<Timer> timers =
       new PriorityQueue<>(Comparator.comparingLong(Timer::dueNanos).thenComparing(Timer::number));
-  private @Nullable Lane current;
+  private @Nullable TaskQueue current;
   private long nextTimer;
   private long lookAtNanos = Long.MAX_VALUE;
   private long pausedUntilNanos;
@@ -134,7 +134,7 @@ final class SimProcess implements SessionIo {
   private void work() {
     while (isAwake()) {
       lookAtTimers();
-      List<Lane> busy = lanes.stream().filter(lane -> !lane.tasks.isEmpty()).toList();
+      List<TaskQueue> busy = queues.stream().filter(queue -> !queue.tasks.isEmpty()).toList();
       if (busy.isEmpty()) {
         return;
       }

@@ -48,8 +48,8 @@ import org.slf4j.LoggerFactory;
  * Keeps an ephemeral znode from {@link #start} to {@link #close}. After a lost session or a
  * deletion it creates the znode again with the newest value. Thread-safe.
  *
- * <p>It never gives up; {@link #problem} says what hinders it. If another client owns the path, it
- * waits until that znode is gone.
+ * <p>It never gives up; {@link #problem} returns the current failure. If another client owns the
+ * path, it waits until that znode is gone.
  */
 // Events and answers change the facts below, and then `step` sends the one request that they call
 // for. Requests have no deadline of their own, so each ends by an answer or with its session.
@@ -66,14 +66,14 @@ public class PersistentNode<T> implements AutoCloseable {
   private final String path;
   private final Codec<T> codec;
   private final AtomicReference<Wanted<T>> wanted;
-  private final Executor lane;
+  private final Executor executor;
   private final Backoff pause;
   private final RecipeMeters meters;
   private final ObservableValue<Boolean> present;
   private final Problem problem;
   private final CompletableFuture<Void> gone = new CompletableFuture<>();
 
-  // ---- facts, confined to the lane, which is the I/O thread
+  // ---- facts, confined to the executor, which is the I/O thread
 
   /** Identifies the znode that this object has created; 0 if there is none. Read by any thread. */
   private volatile long czxid;
@@ -121,7 +121,7 @@ public class PersistentNode<T> implements AutoCloseable {
     this.path = RecipePaths.valid(path, "a persistent node");
     this.codec = Objects.requireNonNull(codec, "codec");
     this.wanted = new AtomicReference<>(wanted(value));
-    this.lane = this.client.spi().executor();
+    this.executor = this.client.spi().executor();
     this.pause = new Backoff(this.client.spi(), RETRY_FIRST, RETRY_MAX);
     this.meters = new RecipeMeters(client.spi().meters(), recipe);
     Executor callbacks = client.spi().newCallbackExecutor("a listener of " + path);
@@ -141,7 +141,7 @@ public class PersistentNode<T> implements AutoCloseable {
 
   /** Begins to keep the znode. Does not wait. */
   public PersistentNode<T> start() {
-    lane.execute(
+    executor.execute(
         () -> {
           if (end != null) {
             return;
@@ -149,8 +149,8 @@ public class PersistentNode<T> implements AutoCloseable {
           missingSinceNanos = client.spi().nanoTime();
           count(meters.waiting());
           losses =
-              client.onSessionLost(loss -> lane.execute(() -> onSessionLost(loss.sessionId())));
-          watch = client.watch(path, event -> lane.execute(() -> onEvent(event)));
+              client.onSessionLost(loss -> executor.execute(() -> onSessionLost(loss.sessionId())));
+          watch = client.watch(path, event -> executor.execute(() -> onEvent(event)));
           step();
         });
     return this;
@@ -203,8 +203,7 @@ public class PersistentNode<T> implements AutoCloseable {
   /**
    * Waits until the znode exists with the newest value.
    *
-   * @throws WaitTimeoutException if something else than the connection hinders it, see {@link
-   *     #problem}
+   * @throws WaitTimeoutException if the cause is not the connection, see {@link #problem}
    * @throws UnavailableException if no server answered in time
    */
   public void await(Duration timeout) throws InterruptedException {
@@ -224,7 +223,7 @@ public class PersistentNode<T> implements AutoCloseable {
 
   private CompletableFuture<Void> written() {
     CompletableFuture<Void> written = new CompletableFuture<>();
-    lane.execute(
+    executor.execute(
         () -> {
           if (end != null) {
             written.completeExceptionally(end);
@@ -268,7 +267,7 @@ public class PersistentNode<T> implements AutoCloseable {
    * server answers it goes on trying.
    */
   public CompletableFuture<Void> closeAsync() {
-    lane.execute(() -> end(new IllegalStateException(this + " is closed")));
+    executor.execute(() -> end(new IllegalStateException(this + " is closed")));
     return Waits.forCaller(client, gone.copy(), done -> {});
   }
 
@@ -307,7 +306,7 @@ public class PersistentNode<T> implements AutoCloseable {
     return gone.copy();
   }
 
-  // ---- deciding; from here on confined to the lane ----------------------------------------------
+  // ---- deciding; from here on confined to the executor ------------------------------------------
 
   private void step() {
     if (busy || retry != null || watch == null) {
@@ -328,7 +327,7 @@ public class PersistentNode<T> implements AutoCloseable {
     busy = true;
     Settled.then(
         request,
-        lane,
+        executor,
         answer -> {
           busy = false;
           onAnswer.accept(answer);
@@ -484,7 +483,7 @@ public class PersistentNode<T> implements AutoCloseable {
     }
     Settled.then(
         client.existsAsync(path),
-        lane,
+        executor,
         stat -> {
           if (czxid == expectedCzxid
               && stat.filter(found -> found.czxid() == expectedCzxid).isEmpty()) {
@@ -522,7 +521,7 @@ public class PersistentNode<T> implements AutoCloseable {
           cancelRetry();
           step();
         };
-    retry = client.spi().schedule(delay, () -> lane.execute(again));
+    retry = client.spi().schedule(delay, () -> executor.execute(again));
   }
 
   private void cancelRetry() {

@@ -83,7 +83,7 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
   private final ItemSet set;
   private final ListenerChain<OwnedItem> onTaken = new ListenerChain<>();
   private final ListenerChain<OwnedItem> onGivenUp = new ListenerChain<>();
-  private final Executor lane = this::execute;
+  private final Executor executor = this::execute;
   private final Executor listeners;
   private final PersistentNode<String> membership;
   private final RecipeMeters meters;
@@ -99,7 +99,7 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
 
   private volatile @Nullable Known known;
 
-  // ---- confined to the lane
+  // ---- confined to the executor
 
   /** Whether this member has the same items as the oldest one. */
   private boolean agrees = true;
@@ -193,9 +193,9 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
   public SetPartitioner start() {
     requireNotStarted();
     started = true;
-    membership.onPresenceChange(present -> lane.execute(this::step));
-    membership.onProblem(hindrance -> lane.execute(this::step)).start();
-    Settled.then(membership.gone(), lane, gone -> leave(), failure -> {});
+    membership.onPresenceChange(present -> executor.execute(this::step));
+    membership.onProblem(failure -> executor.execute(this::step)).start();
+    Settled.then(membership.gone(), executor, gone -> leave(), failure -> {});
     begin(1);
     return this;
   }
@@ -271,7 +271,7 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
       throw new IllegalStateException(this + " has not been started");
     }
     CompletableFuture<Void> divided = new CompletableFuture<>();
-    lane.execute(
+    executor.execute(
         () -> {
           if (closing) {
             divided.completeExceptionally(new IllegalStateException(this + " is closed"));
@@ -287,7 +287,7 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
   /** As {@link #close}. Completes when the ensemble has confirmed it. */
   public CompletableFuture<Void> closeAsync() {
     started = true;
-    lane.execute(this::leave);
+    executor.execute(this::leave);
     return left.copy();
   }
 
@@ -307,7 +307,7 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
     return "member '" + id + "' of " + super.toString();
   }
 
-  // ---- from here on confined to the lane --------------------------------------------------------
+  // ---- from here on confined to the executor ----------------------------------------------------
 
   @Override
   protected @Nullable ItemOwners present() {
@@ -373,7 +373,7 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
           action.run();
           step();
         };
-    return client.spi().schedule(delay, () -> lane.execute(then));
+    return client.spi().schedule(delay, () -> executor.execute(then));
   }
 
   private void step() {
@@ -432,7 +432,7 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
     Settled.then(
         patient.createAsync(
             ZnodePath.child(path(), ITEM + name), id.getBytes(UTF_8), CreateMode.EPHEMERAL),
-        lane,
+        executor,
         created -> {
           asked.remove(name);
           checked(ITEM, null);
@@ -441,7 +441,7 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
               new ZnodeGrant(client, znode.path(), znode, znode.czxid(), null, List.of(), meters);
           grant.begin();
           if (closing || !grant.isHeld() || owned().size() >= share) {
-            Settled.then(grant.releaseAsync(), lane, settled::complete, failure -> {});
+            Settled.then(grant.releaseAsync(), executor, settled::complete, failure -> {});
           } else {
             meters.attempted(null, client.spi().nanoTime() - askedNanos);
             own(name, grant);
@@ -457,13 +457,13 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
   }
 
   private void own(String name, ZnodeGrant grant) {
-    Tenure tenure = new Tenure(client, grant, handOver, lane);
+    Tenure tenure = new Tenure(client, grant, handOver, executor);
     OwnedItem item = new OwnedItem(tenure, name);
     items.put(name, item);
     tenure.begin(onTaken.tell(item, listeners), () -> onGivenUp.tell(item, listeners));
     Settled.then(
         tenure.over(),
-        lane,
+        executor,
         done -> {
           // Not before: the listener has to deal with its end before it is taken again.
           items.remove(name);
@@ -520,7 +520,7 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
     items.values().forEach(item -> ends.add(item.releaseAsync()));
     Settled.then(
         CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new)),
-        lane,
+        executor,
         left::complete,
         left::completeExceptionally);
   }

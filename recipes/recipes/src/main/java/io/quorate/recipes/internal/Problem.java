@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The problem that hinders a recipe in the background, with its listeners. Thread-safe. */
+/** The current failure of a recipe's background work, with its listeners. Thread-safe. */
 public final class Problem {
   private static final Logger LOG = LoggerFactory.getLogger(Problem.class);
 
@@ -34,7 +34,7 @@ public final class Problem {
    * Replaces the problem. An exception with the same message as the present one is no new problem.
    * The log has the stack trace of its cause, which can be an exception of the application.
    *
-   * @param cause null if nothing hinders the recipe
+   * @param cause null if the recipe has no problem
    */
   public void set(@Nullable QuorateException cause) {
     if (cause == null) {
@@ -44,7 +44,8 @@ public final class Problem {
     String text = cause.toString();
     if (get().filter(before -> before.toString().equals(text)).isEmpty()) {
       if (!(cause instanceof ClientClosedException)) {
-        LOG.warn("A problem hinders {}, which goes on trying: {}", recipe, text, cause.getCause());
+        LOG.warn(
+            "An operation of {} failed and will be retried: {}", recipe, text, cause.getCause());
       }
       present.set(Optional.of(cause));
     }
@@ -58,6 +59,6 @@ public final class Problem {
 
   /** Returns the message of a problem, for an exception. */
   public static String describe(Optional<QuorateException> problem) {
-    return problem.map(Throwable::getMessage).orElse("nothing hinders it");
+    return problem.map(Throwable::getMessage).orElse("no failure was reported");
   }
 }

@@ -95,7 +95,7 @@ public final class SubtreeFollower {
 
   private final QuorateClient client;
   private final String root;
-  private final Executor lane;
+  private final Executor executor;
   private final Executor ownersExecutor;
   private final Owner owner;
   private final Staleness staleness;
@@ -150,7 +150,7 @@ public final class SubtreeFollower {
   public SubtreeFollower(QuorateClient client, String root, Executor ownersExecutor, Owner owner) {
     this.client = client.spi().onIoThread().withRequestTimeout(PATIENCE);
     this.root = root;
-    this.lane = this.client.spi().executor();
+    this.executor = this.client.spi().executor();
     this.ownersExecutor = ownersExecutor;
     this.owner = owner;
     this.staleness = new Staleness(client);
@@ -168,13 +168,13 @@ public final class SubtreeFollower {
   public void start(int levels) {
     depth = levels;
     staleness.start();
-    lane.execute(this::nextRound);
+    executor.execute(this::nextRound);
   }
 
   public void close() {
     closed = true;
     staleness.close();
-    lane.execute(
+    executor.execute(
         () -> {
           if (watch != null) {
             watch.close();
@@ -185,12 +185,12 @@ public final class SubtreeFollower {
 
   private void register() {
     WatchScope scope = depth == 0 ? WatchScope.ZNODE : WatchScope.RECURSIVE;
-    // In the lane's queue, like the answers, so that both keep their order.
-    Watch added = client.watch(root, scope, event -> lane.execute(() -> onEvent(event)));
+    // Queued on the executor like the answers, so that both keep their order.
+    Watch added = client.watch(root, scope, event -> executor.execute(() -> onEvent(event)));
     watch = added;
     Settled.then(
         added.awaitAsync(),
-        lane,
+        executor,
         done -> {},
         failure -> {
           // If no server answered, the client registers it later. Otherwise there is no watch.
@@ -368,7 +368,7 @@ public final class SubtreeFollower {
               owner.changed(zxid, Collections.unmodifiableSortedMap(known), changes);
             }
           } finally {
-            lane.execute(this::onTold);
+            executor.execute(this::onTold);
           }
         });
   }
@@ -405,7 +405,7 @@ public final class SubtreeFollower {
     underWay++;
     Settled.then(
         answer,
-        lane,
+        executor,
         value -> answered(mine, () -> onAnswer.accept(value)),
         failure -> answered(mine, () -> onFailure.accept(failure)));
   }

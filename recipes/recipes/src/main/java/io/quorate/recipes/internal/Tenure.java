@@ -23,30 +23,30 @@ public final class Tenure extends ForwardingGrant {
   private final QuorateClient client;
   private final ZnodeGrant grant;
   private final Duration handOver;
-  private final Executor lane;
+  private final Executor executor;
   private final CompletableFuture<Void> released = new CompletableFuture<>();
   private final CompletableFuture<Void> dealtWith = new CompletableFuture<>();
   private volatile boolean ending;
   private volatile boolean failed;
 
-  // Confined to the lane.
+  // Confined to the executor.
   private Supplier<CompletableFuture<?>> tellEnd =
       () -> CompletableFuture.completedFuture(Boolean.TRUE);
   private Subscription overdue = () -> {};
 
   /**
-   * @param lane serial executor of the recipe
+   * @param executor the serial executor of the recipe
    */
-  public Tenure(QuorateClient client, ZnodeGrant grant, Duration handOver, Executor lane) {
+  public Tenure(QuorateClient client, ZnodeGrant grant, Duration handOver, Executor executor) {
     super(grant);
     this.client = client;
     this.grant = grant;
     this.handOver = handOver;
-    this.lane = lane;
+    this.executor = executor;
   }
 
   /**
-   * Call this once, on the lane.
+   * Call this once, on the executor.
    *
    * @param begun completes when the application has dealt with the begin; if it fails, this ends
    * @param tellEnd tells the application of the end; completes when it has dealt with that
@@ -55,15 +55,15 @@ public final class Tenure extends ForwardingGrant {
     this.tellEnd = tellEnd;
     Settled.then(
         begun,
-        lane,
+        executor,
         done -> {},
         failure -> {
           LOG.error("A listener failed when {} began. It is released now.", this, failure);
           failed = true;
           end();
         });
-    grant.onLost(loss -> lane.execute(this::end));
-    grant.onRecall(() -> lane.execute(this::end));
+    grant.onLost(loss -> executor.execute(this::end));
+    grant.onRecall(() -> executor.execute(this::end));
   }
 
   /** Whether the application has been told of the end, or will be soon. */
@@ -87,13 +87,13 @@ public final class Tenure extends ForwardingGrant {
     }
     ending = true;
     if (grant.isHeld()) {
-      overdue = client.spi().schedule(handOver, () -> lane.execute(this::onOverdue));
+      overdue = client.spi().schedule(handOver, () -> executor.execute(this::onOverdue));
     } else {
       giveBack();
     }
     Settled.then(
         tellEnd.get(),
-        lane,
+        executor,
         done -> onDealtWith(),
         failure -> {
           LOG.error("A listener failed when {} ended.", this, failure);
@@ -119,12 +119,13 @@ public final class Tenure extends ForwardingGrant {
   }
 
   private void giveBack() {
-    Settled.then(grant.releaseAsync(), lane, released::complete, released::completeExceptionally);
+    Settled.then(
+        grant.releaseAsync(), executor, released::complete, released::completeExceptionally);
   }
 
   @Override
   public CompletableFuture<Void> releaseAsync() {
-    lane.execute(this::end);
+    executor.execute(this::end);
     return released.copy();
   }
 

@@ -138,7 +138,7 @@ public final class Waits {
    *
    * @param what is waited for, such as "/a to be written"
    * @param ready completes then; is cancelled after the timeout
-   * @param hindrance for the message; asked only if servers answer
+   * @param reason explains the timeout in the message; called only if servers answer
    * @throws WaitTimeoutException if servers answer, but it was not ready in time
    * @throws UnavailableException if no server answers
    * @throws IllegalStateException on a callback thread, before anything is sent
@@ -148,7 +148,7 @@ public final class Waits {
       String what,
       Duration timeout,
       Supplier<CompletableFuture<T>> ready,
-      Supplier<String> hindrance)
+      Supplier<String> reason)
       throws InterruptedException {
     CompletableFuture<T> future = send(client, what, ready);
     try {
@@ -162,7 +162,7 @@ public final class Waits {
     if (client.state() != ConnectionState.CONNECTED) {
       throw client.spi().unavailable(waited);
     }
-    throw new WaitTimeoutException(waited + hindrance.get());
+    throw new WaitTimeoutException(waited + reason.get());
   }
 
   /** Returns whether the future completed in time, with a value or not. */

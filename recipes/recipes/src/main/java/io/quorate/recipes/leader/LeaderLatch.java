@@ -62,7 +62,7 @@ public final class LeaderLatch implements AutoCloseable {
   private final QuorateClient client;
   private final String path;
   private final String id;
-  private final Executor lane;
+  private final Executor executor;
   private final Executor listeners;
   private final ListenerChain<Term> onElected = new ListenerChain<>();
   private final ListenerChain<Term> onDeposed = new ListenerChain<>();
@@ -81,7 +81,7 @@ public final class LeaderLatch implements AutoCloseable {
   private volatile @Nullable Tenure tenure;
   private volatile @Nullable Term term;
 
-  // Confined to the lane.
+  // Confined to the serial executor.
   private final List<CompletableFuture<Term>> awaiting = new ArrayList<>();
   private @Nullable CompletableFuture<ZnodeGrant> attempt;
   private Subscription retry = () -> {};
@@ -97,7 +97,7 @@ public final class LeaderLatch implements AutoCloseable {
       throw new IllegalArgumentException("the id of a participant is empty");
     }
     this.id = id;
-    this.lane = client.spi().newSerialExecutor(toString());
+    this.executor = client.spi().newSerialExecutor(toString());
     this.listeners = client.spi().newCallbackExecutor("a listener of " + this);
     this.problem = new Problem(toString(), listeners);
     this.meters = new RecipeMeters(client.spi().meters(), "leader");
@@ -172,7 +172,7 @@ public final class LeaderLatch implements AutoCloseable {
     if (whileLeading != null) {
       jvmAlive = client.spi().keepJvmAlive("quorate-stands for " + path);
     }
-    lane.execute(
+    executor.execute(
         () -> {
           reportNamesakes();
           queue();
@@ -234,7 +234,7 @@ public final class LeaderLatch implements AutoCloseable {
       throw new IllegalStateException(this + " has not been started");
     }
     CompletableFuture<Term> elected = new CompletableFuture<>();
-    lane.execute(
+    executor.execute(
         () -> {
           Optional<Term> present = term();
           if (present.isPresent()) {
@@ -329,7 +329,7 @@ public final class LeaderLatch implements AutoCloseable {
   /** As {@link #close}. Completes when the ensemble has confirmed it. */
   public CompletableFuture<Void> closeAsync() {
     started = true;
-    lane.execute(() -> leave(new IllegalStateException(this + " is closed")));
+    executor.execute(() -> leave(new IllegalStateException(this + " is closed")));
     return left.copy();
   }
 
@@ -352,13 +352,13 @@ public final class LeaderLatch implements AutoCloseable {
     return "participant '" + id + "' of " + path;
   }
 
-  // ---- from here on confined to the lane --------------------------------------------------------
+  // ---- from here on confined to the serial executor ---------------------------------------------
 
   /** Read before it queues itself, so that it does not find itself. */
   private void reportNamesakes() {
     Settled.then(
         participants(NAMESAKES),
-        lane,
+        executor,
         all ->
             all.stream()
                 .filter(other -> other.id().equals(id))
@@ -370,7 +370,7 @@ public final class LeaderLatch implements AutoCloseable {
                             id,
                             path,
                             Zxid.format(other.sessionId()))),
-        failure -> {}); // also hinders the queueing, which tells it
+        failure -> {}); // queueing fails for the same reason, and reports it
   }
 
   private void queue() {
@@ -380,22 +380,22 @@ public final class LeaderLatch implements AutoCloseable {
               .data(id.getBytes(StandardCharsets.UTF_8))
               .lockDelay(client, lockDelay);
       attempt = new Acquisition<>(client, request, Acquisition.ENDLESS, meters, it -> it).begin();
-      Settled.then(attempt, lane, this::onGranted, this::onRefused);
+      Settled.then(attempt, executor, this::onGranted, this::onRefused);
     }
   }
 
   private void queueAfter(Duration away) {
-    retry = client.spi().schedule(away, () -> lane.execute(this::queue));
+    retry = client.spi().schedule(away, () -> executor.execute(this::queue));
   }
 
   private void onGranted(ZnodeGrant grant) {
     attempt = null;
     if (end != null) {
-      Settled.then(grant.releaseAsync(), lane, left::complete, left::completeExceptionally);
+      Settled.then(grant.releaseAsync(), executor, left::complete, left::completeExceptionally);
       return;
     }
     problem.set(null);
-    Tenure mine = new Tenure(client, grant, handOver, lane);
+    Tenure mine = new Tenure(client, grant, handOver, executor);
     Term next = new Term(mine, id);
     tenure = mine;
     term = next;
@@ -407,7 +407,7 @@ public final class LeaderLatch implements AutoCloseable {
           CompletableFuture<Void> told = onDeposed.tell(next, listeners);
           return run == null ? told : CompletableFuture.allOf(told, run.cancel());
         });
-    Settled.then(mine.over(), lane, done -> onTermOver(mine), failure -> {});
+    Settled.then(mine.over(), executor, done -> onTermOver(mine), failure -> {});
     awaiting.forEach(waiter -> waiter.complete(next));
     awaiting.clear();
   }
@@ -445,7 +445,7 @@ public final class LeaderLatch implements AutoCloseable {
     jvmAlive.close();
     Tenure present = tenure;
     if (present != null) {
-      Settled.then(present.releaseAsync(), lane, left::complete, left::completeExceptionally);
+      Settled.then(present.releaseAsync(), executor, left::complete, left::completeExceptionally);
     } else if (attempt != null) {
       attempt.cancel(false);
     } else {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>All producers share the last segment. A producer that sees by the number of its item that the
  * segment is full begins the next one, unless another producer already has. Consumers delete empty
  * segments, but never the last one. A producer that still uses a deleted segment is refused, and
- * repeats the refused items in the last segment, in order. Confined to the lane.
+ * repeats the refused items in the last segment, in order. Confined to the serial executor.
  */
 final class Appender {
   private static final int SEGMENT_ITEMS = 100;
@@ -96,7 +96,7 @@ final class Appender {
     int last = append.before.size() + append.items.size() - 1;
     Settled.then(
         sent,
-        core.lane,
+        core.executor,
         result -> {
           String name = ZnodePath.name(result.created(last).path());
           Integer number = SequentialNames.number(QueueCore.ITEM, name);
@@ -144,7 +144,7 @@ final class Appender {
                       ? begin(folder)
                       : CompletableFuture.completedFuture(last);
                 }),
-        core.lane,
+        core.executor,
         found -> {
           seeking = false;
           segment = found;
@@ -152,7 +152,7 @@ final class Appender {
         },
         failure -> {
           if (failure instanceof NoNodeException) {
-            Settled.then(core.ensureFolders(priority), core.lane, done -> seek(), this::giveUp);
+            Settled.then(core.ensureFolders(priority), core.executor, done -> seek(), this::giveUp);
           } else {
             giveUp(failure);
           }

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Takes items for the polls and the consumers of one queue object. They share one wait: while there
  * is nothing, the client has a place in the line of idle clients, and only the first of these
- * watches for new items. Confined to the lane, except for {@link #take}.
+ * watches for new items. Confined to the serial executor, except for {@link #take}.
  */
 final class Dispatcher {
   /** How long a client that takes no more items keeps its places in the lines. */
@@ -89,7 +89,7 @@ final class Dispatcher {
    */
   CompletableFuture<@Nullable Item<?>> take(@Nullable Duration timeout) {
     CompletableFuture<@Nullable Item<?>> taken = new CompletableFuture<>();
-    core.lane.execute(() -> take(new Waiter(taken, timeout)));
+    core.executor.execute(() -> take(new Waiter(taken, timeout)));
     return taken;
   }
 
@@ -113,7 +113,7 @@ final class Dispatcher {
               }
               leaveLater();
             },
-            core.lane);
+            core.executor);
     keeper.place.join();
     if (readyWatch == null && waiter.timeout != null) {
       reader.outdate();
@@ -190,7 +190,7 @@ final class Dispatcher {
     filling = true;
     Settled.then(
         reader.fill(),
-        core.lane,
+        core.executor,
         done -> {
           filling = false;
           failures = 0;
@@ -238,7 +238,7 @@ final class Dispatcher {
         core.client.watch(
             core.path(QueueCore.READY),
             WatchScope.RECURSIVE,
-            event -> core.lane.execute(() -> onEvent(event)));
+            event -> core.executor.execute(() -> onEvent(event)));
     // The watch is registered before this reads, so no item is missed.
     reader.outdate();
     pump();
@@ -282,7 +282,7 @@ final class Dispatcher {
         core.client.getAsync(candidate.path()),
         core.callbacks,
         znode -> claim(candidate, znode),
-        failure -> core.lane.execute(() -> onClaimFailed(candidate, failure)));
+        failure -> core.executor.execute(() -> onClaimFailed(candidate, failure)));
   }
 
   /** Runs on a callback thread because of the codec. */
@@ -357,7 +357,7 @@ final class Dispatcher {
     ops.addAll(to.apply(moved));
     Settled.then(
         core.patient.multiAsync(ops),
-        core.lane,
+        core.executor,
         result -> {
           claiming--;
           failures = 0;
@@ -395,6 +395,6 @@ final class Dispatcher {
         folderGone
             ? core.ensureFolders(candidate.priority())
             : CompletableFuture.failedFuture(failure);
-    Settled.then(repaired, core.lane, done -> retryLater(), this::onFailure);
+    Settled.then(repaired, core.executor, done -> retryLater(), this::onFailure);
   }
 }

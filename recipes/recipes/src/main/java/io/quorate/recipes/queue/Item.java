@@ -37,7 +37,7 @@ public final class Item<T> extends ForwardingGrant {
   private final AtomicReference<@Nullable CompletableFuture<Void>> settled =
       new AtomicReference<>();
 
-  // ---- confined to the lane
+  // ---- confined to the serial executor
   private Deadline visibleUntil;
 
   /** Extensions without an answer. Each of them may already be in force. */
@@ -193,7 +193,7 @@ public final class Item<T> extends ForwardingGrant {
   public CompletableFuture<Void> extendAsync(Duration visibility) {
     List<Op> ops = List.of(guard(), Op.setExpiry(path(), visibility));
     CompletableFuture<Void> extended = new CompletableFuture<>();
-    core.lane.execute(
+    core.executor.execute(
         () -> {
           Deadline until = ZnodeGrant.holdUntil(core.client, visibility);
           extensions++;
@@ -203,7 +203,7 @@ public final class Item<T> extends ForwardingGrant {
           }
           Settled.then(
               core.patient.multiAsync(ops),
-              core.lane,
+              core.executor,
               done -> {
                 if (--extensions == 0) {
                   setVisibleUntil(until);

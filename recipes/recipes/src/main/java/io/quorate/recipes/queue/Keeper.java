@@ -28,7 +28,7 @@ import java.util.function.BooleanSupplier;
  * <p>Each client that takes items has a place in the line of keepers, and the first one works for
  * all. Two clients that both act as the first do no harm, because each move checks the czxid of the
  * item. The keeper watches claims and timers. It also reads all names when it becomes first, when
- * it may have missed an event, and every 30 s. Confined to the lane.
+ * it may have missed an event, and every 30 s. Confined to the serial executor.
  */
 final class Keeper {
   private static final Duration ROUND = Duration.ofSeconds(30);
@@ -67,7 +67,7 @@ final class Keeper {
         core.client.watch(
             core.path(companions),
             WatchScope.RECURSIVE,
-            event -> core.lane.execute(() -> onEvent(event, items, companions))));
+            event -> core.executor.execute(() -> onEvent(event, items, companions))));
   }
 
   private void onEvent(ZnodeEvent event, String items, String companions) {
@@ -80,7 +80,7 @@ final class Keeper {
         bringBack(items, companions, id);
       } else {
         // This client ends the claim, and takes care of the item in the same transaction.
-        Settled.then(end, core.lane, done -> {}, failure -> bringBack(items, companions, id));
+        Settled.then(end, core.executor, done -> {}, failure -> bringBack(items, companions, id));
       }
     }
   }
@@ -107,7 +107,7 @@ final class Keeper {
               alone.removeAll(new HashSet<>(present.names()));
               return alone;
             }),
-        core.lane,
+        core.executor,
         alone -> {
           failures = 0;
           if (place.isFirst()) {
@@ -126,7 +126,7 @@ final class Keeper {
             .thenCombine(
                 core.client.existsAsync(core.path(companions, id)),
                 (znode, companion) -> Optional.of(znode).filter(alone -> companion.isEmpty())),
-        core.lane,
+        core.executor,
         found ->
             found.ifPresent(znode -> bringBack(path, id, znode, items.equals(QueueCore.INFLIGHT))),
         this::onFailure);
@@ -154,7 +154,7 @@ final class Keeper {
     } else if (item.attempts() == 0) {
       Settled.then(
           core.appenders.get(item.priority()).append(ops, List.of(item.encode()), List.of()),
-          core.lane,
+          core.executor,
           done -> core.moved("due"),
           this::onFailure);
     } else {
@@ -171,7 +171,7 @@ final class Keeper {
   private void carryOut(List<Op> ops, int priority, Runnable whenDone) {
     Settled.then(
         core.multi(core.patient, priority, ops),
-        core.lane,
+        core.executor,
         done -> whenDone.run(),
         this::onFailure);
   }

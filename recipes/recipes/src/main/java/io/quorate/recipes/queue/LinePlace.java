@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A place in a line of clients. The first client in the line works for all others. A lost place is
- * taken again while it is needed. Confined to the lane.
+ * taken again while it is needed. Confined to the serial executor.
  */
 final class LinePlace {
   private final QueueCore core;
@@ -60,7 +60,7 @@ final class LinePlace {
     place = mine;
     Settled.then(
         mine,
-        core.lane,
+        core.executor,
         grant -> {
           if (mine == place) {
             failures = 0;
@@ -72,7 +72,7 @@ final class LinePlace {
                     joinIfNeeded();
                   }
                 };
-            grant.onLost(loss -> core.lane.execute(joinAgain));
+            grant.onLost(loss -> core.executor.execute(joinAgain));
             whenFirst.run();
           }
         },

@@ -39,7 +39,7 @@ public final class QueueConsumer implements AutoCloseable {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private volatile int concurrency = 1;
 
-  // ---- confined to the lane
+  // ---- confined to the serial executor
   private final Set<CompletableFuture<?>> waiting = new HashSet<>();
   private int busy;
   private int failures;
@@ -68,7 +68,7 @@ public final class QueueConsumer implements AutoCloseable {
     }
     Subscription alive = core.client.spi().keepJvmAlive("quorate-consumes " + core.root);
     var unused = ended.whenComplete((done, never) -> alive.close());
-    core.lane.execute(
+    core.executor.execute(
         () -> {
           for (int i = 0; i < concurrency; i++) {
             next();
@@ -102,7 +102,7 @@ public final class QueueConsumer implements AutoCloseable {
     waiting.add(taken);
     Settled.then(
         taken,
-        core.lane,
+        core.executor,
         item -> {
           waiting.remove(taken);
           begin(item);
@@ -139,7 +139,7 @@ public final class QueueConsumer implements AutoCloseable {
       if (begun.compareAndSet(false, true)) {
         core.applicationFailed("the executor of a consumer refuses work", e);
         var unused = item.releaseAsync();
-        core.lane.execute(
+        core.executor.execute(
             () -> {
               onSettled();
               var unusedPause = core.after(core.pause(failures++), this::next);
@@ -167,14 +167,14 @@ public final class QueueConsumer implements AutoCloseable {
     } finally {
       running.decrementAndGet();
     }
-    core.lane.execute(
+    core.executor.execute(
         () -> {
           failures = 0;
           next();
         });
     Settled.then(
         settled,
-        core.lane,
+        core.executor,
         done -> onSettled(),
         failure -> {
           // A lost item goes to another client, and is no problem of the queue.
@@ -216,7 +216,7 @@ public final class QueueConsumer implements AutoCloseable {
    * stored. A handler can call this.
    */
   public CompletableFuture<Void> closeAsync() {
-    core.lane.execute(
+    core.executor.execute(
         () -> {
           closing = true;
           List.copyOf(waiting).forEach(taken -> taken.cancel(false));

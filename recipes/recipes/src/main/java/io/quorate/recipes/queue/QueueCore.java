@@ -60,14 +60,14 @@ final class QueueCore {
   /** For requests whose futures the application gets. */
   final QuorateClient callers;
 
-  /** The same client, whose futures complete on the lane. */
+  /** The same client, whose futures complete on the serial executor. */
   final QuorateClient client;
 
   /** The same session without a request timeout: each write has an outcome. */
   final QuorateClient patient;
 
   /** The state of the queue object is confined to it. It is the I/O thread. */
-  final Executor lane;
+  final Executor executor;
 
   /** Runs the codec and the executor of the application, and completes its futures. */
   final Executor callbacks;
@@ -94,7 +94,7 @@ final class QueueCore {
     this.callers = client;
     this.client = client.spi().onIoThread();
     this.patient = this.client.spi().withoutRequestTimeout();
-    this.lane = this.client.spi().executor();
+    this.executor = this.client.spi().executor();
     this.callbacks = client.spi().newSerialExecutor("a future of queue " + root);
     this.problem =
         new Problem(
@@ -160,7 +160,7 @@ final class QueueCore {
   }
 
   Subscription after(Duration delay, Runnable task) {
-    return client.spi().schedule(delay, () -> lane.execute(task));
+    return client.spi().schedule(delay, () -> executor.execute(task));
   }
 
   /** Pause before try {@code failures + 1}: exponential, capped, jittered by half. */

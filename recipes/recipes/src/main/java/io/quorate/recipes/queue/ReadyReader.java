@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Knows the first items of each priority, and chooses the one to try next. It may know items that
- * other clients have taken; then the claim fails. Confined to the lane.
+ * other clients have taken; then the claim fails. Confined to the serial executor.
  */
 final class ReadyReader {
   /** Names that are read at a time. */
@@ -123,8 +123,9 @@ final class ReadyReader {
     CompletableFuture<List<Shelf>> read =
         core.client
             .childrenAsync(core.path(QueueCore.READY))
-            .thenComposeAsync(children -> read(children.names()), core.lane);
-    return Settled.orIfGone(read, List.of()).thenAcceptAsync(found -> shelves = found, core.lane);
+            .thenComposeAsync(children -> read(children.names()), core.executor);
+    return Settled.orIfGone(read, List.of())
+        .thenAcceptAsync(found -> shelves = found, core.executor);
   }
 
   private CompletableFuture<List<Shelf>> read(List<String> priorities) {
@@ -149,7 +150,7 @@ final class ReadyReader {
               folders.add(0, QueueCore.FRONT);
               return read(priority, folders);
             },
-            core.lane);
+            core.executor);
   }
 
   /** Reads the first folder that has items. */
@@ -180,10 +181,10 @@ final class ReadyReader {
                 // Never the last one, because the next segment gets the number after it. If this
                 // fails, another client was faster.
                 Settled.then(
-                    core.client.deleteAsync(folder), core.lane, deleted -> {}, failure -> {});
+                    core.client.deleteAsync(folder), core.executor, deleted -> {}, failure -> {});
               }
               return read(priority, others);
             },
-            core.lane);
+            core.executor);
   }
 }

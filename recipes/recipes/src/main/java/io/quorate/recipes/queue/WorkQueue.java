@@ -192,7 +192,7 @@ public final class WorkQueue<T> {
       rooms.add(Op.subtreeCount(core.path(QueueCore.ROOM), capacity));
     }
     CompletableFuture<List<String>> put = new CompletableFuture<>();
-    core.lane.execute(
+    core.executor.execute(
         () -> {
           CompletableFuture<?> sent =
               delay.isZero()
@@ -432,7 +432,7 @@ public final class WorkQueue<T> {
                       List.of(item.encode()),
                       List.of());
             },
-            core.lane)
+            core.executor)
         .thenApplyAsync(done -> null, core.callbacks);
   }
 

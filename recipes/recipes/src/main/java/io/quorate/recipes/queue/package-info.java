@@ -3,8 +3,8 @@
  *
  * <p>Begin with {@link io.quorate.recipes.queue.WorkQueue}. {@code Appender} puts items, {@code
  * ReadyReader} and {@code Dispatcher} take them, and {@code Keeper} brings abandoned and delayed
- * ones back. They share {@code QueueCore}, and run on its serial executor, the lane. Code of the
- * application runs elsewhere.
+ * ones back. They share {@code QueueCore}, and run on its serial executor. Code of the application
+ * runs elsewhere.
  */
 @NullMarked
 package io.quorate.recipes.queue;

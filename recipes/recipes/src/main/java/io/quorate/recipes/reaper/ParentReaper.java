@@ -49,7 +49,7 @@ public final class ParentReaper implements AutoCloseable {
 
   private final QuorateClient client;
   private final List<String> paths;
-  private final Executor lane;
+  private final Executor executor;
 
   /** A slow listener does not delay the reaping. */
   private final Executor listeners;
@@ -60,7 +60,7 @@ public final class ParentReaper implements AutoCloseable {
   private volatile Duration emptyFor = Duration.ofMinutes(10);
   private volatile boolean closed;
 
-  // ---- confined to the lane
+  // ---- confined to the executor
   private Map<String, Seen> seen = new HashMap<>();
   private Subscription timer = () -> {};
 
@@ -79,7 +79,7 @@ public final class ParentReaper implements AutoCloseable {
     if (paths.isEmpty()) {
       throw new IllegalArgumentException("a reaper needs a path to look below");
     }
-    this.lane = client.spi().newSerialExecutor(toString());
+    this.executor = client.spi().newSerialExecutor(toString());
     this.listeners = client.spi().newCallbackExecutor("a listener of " + this);
     this.problem = new Problem(toString(), listeners);
     this.meters = new RecipeMeters(client.spi().meters(), "reaper");
@@ -133,13 +133,13 @@ public final class ParentReaper implements AutoCloseable {
               return CompletableFuture.completedFuture(null);
             },
             refusal -> {});
-    lane.execute(walk::next);
+    executor.execute(walk::next);
     return walk.end.thenApply(done -> found);
   }
 
   /** Begins to look and to delete. Does not wait, also if no server is there yet. */
   public ParentReaper start() {
-    lane.execute(this::look);
+    executor.execute(this::look);
     return this;
   }
 
@@ -154,7 +154,7 @@ public final class ParentReaper implements AutoCloseable {
         new Walk((path, stat) -> visit(path, stat, stillEmpty, refusals::add), refusals::add);
     Settled.then(
         walk.end,
-        lane,
+        executor,
         done -> {
           seen = stillEmpty;
           problem.set(refusals.isEmpty() ? null : refusals.get(0));
@@ -172,7 +172,7 @@ public final class ParentReaper implements AutoCloseable {
     meters.attempted(failure, client.spi().nanoTime() - begunNanos);
     if (!closed) {
       Duration pause = Backoff.jittered(client.spi(), emptyFor.dividedBy(2));
-      timer = client.spi().schedule(pause, () -> lane.execute(this::look));
+      timer = client.spi().schedule(pause, () -> executor.execute(this::look));
     }
   }
 
@@ -213,10 +213,10 @@ public final class ParentReaper implements AutoCloseable {
               }
               return true;
             },
-            lane);
+            executor);
   }
 
-  /** Reads one znode after the other, so that it disturbs nobody. Confined to the lane. */
+  /** Reads one znode after the other, so that it disturbs nobody. Confined to the executor. */
   private final class Walk {
     private final BiFunction<String, ZnodeStat, CompletableFuture<?>> onEmptyParent;
     private final Consumer<OperationException> onRefused;
@@ -243,7 +243,7 @@ public final class ParentReaper implements AutoCloseable {
       }
       Settled.then(
           client.childrenPageAsync(next.path(), next.afterName(), PAGE),
-          lane,
+          executor,
           page -> onPage(next, page),
           failure -> {
             if (!(failure instanceof OperationException refusal)) {
@@ -269,7 +269,7 @@ public final class ParentReaper implements AutoCloseable {
       } else {
         Settled.then(
             onEmptyParent.apply(parent.path(), page.stat()),
-            lane,
+            executor,
             done -> next(),
             end::completeExceptionally);
       }
@@ -289,7 +289,7 @@ public final class ParentReaper implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    lane.execute(() -> timer.close());
+    executor.execute(() -> timer.close());
   }
 
   @Override

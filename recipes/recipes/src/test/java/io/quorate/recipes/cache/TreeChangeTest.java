@@ -22,10 +22,10 @@ class TreeChangeTest {
   private static final Znode TWO = znode(1, 2);
   private static final Znode ANEW = znode(3, 3);
 
-  private final ArrayDeque<Runnable> lane = new ArrayDeque<>();
+  private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
   private final List<TreeChange> told = new ArrayList<>();
   private final ConflatingListener<TreeChange> listener =
-      new ConflatingListener<>(lane::add, told::add, TreeChange::merge);
+      new ConflatingListener<>(tasks::add, told::add, TreeChange::merge);
 
   private static Znode znode(long czxid, long mzxid) {
     return new Znode(null, new ZnodeStat(czxid, mzxid, czxid, 0, 0, 0, 0, 0, 0, 0, 0), mzxid);
@@ -36,8 +36,8 @@ class TreeChangeTest {
   }
 
   private void run() {
-    while (!lane.isEmpty()) {
-      lane.remove().run();
+    while (!tasks.isEmpty()) {
+      tasks.remove().run();
     }
   }
 

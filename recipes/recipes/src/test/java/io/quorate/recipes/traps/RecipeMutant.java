@@ -98,7 +98,7 @@ public record RecipeMutant(Mutant mutant, String test) {
           mutant(
               "lead-on-after-lost",
               RECIPES + "internal/Tenure.java",
-              "    grant.onLost(loss -> lane.execute(this::end));\n",
+              "    grant.onLost(loss -> executor.execute(this::end));\n",
               "",
               "recipes.traps.LeaderContractTest#C6"),
           mutant(

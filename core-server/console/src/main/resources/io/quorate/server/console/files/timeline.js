@@ -3,7 +3,7 @@ import { now } from './api.js';
 import { Note, PathLink, SessionLink, Table, clock, duration, html, to } from './parts.js';
 
 const COLORS = 8;
-const LANES_MAX = 4;
+const LEVELS_MAX = 4;
 const LISTED_MAX = 200;
 const LEGEND_MAX = 16;
 
@@ -16,16 +16,16 @@ function colorOf(name) {
   return 'color-' + colors.get(name);
 }
 
-/** Puts spans that overlap, such as those of readers, into different lanes. */
-function inLanes(spans) {
+/** Puts spans that overlap, such as those of readers, into different levels. */
+function inLevels(spans) {
   const ends = [];
   const placed = [...spans].sort((one, other) => one.fromMillis - other.fromMillis).map((span) => {
     const free = ends.findIndex((end) => end <= span.fromMillis);
-    const lane = Math.min(free < 0 ? ends.length : free, LANES_MAX - 1);
-    ends[lane] = span.toMillis || Infinity;
-    return { ...span, lane };
+    const level = Math.min(free < 0 ? ends.length : free, LEVELS_MAX - 1);
+    ends[level] = span.toMillis || Infinity;
+    return { ...span, level };
   });
-  return placed.map((span) => ({ ...span, lanes: ends.length }));
+  return placed.map((span) => ({ ...span, levels: ends.length }));
 }
 
 const lengthOf = ({ fromMillis, toMillis }) => {
@@ -59,15 +59,15 @@ export function Timeline({ chart: { fromMillis, rows, elections } }) {
         <${PathLink} path=${row.path} />
         <div class="track" aria-hidden="true">
           ${row.knownFromMillis > fromMillis && html`<span class="unknown" title="Not recorded" style=${place(fromMillis, row.knownFromMillis)} />`}
-          ${inLanes(row.spans).map((span) => html`<a
+          ${inLevels(row.spans).map((span) => html`<a
             class=${'span ' + colorOf(span.owner.name)}
             tabindex="-1"
             href=${span.owner.session ? to('session', { id: span.owner.session }) : undefined}
             title=${`${span.owner.name}: ${lengthOf(span)}, token ${span.owner.token || 'unknown'}`}
             style=${{
               ...place(span.fromMillis || row.knownFromMillis, span.toMillis || endMillis),
-              top: (100 * span.lane) / span.lanes + '%',
-              height: 100 / span.lanes + '%',
+              top: (100 * span.level) / span.levels + '%',
+              height: 100 / span.levels + '%',
             }} />`)}
           ${elections.map((election) => html`<span class="election" title=${election.text} style=${{ left: percent(election.timeMillis) + '%' }} />`)}
         </div>

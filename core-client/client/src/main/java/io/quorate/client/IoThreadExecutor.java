@@ -1,7 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.client.connection.SessionIo;
-import io.quorate.client.dispatch.Lane;
+import io.quorate.client.dispatch.SerialExecutor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
@@ -14,16 +14,16 @@ import org.slf4j.LoggerFactory;
  *
  * <p>When the I/O thread has ended, a callback thread runs the steps.
  */
-final class IoLane implements Lane {
-  private static final Logger LOG = LoggerFactory.getLogger(IoLane.class);
+final class IoThreadExecutor implements SerialExecutor {
+  private static final Logger LOG = LoggerFactory.getLogger(IoThreadExecutor.class);
 
   private final SessionIo io;
-  private final Lane callbacks;
+  private final SerialExecutor callbacks;
 
   /** Held by each step. Only while the I/O thread ends can two threads have steps to run. */
   private final ReentrantLock turn = new ReentrantLock();
 
-  IoLane(SessionIo io, Lane callbacks) {
+  IoThreadExecutor(SessionIo io, SerialExecutor callbacks) {
     this.io = io;
     this.callbacks = callbacks;
   }

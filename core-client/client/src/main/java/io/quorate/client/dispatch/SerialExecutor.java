@@ -1,7 +1,7 @@
 package io.quorate.client.dispatch;
 
 /** Runs tasks one after another, never on the calling thread. */
-public interface Lane {
+public interface SerialExecutor {
   /**
    * Runs a task after all earlier ones.
    *
