@@ -11,11 +11,18 @@ import java.util.List;
  * @param stat the stat of the parent
  */
 public record ChildrenPage(List<String> names, boolean more, ZnodeStat stat) {
+  /**
+   * Copies the list.
+   *
+   * @param names in name order
+   * @param more whether there are children after the last name
+   * @param stat the stat of the parent
+   */
   public ChildrenPage {
     names = List.copyOf(names);
   }
 
-  /** Returns the last name, after which the next page starts; empty if the page is empty. */
+  /** {@return the last name, after which the next page starts; empty if the page is empty} */
   public String last() {
     return names.isEmpty() ? "" : names.get(names.size() - 1);
   }

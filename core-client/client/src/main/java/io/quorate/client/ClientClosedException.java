@@ -4,6 +4,11 @@ package io.quorate.client;
 public final class ClientClosedException extends QuorateException {
   private static final long serialVersionUID = 1L;
 
+  /**
+   * Creates the exception.
+   *
+   * @param message the detail message
+   */
   public ClientClosedException(String message) {
     super(message);
   }

@@ -25,6 +25,17 @@ public record CreateOptions(CreateMode mode, List<Acl> acl, Duration ttl, Durati
   /** The longest time to live or expiry. */
   static final Duration DURATION_MAX = Duration.ofMillis((1L << 40) - 1);
 
+  /**
+   * Checks the lifetimes and copies the list.
+   *
+   * @param mode for example persistent, ephemeral or sequential
+   * @param acl the access control list; if it is empty, the znode inherits the list of its parent
+   * @param ttl the time to live since the last change of the data. Modes with a time to live need
+   *     one, the others must have zero
+   * @param expireAfter the time until the znode expires, even if its data changes; zero for never
+   * @throws IllegalArgumentException if a lifetime is neither zero nor from 1 ms to 2^40 - 1 ms, or
+   *     the mode allows no time to live
+   */
   public CreateOptions {
     acl = List.copyOf(acl);
     if (!ttl.isZero()) {
@@ -39,19 +50,31 @@ public record CreateOptions(CreateMode mode, List<Acl> acl, Duration ttl, Durati
   }
 
   /**
-   * Returns options for a mode. The znode has no expiry, and inherits the access control list of
+   * {@return options for a mode} The znode has no expiry, and inherits the access control list of
    * its parent. Modes with a time to live also need {@link #withTtl}.
+   *
+   * @param mode the kind of the znode
    */
   public static CreateOptions of(CreateMode mode) {
     return new CreateOptions(mode, List.of(), Duration.ZERO, Duration.ZERO);
   }
 
-  /** Returns options for a persistent znode with a time to live. */
+  /**
+   * {@return options for a persistent znode with a time to live}
+   *
+   * @param ttl the time to live, from 1 ms to 2^40 - 1 ms
+   * @throws IllegalArgumentException if the time is neither zero nor in this range
+   */
   public static CreateOptions timeToLive(Duration ttl) {
     return of(CreateMode.PERSISTENT_TTL).withTtl(ttl);
   }
 
-  /** Returns a copy with this access control list, which needs at least one entry. */
+  /**
+   * {@return a copy with this access control list}
+   *
+   * @param entries the access control list
+   * @throws IllegalArgumentException if the list is empty
+   */
   public CreateOptions withAcl(List<Acl> entries) {
     if (entries.isEmpty()) {
       throw new IllegalArgumentException("an access control list needs at least one entry");
@@ -59,12 +82,23 @@ public record CreateOptions(CreateMode mode, List<Acl> acl, Duration ttl, Durati
     return new CreateOptions(mode, entries, ttl, expireAfter);
   }
 
-  /** Returns a copy with this time to live. */
+  /**
+   * {@return a copy with this time to live}
+   *
+   * @param timeToLive from 1 ms to 2^40 - 1 ms; zero for none
+   * @throws IllegalArgumentException if the time is outside this range, or the mode allows no time
+   *     to live
+   */
   public CreateOptions withTtl(Duration timeToLive) {
     return new CreateOptions(mode, acl, timeToLive, expireAfter);
   }
 
-  /** Returns a copy with this expiry. */
+  /**
+   * {@return a copy with this expiry}
+   *
+   * @param after from 1 ms to 2^40 - 1 ms; zero for never
+   * @throws IllegalArgumentException if the time is outside this range
+   */
   public CreateOptions withExpiry(Duration after) {
     return new CreateOptions(mode, acl, ttl, after);
   }

@@ -18,16 +18,21 @@ public final class Deadline {
   }
 
   /**
-   * Creates a deadline at the given time.
+   * {@return a deadline at the given time}
    *
    * @param atNanos the time on this clock, in nanoseconds
-   * @param clock for example {@link ClientSpi#nanoTime}
+   * @param clock returns nanoseconds, for example {@link ClientSpi#nanoTime}
    */
   public static Deadline at(long atNanos, LongSupplier clock) {
     return new Deadline(atNanos, clock);
   }
 
-  /** Creates a deadline that passes after {@code duration}. Very long durations are shortened. */
+  /**
+   * {@return a deadline that passes after a duration from now}
+   *
+   * @param duration a negative one counts as zero, and a very long one is shortened
+   * @param clock returns nanoseconds, for example {@link ClientSpi#nanoTime}
+   */
   public static Deadline after(Duration duration, LongSupplier clock) {
     return new Deadline(clock.getAsLong() + nanos(duration), clock);
   }
@@ -39,16 +44,17 @@ public final class Deadline {
         : Math.max(0, duration.toNanos());
   }
 
-  /** Returns the remaining time; zero if the deadline has passed. */
+  /** {@return the remaining time; zero if the deadline has passed} */
   public Duration remaining() {
     return Duration.ofNanos(Math.max(0, atNanos - clock.getAsLong()));
   }
 
+  /** {@return whether the clock has reached this deadline} */
   public boolean hasPassed() {
     return atNanos - clock.getAsLong() <= 0;
   }
 
-  /** Returns the time on the clock of this deadline, in nanoseconds. */
+  /** {@return the time on the clock of this deadline, in nanoseconds} */
   public long nanoTime() {
     return atNanos;
   }

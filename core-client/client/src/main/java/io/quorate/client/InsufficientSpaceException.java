@@ -9,6 +9,11 @@ package io.quorate.client;
 public final class InsufficientSpaceException extends QuorateException {
   private static final long serialVersionUID = 1L;
 
+  /**
+   * Creates the exception.
+   *
+   * @param message the detail message
+   */
   public InsufficientSpaceException(String message) {
     super(message);
   }

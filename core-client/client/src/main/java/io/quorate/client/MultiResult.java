@@ -12,16 +12,32 @@ import java.util.Optional;
  * @param results one result for each operation, in the same order
  */
 public record MultiResult(long zxid, List<OpResult> results) {
+  /**
+   * Copies the list.
+   *
+   * @param zxid the zxid at which all operations took effect
+   * @param results one result for each operation, in the same order
+   */
   public MultiResult {
     results = List.copyOf(results);
   }
 
-  /** Returns the result of the create at {@code index}. */
+  /**
+   * {@return the result of the create at {@code index}}
+   *
+   * @param index the position of the operation in the multi, from 0
+   * @throws IllegalArgumentException if that operation is of another kind
+   */
   public Created created(int index) {
     return Converters.created(result(OpResult.Created.class, index), zxid);
   }
 
-  /** Returns the stat from the operation at {@code index}: after its change, or as it was read. */
+  /**
+   * {@return the stat from the operation at {@code index}: after its change, or as it was read}
+   *
+   * @param index the position of the operation in the multi, from 0
+   * @throws IllegalArgumentException if that operation returned no stat
+   */
   public ZnodeStat stat(int index) {
     OpResult result = results.get(index);
     ZnodeStat stat = result.stat();
@@ -32,27 +48,52 @@ public record MultiResult(long zxid, List<OpResult> results) {
         "operation %d returned %s, which has no stat".formatted(index, name(result)));
   }
 
-  /** Returns the result of the get at {@code index}. */
+  /**
+   * {@return the result of the get at {@code index}}
+   *
+   * @param index the position of the operation in the multi, from 0
+   * @throws IllegalArgumentException if that operation is of another kind
+   */
   public Znode znode(int index) {
     return Converters.znode(result(OpResult.Data.class, index), zxid);
   }
 
-  /** Returns the result of the exists at {@code index}; empty if the znode does not exist. */
+  /**
+   * {@return the result of the exists at {@code index}; empty if the znode does not exist}
+   *
+   * @param index the position of the operation in the multi, from 0
+   * @throws IllegalArgumentException if that operation is of another kind
+   */
   public Optional<ZnodeStat> existence(int index) {
     return Converters.existence(result(OpResult.Existence.class, index), zxid);
   }
 
-  /** Returns the result of the children read at {@code index}. */
+  /**
+   * {@return the result of the children read at {@code index}}
+   *
+   * @param index the position of the operation in the multi, from 0
+   * @throws IllegalArgumentException if that operation is of another kind
+   */
   public ChildrenPage children(int index) {
     return Converters.childrenPage(result(OpResult.ChildNames.class, index), zxid);
   }
 
-  /** Returns the result of the getAcl at {@code index}. */
+  /**
+   * {@return the result of the getAcl at {@code index}}
+   *
+   * @param index the position of the operation in the multi, from 0
+   * @throws IllegalArgumentException if that operation is of another kind
+   */
   public ZnodeAcl acl(int index) {
     return Converters.acl(result(OpResult.AclRead.class, index), zxid);
   }
 
-  /** Returns the result of the subtreeCount at {@code index}. */
+  /**
+   * {@return the result of the subtreeCount at {@code index}}
+   *
+   * @param index the position of the operation in the multi, from 0
+   * @throws IllegalArgumentException if that operation is of another kind
+   */
   public long count(int index) {
     return Converters.count(result(OpResult.Count.class, index), zxid);
   }

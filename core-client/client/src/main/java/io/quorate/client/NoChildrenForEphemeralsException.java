@@ -4,6 +4,13 @@ package io.quorate.client;
 public final class NoChildrenForEphemeralsException extends OperationException {
   private static final long serialVersionUID = 1L;
 
+  /**
+   * Creates the exception.
+   *
+   * @param message the detail message
+   * @param path the path of the znode
+   * @param opIndex the index of the failed operation in its multi; 0 for a single operation
+   */
   public NoChildrenForEphemeralsException(String message, String path, int opIndex) {
     super(message, path, opIndex);
   }

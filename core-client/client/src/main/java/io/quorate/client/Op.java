@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One operation of a {@link QuorateClient#multi(List) multi}.
  *
+ * <p>The factory methods send nothing. They throw {@link IllegalArgumentException} if the path is
+ * invalid. Threads can share an operation.
+ *
  * <p>Byte arrays are not copied. Do not change an array after you have passed it in.
  */
 public final class Op {
@@ -30,12 +33,24 @@ public final class Op {
     this.guard = guard;
   }
 
-  /** Makes the multi fail unless the znode exists and has this version. */
+  /**
+   * Makes the multi fail unless the znode exists and has this version.
+   *
+   * @param path the path of the znode
+   * @param version the expected version of the data; -1 for any
+   * @return the operation
+   */
   public static Op check(String path, int version) {
     return new Op(Paths.valid(path), at -> new WriteOp.CheckVersion(at, version));
   }
 
-  /** Makes the multi fail unless the znode exists and was created at this zxid. */
+  /**
+   * Makes the multi fail unless the znode exists and was created at this zxid.
+   *
+   * @param path the path of the znode
+   * @param czxid the expected zxid of the creation
+   * @return the operation
+   */
   public static Op checkCzxid(String path, long czxid) {
     return new Op(Paths.valid(path), at -> new WriteOp.CheckCzxid(at, czxid));
   }
@@ -45,32 +60,68 @@ public final class Op {
    *
    * @param path the znode of the grant
    * @param fencingToken the czxid of this znode
+   * @return the operation
    */
   public static Op guard(String path, long fencingToken) {
     return new Op(Paths.valid(path), at -> new WriteOp.CheckCzxid(at, fencingToken), true);
   }
 
-  /** Replaces the data of a znode. */
+  /**
+   * Replaces the data of a znode.
+   *
+   * @param path the path of the znode
+   * @param data the data, at most 1 MiB, or null
+   * @return the operation
+   */
   public static Op set(String path, byte @Nullable [] data) {
     return set(path, data, WriteOp.ANY_VERSION);
   }
 
-  /** Replaces the data of a znode if it has this version. */
+  /**
+   * Replaces the data of a znode if it has this version.
+   *
+   * @param path the path of the znode
+   * @param data the data, at most 1 MiB, or null
+   * @param version the expected version of the data; -1 for any
+   * @return the operation
+   */
   public static Op set(String path, byte @Nullable [] data, int version) {
     return new Op(Paths.valid(path), at -> new WriteOp.SetData(at, data, version));
   }
 
-  /** Creates a persistent znode. */
+  /**
+   * Creates a persistent znode.
+   *
+   * @param path the path of the znode
+   * @param data the data, at most 1 MiB, or null
+   * @return the operation
+   */
   public static Op create(String path, byte @Nullable [] data) {
     return create(path, data, CreateMode.PERSISTENT);
   }
 
-  /** Creates a znode, for example an ephemeral or sequential one. */
+  /**
+   * Creates a znode, for example an ephemeral or sequential one.
+   *
+   * @param path the path; for sequential modes its prefix, which may end in a slash
+   * @param data the data, at most 1 MiB, or null
+   * @param mode the kind of the znode
+   * @return the operation
+   * @throws IllegalArgumentException if the mode needs a time to live and has none
+   */
   public static Op create(String path, byte @Nullable [] data, CreateMode mode) {
     return create(path, data, CreateOptions.of(mode));
   }
 
-  /** Creates a znode with an access control list or an expiry. */
+  /**
+   * Creates a znode with an access control list or an expiry.
+   *
+   * @param path the path; for sequential modes its prefix, which may end in a slash
+   * @param data the data, at most 1 MiB, or null
+   * @param options the mode, the access control list and the lifetime
+   * @return the operation
+   * @throws IllegalArgumentException if the mode needs a time to live and has none
+   */
   public static Op create(String path, byte @Nullable [] data, CreateOptions options) {
     options.requireComplete();
     return new Op(
@@ -86,17 +137,35 @@ public final class Op {
                 options.acl().isEmpty()));
   }
 
-  /** Deletes a znode. The multi fails if it has children. */
+  /**
+   * Deletes a znode. The multi fails if it has children.
+   *
+   * @param path the path of the znode
+   * @return the operation
+   */
   public static Op delete(String path) {
     return delete(path, WriteOp.ANY_VERSION);
   }
 
-  /** Deletes a znode if it has this version. */
+  /**
+   * Deletes a znode if it has this version.
+   *
+   * @param path the path of the znode
+   * @param version the expected version of the data; -1 for any
+   * @return the operation
+   */
   public static Op delete(String path, int version) {
     return new Op(Paths.valid(path), at -> new WriteOp.Delete(at, version));
   }
 
-  /** Replaces the access control list of a znode. */
+  /**
+   * Replaces the access control list of a znode.
+   *
+   * @param path the path of the znode
+   * @param acl the new list, with at least one entry
+   * @return the operation
+   * @throws IllegalArgumentException if the list is empty
+   */
   public static Op setAcl(String path, List<Acl> acl) {
     return setAcl(path, acl, WriteOp.ANY_VERSION);
   }
@@ -104,7 +173,11 @@ public final class Op {
   /**
    * Replaces the access control list of a znode if the list has this version.
    *
+   * @param path the path of the znode
+   * @param acl the new list, with at least one entry
    * @param aversion the expected {@code stat.aversion()}
+   * @return the operation
+   * @throws IllegalArgumentException if the list is empty
    */
   public static Op setAcl(String path, List<Acl> acl, int aversion) {
     if (acl.isEmpty()) {
@@ -114,25 +187,47 @@ public final class Op {
     return new Op(Paths.valid(path), at -> new WriteOp.SetAcl(at, entries, aversion));
   }
 
-  /** Sets or renews the expiry of a znode. See {@link QuorateClient#setExpiry}. */
+  /**
+   * Sets or renews the expiry of a znode. See {@link QuorateClient#setExpiry}.
+   *
+   * @param path the path of the znode
+   * @param after the time until the expiry, from 1 ms to 2^40 - 1 ms
+   * @return the operation
+   * @throws IllegalArgumentException if the time is outside this range
+   */
   public static Op setExpiry(String path, Duration after) {
     long millis = CreateOptions.requireWithinLimits(after, "expiry").toMillis();
     return new Op(Paths.valid(path), at -> new WriteOp.SetExpiry(at, millis));
   }
 
-  /** Removes the expiry of a znode. */
+  /**
+   * Removes the expiry of a znode.
+   *
+   * @param path the path of the znode
+   * @return the operation
+   */
   public static Op clearExpiry(String path) {
     return new Op(Paths.valid(path), at -> new WriteOp.SetExpiry(at, 0));
   }
 
   // ---- reads; they see the changes of the operations before them --------------------------------
 
-  /** Reads the data and the stat of a znode. The multi fails if the znode does not exist. */
+  /**
+   * Reads the data and the stat of a znode. The multi fails if the znode does not exist.
+   *
+   * @param path the path of the znode
+   * @return the operation
+   */
   public static Op get(String path) {
     return read(path, ReadOp.Get::new);
   }
 
-  /** Reads the stat of a znode. The multi does not fail if the znode does not exist. */
+  /**
+   * Reads the stat of a znode. The multi does not fail if the znode does not exist.
+   *
+   * @param path the path of the znode
+   * @return the operation
+   */
   public static Op exists(String path) {
     return read(path, ReadOp.Exists::new);
   }
@@ -140,19 +235,32 @@ public final class Op {
   /**
    * Reads one page of the children of a znode, in name order.
    *
+   * @param path the path of the parent
    * @param afterName the page starts after this name; empty for the first page
    * @param limit the largest number of names, from 1 to {@link QuorateClient#PAGE_MAX}
+   * @return the operation
+   * @throws IllegalArgumentException if the limit is outside this range
    */
   public static Op children(String path, String afterName, int limit) {
     return read(path, at -> new ReadOp.Children(at, afterName, Paths.validLimit(limit)));
   }
 
-  /** Reads the access control list of a znode. */
+  /**
+   * Reads the access control list of a znode.
+   *
+   * @param path the path of the znode
+   * @return the operation
+   */
   public static Op getAcl(String path) {
     return read(path, ReadOp.GetAcl::new);
   }
 
-  /** Counts the znodes below a znode, at any depth. */
+  /**
+   * Counts the znodes below a znode, at any depth.
+   *
+   * @param path the path of the znode
+   * @return the operation
+   */
   public static Op subtreeCount(String path) {
     return read(path, ReadOp.SubtreeCount::new);
   }
@@ -162,6 +270,10 @@ public final class Op {
    * are more than {@code atMost}.
    *
    * <p>If every client adds this operation after its creates, the limit is exact.
+   *
+   * @param path the path of the znode
+   * @param atMost the largest allowed number of descendants, 0 or more
+   * @return the operation
    */
   public static Op subtreeCount(String path, long atMost) {
     return read(path, at -> new ReadOp.SubtreeCount(at, atMost));

@@ -12,18 +12,25 @@ public abstract class OperationException extends QuorateException {
   private final String path;
   private final int opIndex;
 
+  /**
+   * Creates the exception.
+   *
+   * @param message the detail message
+   * @param path the path of the znode
+   * @param opIndex the index of the failed operation in its multi; 0 for a single operation
+   */
   protected OperationException(String message, String path, int opIndex) {
     super(message);
     this.path = path;
     this.opIndex = opIndex;
   }
 
-  /** Returns the path of the failed operation, as the caller gave it. */
+  /** {@return the path of the failed operation, as the caller gave it} */
   public String path() {
     return path;
   }
 
-  /** Returns the index of the failed operation in its multi; 0 for a single operation. */
+  /** {@return the index of the failed operation in its multi; 0 for a single operation} */
   public int opIndex() {
     return opIndex;
   }

@@ -11,6 +11,11 @@ package io.quorate.client;
 public final class OtherEnsembleException extends UnavailableException {
   private static final long serialVersionUID = 1L;
 
+  /**
+   * Creates the exception.
+   *
+   * @param message the detail message
+   */
   public OtherEnsembleException(String message) {
     super(message);
   }

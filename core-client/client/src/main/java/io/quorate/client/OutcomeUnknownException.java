@@ -8,6 +8,11 @@ package io.quorate.client;
 public final class OutcomeUnknownException extends QuorateException {
   private static final long serialVersionUID = 1L;
 
+  /**
+   * Creates the exception.
+   *
+   * @param message the detail message
+   */
   public OutcomeUnknownException(String message) {
     super(message);
   }

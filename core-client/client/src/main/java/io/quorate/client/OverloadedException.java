@@ -6,6 +6,11 @@ package io.quorate.client;
 public final class OverloadedException extends QuorateException {
   private static final long serialVersionUID = 1L;
 
+  /**
+   * Creates the exception.
+   *
+   * @param message the detail message
+   */
   public OverloadedException(String message) {
     super(message);
   }

@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  * request timeout limits each operation, including all reconnects and retries. After an interrupt,
  * or if you cancel a future, a write may still take effect. Invalid arguments throw an {@link
  * IllegalArgumentException} at the call. Examples are an invalid path, more than 1 MiB of data, or
- * a multi of more than 1 MiB and 63 KiB.
+ * a multi of more than 1 MiB and 63 KiB. The methods list only their typical failures. Others, such
+ * as {@link NoAuthException} and {@link UnavailableException}, apply to all operations.
  *
  * <p>On a callback thread of the client, waiting methods throw {@link IllegalStateException} and
  * send nothing, because the result would need this thread.
@@ -56,16 +57,21 @@ public abstract class QuorateClient implements AutoCloseable {
   QuorateClient() {}
 
   /**
-   * Returns a client with the default settings. It connects in the background.
+   * {@return a client with the default settings} It connects in the background.
    *
    * @param servers the servers as {@code host:port,host:port}; the default port is 2181. A path
    *     behind the last server, as in {@code host:2181/app}, is the namespace
+   * @throws IllegalArgumentException if the text is invalid
    */
   public static QuorateClient connect(String servers) {
     return builder(servers).build();
   }
 
-  /** Returns a builder for a client with other settings than {@link #connect}. */
+  /**
+   * {@return a builder for a client with other settings than {@link #connect}}
+   *
+   * @param servers see {@link #connect}
+   */
   public static QuorateClientBuilder builder(String servers) {
     return new QuorateClientBuilder(servers, ClientPlatform::ofJvm);
   }
@@ -75,6 +81,8 @@ public abstract class QuorateClient implements AutoCloseable {
    * a login, use {@link QuorateClientBuilder#statusAsync}.
    *
    * @param server the server as {@code host:port}
+   * @param timeout how long to wait for the answer
+   * @return a future of the status
    */
   public static CompletableFuture<ServerStatus> statusAsync(String server, Duration timeout) {
     ServerAddress address = ServerAddress.parse(server);
@@ -85,109 +93,237 @@ public abstract class QuorateClient implements AutoCloseable {
         timeout);
   }
 
-  // ---- writes
-  // -------------------------------------------------------------------------------------
+  // ---- writes ----------------------------------------------------------------------------------
 
-  /** Creates a persistent znode. Its parent must exist, and passes its access control list on. */
+  /**
+   * Creates a persistent znode that inherits the access control list of its parent.
+   *
+   * @param path the path of the znode
+   * @param data the data, at most 1 MiB, or null
+   * @return the path and the stat of the new znode
+   * @throws NodeExistsException if the znode already exists
+   * @throws NoNodeException if the parent does not exist
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public final Created create(String path, byte @Nullable [] data) throws InterruptedException {
     return create(path, data, CreateMode.PERSISTENT);
   }
 
-  /** As {@link #create(String, byte[])}, with a future. */
+  /**
+   * As {@link #create(String, byte[])}, with a future.
+   *
+   * @param path the path of the znode
+   * @param data the data, at most 1 MiB, or null
+   * @return a future of the path and the stat of the new znode
+   */
   public final CompletableFuture<Created> createAsync(String path, byte @Nullable [] data) {
     return createAsync(path, data, CreateMode.PERSISTENT);
   }
 
-  /** Creates a znode, for example an ephemeral or sequential one. Its parent must exist. */
+  /**
+   * Creates a znode, for example an ephemeral or sequential one.
+   *
+   * @param path the path; for sequential modes its prefix, which may end in a slash
+   * @param data the data, at most 1 MiB, or null
+   * @param mode the kind of the znode
+   * @return the path and the stat of the new znode
+   * @throws NodeExistsException if the znode already exists
+   * @throws NoNodeException if the parent does not exist
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public final Created create(String path, byte @Nullable [] data, CreateMode mode)
       throws InterruptedException {
     return create(path, data, CreateOptions.of(mode));
   }
 
-  /** As {@link #create(String, byte[], CreateMode)}, with a future. */
+  /**
+   * As {@link #create(String, byte[], CreateMode)}, with a future.
+   *
+   * @param path the path; for sequential modes its prefix, which may end in a slash
+   * @param data the data, at most 1 MiB, or null
+   * @param mode the kind of the znode
+   * @return a future of the path and the stat of the new znode
+   */
   public final CompletableFuture<Created> createAsync(
       String path, byte @Nullable [] data, CreateMode mode) {
     return createAsync(path, data, CreateOptions.of(mode));
   }
 
   /**
-   * Creates a znode with an access control list or an expiry. Its parent must exist.
+   * Creates a znode with an access control list or an expiry.
    *
-   * @param path for sequential modes, the prefix of the path, which may end in a slash
+   * @param path the path; for sequential modes its prefix, which may end in a slash
+   * @param data the data, at most 1 MiB, or null
+   * @param options the mode, the access control list and the lifetime
+   * @return the path and the stat of the new znode
+   * @throws NodeExistsException if the znode already exists
+   * @throws NoNodeException if the parent does not exist
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public final Created create(String path, byte @Nullable [] data, CreateOptions options)
       throws InterruptedException {
     return call(client -> client.createAsync(path, data, options));
   }
 
-  /** As {@link #create(String, byte[], CreateOptions)}, with a future. */
+  /**
+   * As {@link #create(String, byte[], CreateOptions)}, with a future.
+   *
+   * @param path the path; for sequential modes its prefix, which may end in a slash
+   * @param data the data, at most 1 MiB, or null
+   * @param options the mode, the access control list and the lifetime
+   * @return a future of the path and the stat of the new znode
+   */
   public abstract CompletableFuture<Created> createAsync(
       String path, byte @Nullable [] data, CreateOptions options);
 
-  /** Deletes a znode, or throws {@link NotEmptyException} if it has children. */
+  /**
+   * Deletes a znode.
+   *
+   * @param path the path of the znode
+   * @throws NoNodeException if the znode does not exist
+   * @throws NotEmptyException if the znode has children
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public final void delete(String path) throws InterruptedException {
     delete(path, WriteOp.ANY_VERSION);
   }
 
-  /** As {@link #delete(String)}, with a future. */
+  /**
+   * As {@link #delete(String)}, with a future.
+   *
+   * @param path the path of the znode
+   * @return a future that completes on success
+   */
   public final CompletableFuture<Void> deleteAsync(String path) {
     return deleteAsync(path, WriteOp.ANY_VERSION);
   }
 
-  /** Deletes a znode if it has this version, or throws {@link BadVersionException}. */
+  /**
+   * Deletes a znode if it has the expected version.
+   *
+   * @param path the path of the znode
+   * @param version the expected {@link ZnodeStat#version}; -1 for any
+   * @throws NoNodeException if the znode does not exist
+   * @throws NotEmptyException if the znode has children
+   * @throws BadVersionException if the version differs
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public final void delete(String path, int version) throws InterruptedException {
     call(client -> client.deleteAsync(path, version));
   }
 
-  /** As {@link #delete(String, int)}, with a future. */
+  /**
+   * As {@link #delete(String, int)}, with a future.
+   *
+   * @param path the path of the znode
+   * @param version the expected {@link ZnodeStat#version}; -1 for any
+   * @return a future that completes on success
+   */
   public abstract CompletableFuture<Void> deleteAsync(String path, int version);
 
-  /** Replaces the data of a znode, and returns the new stat. */
+  /**
+   * Replaces the data of a znode.
+   *
+   * @param path the path of the znode
+   * @param data the data, at most 1 MiB, or null
+   * @return the new stat
+   * @throws NoNodeException if the znode does not exist
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public final ZnodeStat set(String path, byte @Nullable [] data) throws InterruptedException {
     return set(path, data, WriteOp.ANY_VERSION);
   }
 
-  /** As {@link #set(String, byte[])}, with a future. */
+  /**
+   * As {@link #set(String, byte[])}, with a future.
+   *
+   * @param path the path of the znode
+   * @param data the data, at most 1 MiB, or null
+   * @return a future of the new stat
+   */
   public final CompletableFuture<ZnodeStat> setAsync(String path, byte @Nullable [] data) {
     return setAsync(path, data, WriteOp.ANY_VERSION);
   }
 
-  /** Replaces the data of a znode if it has this version, or throws {@link BadVersionException}. */
+  /**
+   * Replaces the data of a znode if it has the expected version.
+   *
+   * @param path the path of the znode
+   * @param data the data, at most 1 MiB, or null
+   * @param version the expected {@link ZnodeStat#version}; -1 for any
+   * @return the new stat
+   * @throws NoNodeException if the znode does not exist
+   * @throws BadVersionException if the version differs
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public final ZnodeStat set(String path, byte @Nullable [] data, int version)
       throws InterruptedException {
     return call(client -> client.setAsync(path, data, version));
   }
 
-  /** As {@link #set(String, byte[], int)}, with a future. */
+  /**
+   * As {@link #set(String, byte[], int)}, with a future.
+   *
+   * @param path the path of the znode
+   * @param data the data, at most 1 MiB, or null
+   * @param version the expected {@link ZnodeStat#version}; -1 for any
+   * @return a future of the new stat
+   */
   public abstract CompletableFuture<ZnodeStat> setAsync(
       String path, byte @Nullable [] data, int version);
 
-  /** Replaces the access control list of a znode, and returns the new stat. */
+  /**
+   * Replaces the access control list of a znode. Needs the permission ADMIN.
+   *
+   * @param path the path of the znode
+   * @param acl the new list, with at least one entry
+   * @return the new stat
+   * @throws NoNodeException if the znode does not exist
+   * @throws InvalidAclException if the server does not accept an entry
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public final ZnodeStat setAcl(String path, List<Acl> acl) throws InterruptedException {
     return setAcl(path, acl, WriteOp.ANY_VERSION);
   }
 
-  /** As {@link #setAcl(String, List)}, with a future. */
+  /**
+   * As {@link #setAcl(String, List)}, with a future.
+   *
+   * @param path the path of the znode
+   * @param acl the new list, with at least one entry
+   * @return a future of the new stat
+   */
   public final CompletableFuture<ZnodeStat> setAclAsync(String path, List<Acl> acl) {
     return setAclAsync(path, acl, WriteOp.ANY_VERSION);
   }
 
   /**
-   * Replaces the access control list of a znode if the list has this version, or throws {@link
-   * BadVersionException}.
+   * Replaces the access control list of a znode if the list has the expected version. Needs the
+   * permission ADMIN. No watch reports the change.
    *
-   * <p>Needs the permission ADMIN. No watch reports the change. Throws {@link InvalidAclException}
-   * if the list has an unknown scheme, or the scheme {@code auth} although the client has no
-   * accepted credential.
-   *
-   * @param aversion the expected {@link ZnodeStat#aversion}
+   * @param path the path of the znode
+   * @param acl the new list, with at least one entry
+   * @param aversion the expected {@link ZnodeStat#aversion}; -1 for any
+   * @return the new stat
+   * @throws NoNodeException if the znode does not exist
+   * @throws BadVersionException if the version differs
+   * @throws InvalidAclException if the list has an unknown scheme, or the scheme {@code auth}
+   *     although the client has no accepted credential
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public final ZnodeStat setAcl(String path, List<Acl> acl, int aversion)
       throws InterruptedException {
     return call(client -> client.setAclAsync(path, acl, aversion));
   }
 
-  /** As {@link #setAcl(String, List, int)}, with a future. */
+  /**
+   * As {@link #setAcl(String, List, int)}, with a future.
+   *
+   * @param path the path of the znode
+   * @param acl the new list, with at least one entry
+   * @param aversion the expected {@link ZnodeStat#aversion}; -1 for any
+   * @return a future of the new stat
+   */
   public abstract CompletableFuture<ZnodeStat> setAclAsync(
       String path, List<Acl> acl, int aversion);
 
@@ -199,65 +335,133 @@ public abstract class QuorateClient implements AutoCloseable {
    * earlier expiry also DELETE on the parent. The version stays the same, and no watch reports the
    * new expiry.
    *
-   * @param after 1 ms to 2^40 - 1 ms, in whole milliseconds
+   * @param path the path of the znode
+   * @param after the time until the expiry, from 1 ms to 2^40 - 1 ms, in whole milliseconds
+   * @return the new stat
+   * @throws NoNodeException if the znode does not exist
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public final ZnodeStat setExpiry(String path, Duration after) throws InterruptedException {
     return call(client -> client.setExpiryAsync(path, after));
   }
 
-  /** As {@link #setExpiry(String, Duration)}, with a future. */
+  /**
+   * As {@link #setExpiry(String, Duration)}, with a future.
+   *
+   * @param path the path of the znode
+   * @param after the time until the expiry, from 1 ms to 2^40 - 1 ms, in whole milliseconds
+   * @return a future of the new stat
+   */
   public abstract CompletableFuture<ZnodeStat> setExpiryAsync(String path, Duration after);
 
-  /** Removes the expiry of a znode. A time to live stays in force. */
+  /**
+   * Removes the expiry of a znode. A time to live stays in force.
+   *
+   * @param path the path of the znode
+   * @return the new stat
+   * @throws NoNodeException if the znode does not exist
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public final ZnodeStat clearExpiry(String path) throws InterruptedException {
     return call(client -> client.clearExpiryAsync(path));
   }
 
-  /** As {@link #clearExpiry(String)}, with a future. */
+  /**
+   * As {@link #clearExpiry(String)}, with a future.
+   *
+   * @param path the path of the znode
+   * @return a future of the new stat
+   */
   public abstract CompletableFuture<ZnodeStat> clearExpiryAsync(String path);
 
   /**
-   * Applies several operations as one transaction: either all or none.
+   * Applies several operations as one transaction: either all or none. A read sees the changes of
+   * the operations before it.
    *
-   * <p>A read sees the changes of the operations before it. If an operation fails, this throws the
-   * exception of that operation.
+   * @param ops the operations in the order in which they apply, 1 to 4096
+   * @return the results of all operations
+   * @throws OperationException if an operation fails; the subclass names the reason
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public final MultiResult multi(List<Op> ops) throws InterruptedException {
     return call(client -> client.multiAsync(ops));
   }
 
-  /** As {@link #multi(List)}, with a future. */
+  /**
+   * As {@link #multi(List)}, with a future.
+   *
+   * @param ops the operations in the order in which they apply, 1 to 4096
+   * @return a future of the results of all operations
+   */
   public abstract CompletableFuture<MultiResult> multiAsync(List<Op> ops);
 
-  /** Applies several operations as one transaction: either all or none. */
+  /**
+   * Applies several operations as one transaction: either all or none. A read sees the changes of
+   * the operations before it.
+   *
+   * @param ops the operations in the order in which they apply, 1 to 4096
+   * @return the results of all operations
+   * @throws OperationException if an operation fails; the subclass names the reason
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public final MultiResult multi(Op... ops) throws InterruptedException {
     return multi(List.of(ops));
   }
 
-  /** As {@link #multi(Op...)}, with a future. */
+  /**
+   * As {@link #multi(Op...)}, with a future.
+   *
+   * @param ops the operations in the order in which they apply, 1 to 4096
+   * @return a future of the results of all operations
+   */
   public final CompletableFuture<MultiResult> multiAsync(Op... ops) {
     return multiAsync(List.of(ops));
   }
 
-  // ---- reads
-  // --------------------------------------------------------------------------------------
+  // ---- reads -----------------------------------------------------------------------------------
 
-  /** Reads the data and the stat of a znode. */
+  /**
+   * Reads the data and the stat of a znode.
+   *
+   * @param path the path of the znode
+   * @return the data and the stat
+   * @throws NoNodeException if the znode does not exist
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public final Znode get(String path) throws InterruptedException {
     return get(path, Consistency.SESSION);
   }
 
-  /** As {@link #get(String)}, with a future. */
+  /**
+   * As {@link #get(String)}, with a future.
+   *
+   * @param path the path of the znode
+   * @return a future of the data and the stat
+   */
   public final CompletableFuture<Znode> getAsync(String path) {
     return getAsync(path, Consistency.SESSION);
   }
 
-  /** Reads the data and the stat of a znode, with the given consistency. */
+  /**
+   * Reads the data and the stat of a znode, with the given consistency.
+   *
+   * @param path the path of the znode
+   * @param consistency how current the result must be
+   * @return the data and the stat
+   * @throws NoNodeException if the znode does not exist
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public final Znode get(String path, Consistency consistency) throws InterruptedException {
     return call(client -> client.getAsync(path, consistency));
   }
 
-  /** As {@link #get(String, Consistency)}, with a future. */
+  /**
+   * As {@link #get(String, Consistency)}, with a future.
+   *
+   * @param path the path of the znode
+   * @param consistency how current the result must be
+   * @return a future of the data and the stat
+   */
   public abstract CompletableFuture<Znode> getAsync(String path, Consistency consistency);
 
   /**
@@ -266,31 +470,67 @@ public abstract class QuorateClient implements AutoCloseable {
    * <p>The client calls {@code listener} once: when the data changes, the znode is deleted, or the
    * session is lost ({@link ZnodeEvent.Type#RESYNC}). A one-shot watch skips changes that this
    * client may not read.
+   *
+   * @param path the path of the znode
+   * @param listener runs on the callback executor
+   * @return the data and the stat
+   * @throws NoNodeException if the znode does not exist
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public final Znode get(String path, WatchListener listener) throws InterruptedException {
     return call(client -> client.getAsync(path, listener));
   }
 
-  /** As {@link #get(String, WatchListener)}, with a future. */
+  /**
+   * As {@link #get(String, WatchListener)}, with a future.
+   *
+   * @param path the path of the znode
+   * @param listener runs on the callback executor
+   * @return a future of the data and the stat
+   */
   public abstract CompletableFuture<Znode> getAsync(String path, WatchListener listener);
 
-  /** Reads the stat of a znode. The result is empty if the znode does not exist. */
+  /**
+   * Reads the stat of a znode.
+   *
+   * @param path the path of the znode
+   * @return the stat; empty if the znode does not exist
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public final Optional<ZnodeStat> exists(String path) throws InterruptedException {
     return exists(path, Consistency.SESSION);
   }
 
-  /** As {@link #exists(String)}, with a future. */
+  /**
+   * As {@link #exists(String)}, with a future.
+   *
+   * @param path the path of the znode
+   * @return a future of the stat; empty if the znode does not exist
+   */
   public final CompletableFuture<Optional<ZnodeStat>> existsAsync(String path) {
     return existsAsync(path, Consistency.SESSION);
   }
 
-  /** Reads the stat of a znode, with the given consistency. */
+  /**
+   * Reads the stat of a znode, with the given consistency.
+   *
+   * @param path the path of the znode
+   * @param consistency how current the result must be
+   * @return the stat; empty if the znode does not exist
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public final Optional<ZnodeStat> exists(String path, Consistency consistency)
       throws InterruptedException {
     return call(client -> client.existsAsync(path, consistency));
   }
 
-  /** As {@link #exists(String, Consistency)}, with a future. */
+  /**
+   * As {@link #exists(String, Consistency)}, with a future.
+   *
+   * @param path the path of the znode
+   * @param consistency how current the result must be
+   * @return a future of the stat; empty if the znode does not exist
+   */
   public abstract CompletableFuture<Optional<ZnodeStat>> existsAsync(
       String path, Consistency consistency);
 
@@ -299,22 +539,45 @@ public abstract class QuorateClient implements AutoCloseable {
    *
    * <p>The client calls {@code listener} once: when the znode is created or deleted, its data
    * changes, or the session is lost.
+   *
+   * @param path the path of the znode
+   * @param listener runs on the callback executor
+   * @return the stat; empty if the znode does not exist
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public final Optional<ZnodeStat> exists(String path, WatchListener listener)
       throws InterruptedException {
     return call(client -> client.existsAsync(path, listener));
   }
 
-  /** As {@link #exists(String, WatchListener)}, with a future. */
+  /**
+   * As {@link #exists(String, WatchListener)}, with a future.
+   *
+   * @param path the path of the znode
+   * @param listener runs on the callback executor
+   * @return a future of the stat; empty if the znode does not exist
+   */
   public abstract CompletableFuture<Optional<ZnodeStat>> existsAsync(
       String path, WatchListener listener);
 
-  /** Reads the names of all children of a znode. */
+  /**
+   * Reads the names of all children of a znode.
+   *
+   * @param path the path of the parent
+   * @return the names and the stat of the parent
+   * @throws NoNodeException if the znode does not exist
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public final Children children(String path) throws InterruptedException {
     return children(path, Consistency.SESSION);
   }
 
-  /** As {@link #children(String)}, with a future. */
+  /**
+   * As {@link #children(String)}, with a future.
+   *
+   * @param path the path of the parent
+   * @return a future of the names and the stat of the parent
+   */
   public final CompletableFuture<Children> childrenAsync(String path) {
     return childrenAsync(path, Consistency.SESSION);
   }
@@ -323,12 +586,24 @@ public abstract class QuorateClient implements AutoCloseable {
    * Reads the names of all children of a znode, with the given consistency.
    *
    * <p>{@link Children#atOneInstant} tells whether a long list changed while it was read.
+   *
+   * @param path the path of the parent
+   * @param consistency how current the result must be
+   * @return the names and the stat of the parent
+   * @throws NoNodeException if the znode does not exist
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public final Children children(String path, Consistency consistency) throws InterruptedException {
     return call(client -> client.childrenAsync(path, consistency));
   }
 
-  /** As {@link #children(String, Consistency)}, with a future. */
+  /**
+   * As {@link #children(String, Consistency)}, with a future.
+   *
+   * @param path the path of the parent
+   * @param consistency how current the result must be
+   * @return a future of the names and the stat of the parent
+   */
   public abstract CompletableFuture<Children> childrenAsync(String path, Consistency consistency);
 
   /**
@@ -337,12 +612,24 @@ public abstract class QuorateClient implements AutoCloseable {
    *
    * <p>The client calls {@code listener} once: when a child is created or deleted, the znode itself
    * is deleted, or the session is lost.
+   *
+   * @param path the path of the parent
+   * @param listener runs on the callback executor
+   * @return the names and the stat of the parent
+   * @throws NoNodeException if the znode does not exist
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public final Children children(String path, WatchListener listener) throws InterruptedException {
     return call(client -> client.childrenAsync(path, listener));
   }
 
-  /** As {@link #children(String, WatchListener)}, with a future. */
+  /**
+   * As {@link #children(String, WatchListener)}, with a future.
+   *
+   * @param path the path of the parent
+   * @param listener runs on the callback executor
+   * @return a future of the names and the stat of the parent
+   */
   public abstract CompletableFuture<Children> childrenAsync(String path, WatchListener listener);
 
   /**
@@ -351,16 +638,28 @@ public abstract class QuorateClient implements AutoCloseable {
    * <p>To read all children, pass the last name of each page as {@code afterName} of the next one.
    * You then see every child that exists during the whole time exactly once.
    *
+   * @param path the path of the parent
    * @param afterName the page starts after this name; empty for the first page
    * @param limit the largest number of names, from 1 to {@link #PAGE_MAX}. A page can have fewer
    *     names although more follow, see {@link ChildrenPage#more}
+   * @return the names and the stat of the parent
+   * @throws NoNodeException if the znode does not exist
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public final ChildrenPage childrenPage(String path, String afterName, int limit)
       throws InterruptedException {
     return call(client -> client.childrenPageAsync(path, afterName, limit));
   }
 
-  /** As {@link #childrenPage(String, String, int)}, with a future. */
+  /**
+   * As {@link #childrenPage(String, String, int)}, with a future.
+   *
+   * @param path the path of the parent
+   * @param afterName the page starts after this name; empty for the first page
+   * @param limit the largest number of names, from 1 to {@link #PAGE_MAX}. A page can have fewer
+   *     names although more follow, see {@link ChildrenPage#more}
+   * @return a future of the names and the stat of the parent
+   */
   public abstract CompletableFuture<ChildrenPage> childrenPageAsync(
       String path, String afterName, int limit);
 
@@ -368,31 +667,63 @@ public abstract class QuorateClient implements AutoCloseable {
    * Reads the access control list of a znode. Needs the permission READ or ADMIN.
    *
    * <p>Without ADMIN, the hashes of digest identities are masked.
+   *
+   * @param path the path of the znode
+   * @return the list and the stat
+   * @throws NoNodeException if the znode does not exist
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public final ZnodeAcl getAcl(String path) throws InterruptedException {
     return call(client -> client.getAclAsync(path));
   }
 
-  /** As {@link #getAcl(String)}, with a future. */
+  /**
+   * As {@link #getAcl(String)}, with a future.
+   *
+   * @param path the path of the znode
+   * @return a future of the list and the stat
+   */
   public abstract CompletableFuture<ZnodeAcl> getAclAsync(String path);
 
   /**
    * Reads whether a znode is a container, its time to live and its expiry. Needs the permission
    * READ.
+   *
+   * @param path the path of the znode
+   * @return the conditions under which the ensemble deletes the znode
+   * @throws NoNodeException if the znode does not exist
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public final ZnodeLifetime getLifetime(String path) throws InterruptedException {
     return call(client -> client.getLifetimeAsync(path));
   }
 
-  /** As {@link #getLifetime(String)}, with a future. */
+  /**
+   * As {@link #getLifetime(String)}, with a future.
+   *
+   * @param path the path of the znode
+   * @return a future of the conditions under which the ensemble deletes the znode
+   */
   public abstract CompletableFuture<ZnodeLifetime> getLifetimeAsync(String path);
 
-  /** Counts the znodes below a znode, at any depth. */
+  /**
+   * Counts the znodes below a znode, at any depth.
+   *
+   * @param path the path of the znode
+   * @return the number of descendants
+   * @throws NoNodeException if the znode does not exist
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public final long subtreeCount(String path) throws InterruptedException {
     return call(client -> client.subtreeCountAsync(path));
   }
 
-  /** As {@link #subtreeCount(String)}, with a future. */
+  /**
+   * As {@link #subtreeCount(String)}, with a future.
+   *
+   * @param path the path of the znode
+   * @return a future of the number of descendants
+   */
   public abstract CompletableFuture<Long> subtreeCountAsync(String path);
 
   /**
@@ -400,67 +731,114 @@ public abstract class QuorateClient implements AutoCloseable {
    *
    * <p>The client reads a long list in pages. Znodes that are created or deleted in the meantime
    * may or may not be in the result.
+   *
+   * @return the paths
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public final List<String> ephemerals() throws InterruptedException {
     return call(QuorateClient::ephemeralsAsync);
   }
 
-  /** As {@link #ephemerals()}, with a future. */
+  /**
+   * As {@link #ephemerals()}, with a future.
+   *
+   * @return a future of the paths
+   */
   public abstract CompletableFuture<List<String>> ephemeralsAsync();
 
-  /** Lists the identities of this client: its address, and one for each accepted credential. */
+  /**
+   * Lists the identities of this client: its address, and one for each accepted credential.
+   *
+   * @return the identities
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public final List<Identity> whoAmI() throws InterruptedException {
     return call(client -> client.whoAmIAsync());
   }
 
-  /** As {@link #whoAmI()}, with a future. */
+  /**
+   * As {@link #whoAmI()}, with a future.
+   *
+   * @return a future of the identities
+   */
   public abstract CompletableFuture<List<Identity>> whoAmIAsync();
 
   /**
    * Waits until the server of this session has applied every write that completed before this call,
    * on any client. Later reads then see these writes.
+   *
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public final void sync() throws InterruptedException {
     call(client -> client.syncAsync());
   }
 
-  /** As {@link #sync()}, with a future. */
+  /**
+   * As {@link #sync()}, with a future.
+   *
+   * @return a future that completes on success
+   */
   public abstract CompletableFuture<Void> syncAsync();
 
-  // ---- identity
-  // -----------------------------------------------------------------------------------
+  // ---- identity --------------------------------------------------------------------------------
 
   /**
    * Authenticates this client with a credential, in addition to those that it already has.
    *
    * <p>All later operations have the new identity. The client presents the credential on each new
-   * connection. If this throws an exception, the client does not keep the credential. The exception
-   * is {@link AuthFailedException} if the server does not accept it. After any other exception, the
-   * identity may last until the current connection ends.
+   * connection. If this throws an exception, the client does not keep the credential. Unless the
+   * server has refused it, the identity may last until the current connection ends.
    *
    * @param scheme for example {@code digest}
    * @param credential for {@code digest}, {@code user:password} in UTF-8. Copied, and never logged
+   * @throws AuthFailedException if the server does not accept the credential
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public final void addCredential(String scheme, byte[] credential) throws InterruptedException {
     call(client -> client.addCredentialAsync(scheme, credential));
   }
 
-  /** As {@link #addCredential(String, byte[])}, with a future. */
+  /**
+   * As {@link #addCredential(String, byte[])}, with a future.
+   *
+   * @param scheme for example {@code digest}
+   * @param credential for {@code digest}, {@code user:password} in UTF-8. Copied, and never logged
+   * @return a future that completes on success
+   */
   public abstract CompletableFuture<Void> addCredentialAsync(String scheme, byte[] credential);
 
-  /** Authenticates this client with a credential as text, for example {@code user:password}. */
+  /**
+   * Authenticates this client with a credential as text, for example {@code user:password}.
+   *
+   * @param scheme for example {@code digest}
+   * @param credential for {@code digest}, {@code user:password}
+   * @throws AuthFailedException if the server does not accept the credential
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public final void addCredential(String scheme, String credential) throws InterruptedException {
     addCredential(scheme, credential.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** As {@link #addCredential(String, String)}, with a future. */
+  /**
+   * As {@link #addCredential(String, String)}, with a future.
+   *
+   * @param scheme for example {@code digest}
+   * @param credential for {@code digest}, {@code user:password}
+   * @return a future that completes on success
+   */
   public final CompletableFuture<Void> addCredentialAsync(String scheme, String credential) {
     return addCredentialAsync(scheme, credential.getBytes(StandardCharsets.UTF_8));
   }
 
   // ---- watches ----------------------------------------------------------------------------------
 
-  /** Watches a znode until the watch is closed. The znode need not exist. */
+  /**
+   * Watches a znode until the watch is closed. The znode need not exist.
+   *
+   * @param path the path of the znode
+   * @param listener runs on the callback executor
+   * @return the watch; close it to end it
+   */
   public final Watch watch(String path, WatchListener listener) {
     return watch(path, WatchScope.ZNODE, listener);
   }
@@ -470,18 +848,26 @@ public abstract class QuorateClient implements AutoCloseable {
    *
    * <p>Returns at once. The watch sees every change after the operations that you call next. Events
    * come in the order of the changes. The watch skips changes that this client may not read.
+   *
+   * @param path the path of the znode
+   * @param scope the znode alone, or its whole subtree
+   * @param listener runs on the callback executor
+   * @return the watch; close it to end it
    */
   public abstract Watch watch(String path, WatchScope scope, WatchListener listener);
 
   // ---- session ----------------------------------------------------------------------------------
 
-  /** Returns the current state of the session. */
+  /** {@return the current state of the session} */
   public abstract ConnectionState state();
 
   /**
    * Calls {@code listener} after each change of the state, in order.
    *
    * <p>{@link #close} changes the state to {@link ConnectionState#LOST} without a call.
+   *
+   * @param listener runs on the callback executor
+   * @return removes the listener when it is closed
    */
   public abstract Subscription onStateChange(Consumer<ConnectionState> listener);
 
@@ -490,17 +876,20 @@ public abstract class QuorateClient implements AutoCloseable {
    *
    * <p>Listeners run in the order in which they were added, and before the state listeners receive
    * {@link ConnectionState#LOST}.
+   *
+   * @param listener runs on the callback executor
+   * @return removes the listener when it is closed
    */
   public abstract Subscription onSessionLost(Consumer<SessionLoss> listener);
 
-  /** Returns the id of the current session; 0 if there is none. */
+  /** {@return the id of the current session; 0 if there is none} */
   public abstract long sessionId();
 
-  /** Returns the server that serves the session, as {@code host:port}; empty if there is none. */
+  /** {@return the server that serves the session, as {@code host:port}; empty if there is none} */
   public abstract Optional<String> server();
 
   /**
-   * Describes the connection for logs and messages.
+   * {@return a description of the connection for logs and messages}
    *
    * <p>The text contains the state and the server. Without a connection, it lists each server with
    * the result of the last attempt.
@@ -508,32 +897,39 @@ public abstract class QuorateClient implements AutoCloseable {
   public abstract String describeConnection();
 
   /**
-   * Returns until when the ensemble keeps the session and everything that it holds, such as locks.
+   * {@return the time until which the ensemble keeps the session, with its locks and ephemerals}
    *
    * <p>Pings and writes extend this time while a server serves the session. Without a session, it
    * is in the past.
    */
   public abstract Deadline safeUntil();
 
-  /** Returns the name of this client. */
+  /** {@return the name of this client} */
   public abstract String clientName();
 
-  /** Returns the path that contains all znodes of this client; {@code /} if it has no namespace. */
+  /**
+   * {@return the path that contains all znodes of this client; {@code /} if it has no namespace}
+   */
   public abstract String namespace();
 
-  /** Returns the session timeout that the server granted, or the requested one before that. */
+  /** {@return the session timeout that the server granted, or the requested one before that} */
   public abstract Duration sessionTimeout();
 
-  /** Returns the time limit for each operation, including reconnects and retries. */
+  /** {@return the time limit for each operation, including reconnects and retries} */
   public abstract Duration requestTimeout();
 
   /**
-   * Returns a view of this client with another request timeout. Both share the same session.
+   * {@return a view of this client with another request timeout} Both share the same session.
    * Closing the view closes this client.
+   *
+   * @param timeout positive, and at most 3650 days
+   * @throws IllegalArgumentException if the timeout is outside this range
    */
   public abstract QuorateClient withRequestTimeout(Duration timeout);
 
-  /** Returns the interface for libraries that build on this client. Applications do not need it. */
+  /**
+   * {@return the interface for libraries that build on this client} Applications do not need it.
+   */
   public abstract ClientSpi spi();
 
   /**
@@ -574,9 +970,13 @@ public abstract class QuorateClient implements AutoCloseable {
   /**
    * Waits for a future of this client, or for one that depends on such a future.
    *
+   * @param <T> the type of the result
+   * @param future the future to wait for
+   * @return the result of the future
    * @throws QuorateException if the future failed with one; it has the stack trace of the caller
    * @throws IllegalStateException if the future failed with a checked exception, or if this is a
    *     callback thread of the client
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public final <T> T join(CompletableFuture<T> future) throws InterruptedException {
     if (!future.isDone()) {

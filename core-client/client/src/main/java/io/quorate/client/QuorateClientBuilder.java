@@ -58,6 +58,9 @@ public final class QuorateClientBuilder {
    * Sets a prefix for all paths of this client. The client creates this path if it does not exist.
    * Paths in results and events do not contain the prefix. If the connect string ends with a path,
    * this one is below it.
+   *
+   * @param path an absolute path; {@link #build} checks it
+   * @return this builder
    */
   public QuorateClientBuilder namespace(String path) {
     this.namespace = path;
@@ -68,6 +71,10 @@ public final class QuorateClientBuilder {
    * Sets how long the ensemble keeps the session without contact to the client. Default: 10 s.
    *
    * <p>The servers limit the range. See {@link QuorateClient#sessionTimeout} for the result.
+   *
+   * @param timeout at least 1 ms, in whole milliseconds
+   * @return this builder
+   * @throws IllegalArgumentException if the timeout is shorter
    */
   public QuorateClientBuilder sessionTimeout(Duration timeout) {
     if (timeout.toMillis() < 1) {
@@ -77,7 +84,13 @@ public final class QuorateClientBuilder {
     return this;
   }
 
-  /** Sets the time limit of each operation, including reconnects and retries. Default: 15 s. */
+  /**
+   * Sets the time limit of each operation, including reconnects and retries. Default: 15 s.
+   *
+   * @param timeout positive, and at most 3650 days
+   * @return this builder
+   * @throws IllegalArgumentException if the timeout is outside this range
+   */
   public QuorateClientBuilder requestTimeout(Duration timeout) {
     this.requestTimeout = positive(timeout, "request timeout");
     return this;
@@ -86,6 +99,9 @@ public final class QuorateClientBuilder {
   /**
    * Sets the name that others see while this client holds a lock. Default: host name and process
    * id.
+   *
+   * @param name any text; {@link #build} checks its length
+   * @return this builder
    */
   public QuorateClientBuilder clientName(String name) {
     this.clientName = name;
@@ -99,6 +115,7 @@ public final class QuorateClientBuilder {
    * @param path a file with the trusted authorities, or a directory. In a directory, {@code ca.crt}
    *     has the trusted authorities; without it, those of the JVM count. The PEM files {@code
    *     tls.crt} and {@code tls.key} are optional and give the client an {@code x509} identity
+   * @return this builder
    * @throws IllegalArgumentException if a file is unreadable or invalid
    */
   public QuorateClientBuilder tls(Path path) {
@@ -107,7 +124,12 @@ public final class QuorateClientBuilder {
     return this;
   }
 
-  /** Encrypts all connections with a context of your own, for example from a key store. */
+  /**
+   * Encrypts all connections with a context of your own, for example from a key store.
+   *
+   * @param context provides the trusted authorities and, optionally, the client's certificate
+   * @return this builder
+   */
   public QuorateClientBuilder tls(SSLContext context) {
     this.tls = () -> context;
     return this;
@@ -119,6 +141,10 @@ public final class QuorateClientBuilder {
    *
    * <p>If the servers refuse the login, operations fail with {@link AuthFailedException} after the
    * request timeout.
+   *
+   * @param user the user name
+   * @param password the password, which is never logged
+   * @return this builder
    */
   public QuorateClientBuilder password(String user, String password) {
     return credential(Credential.PASSWORD, user + ":" + password);
@@ -128,6 +154,8 @@ public final class QuorateClientBuilder {
    * Logs in with the token in a file, like {@link #password}. The client reads the file again for
    * each connection, so Kubernetes can renew it.
    *
+   * @param file contains the token in UTF-8; surrounding white space is ignored
+   * @return this builder
    * @throws IllegalArgumentException if the file is unreadable or empty
    */
   public QuorateClientBuilder tokenFile(Path file) {
@@ -146,7 +174,14 @@ public final class QuorateClientBuilder {
     return this;
   }
 
-  /** Adds a credential as text, for example {@code user:password} for {@code digest}. */
+  /**
+   * Adds a credential as text, for example {@code user:password} for {@code digest}.
+   *
+   * @param scheme for example {@code digest}
+   * @param credential for {@code digest}, {@code user:password}
+   * @return this builder
+   * @throws IllegalArgumentException if the scheme or the credential is empty or too long
+   */
   public QuorateClientBuilder credential(String scheme, String credential) {
     return credential(scheme, credential.getBytes(StandardCharsets.UTF_8));
   }
@@ -162,6 +197,8 @@ public final class QuorateClientBuilder {
    *
    * @param scheme for example {@code digest}
    * @param credential for {@code digest}, {@code user:password} in UTF-8. Copied, and never logged
+   * @return this builder
+   * @throws IllegalArgumentException if the scheme or the credential is empty or too long
    */
   public QuorateClientBuilder credential(String scheme, byte[] credential) {
     Credential copied = new Credential(scheme, credential);
@@ -176,13 +213,21 @@ public final class QuorateClientBuilder {
   /**
    * Calls {@code listener} each time a server does not accept a credential on a new connection. It
    * runs on the callback executor.
+   *
+   * @param listener receives an exception that names the scheme
+   * @return this builder
    */
   public QuorateClientBuilder onCredentialRefused(Consumer<AuthFailedException> listener) {
     credentialRefused.add(listener);
     return this;
   }
 
-  /** Sets the registry for the meters of this client. Default: none. */
+  /**
+   * Sets the registry for the meters of this client. Default: none.
+   *
+   * @param registry receives the meters of the client and of its recipes
+   * @return this builder
+   */
   public QuorateClientBuilder meters(MeterRegistry registry) {
     this.meters = registry;
     return this;
@@ -195,6 +240,9 @@ public final class QuorateClientBuilder {
    * <p>The executor must not run tasks on the calling thread. A future completes only when one of
    * its threads is free, so it needs more threads than your callbacks can block. Blocking calls and
    * recipes do not need this executor. If it rejects a task, the client uses its own threads.
+   *
+   * @param callbackExecutor the executor; the client never shuts it down
+   * @return this builder
    */
   public QuorateClientBuilder executor(Executor callbackExecutor) {
     this.executor = callbackExecutor;
@@ -204,6 +252,7 @@ public final class QuorateClientBuilder {
   /**
    * Creates a client, which starts to connect in the background.
    *
+   * @return the new client; close it when you are done
    * @throws IllegalArgumentException if the servers, the namespace or the client name are invalid
    */
   public QuorateClient build() {
@@ -234,6 +283,7 @@ public final class QuorateClientBuilder {
    * this builder. This needs no session, and works without a majority.
    *
    * @param server an unresolved address is looked up in the background
+   * @return a future of the status
    */
   public CompletableFuture<ServerStatus> statusAsync(InetSocketAddress server) {
     return StatusRequest.send(
@@ -244,13 +294,17 @@ public final class QuorateClientBuilder {
    * Reads the status of a member through another server, which asks the member over their own
    * connection. The future fails with {@link UnavailableException} if the member does not answer
    * within a second, or if one of the two runs a release without this feature.
+   *
+   * @param via the server that passes the request on
+   * @param serverId the id of the member
+   * @return a future of the status
    */
   public CompletableFuture<ServerStatus> statusAsync(InetSocketAddress via, int serverId) {
     return StatusRequest.send(
         via, OptionalInt.of(serverId), new ConnectionSecurity(tls, login), requestTimeout);
   }
 
-  /** Returns the name that a client has without {@link #clientName}: host name and process id. */
+  /** {@return the name that a client has without {@link #clientName}: host name and process id} */
   public static String defaultClientName() {
     String host;
     try {

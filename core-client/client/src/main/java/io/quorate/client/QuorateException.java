@@ -12,16 +12,27 @@ import org.jspecify.annotations.Nullable;
 public abstract class QuorateException extends RuntimeException implements Cloneable {
   private static final long serialVersionUID = 1L;
 
+  /**
+   * Creates the exception.
+   *
+   * @param message the detail message
+   */
   protected QuorateException(String message) {
     super(message);
   }
 
+  /**
+   * Creates the exception.
+   *
+   * @param message the detail message
+   * @param cause the underlying failure, or null
+   */
   protected QuorateException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
 
   /**
-   * Returns a copy with the stack trace of the calling thread. Several threads that wait for the
+   * {@return a copy with the stack trace of the calling thread} Several threads that wait for the
    * same result can each throw their own copy.
    */
   public final QuorateException forCaller() {

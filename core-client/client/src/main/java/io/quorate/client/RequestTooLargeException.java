@@ -4,6 +4,11 @@ package io.quorate.client;
 public final class RequestTooLargeException extends QuorateException {
   private static final long serialVersionUID = 1L;
 
+  /**
+   * Creates the exception.
+   *
+   * @param message the detail message
+   */
   public RequestTooLargeException(String message) {
     super(message);
   }

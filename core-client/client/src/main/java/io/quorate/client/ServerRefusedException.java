@@ -8,6 +8,11 @@ package io.quorate.client;
 public final class ServerRefusedException extends QuorateException {
   private static final long serialVersionUID = 1L;
 
+  /**
+   * Creates the exception.
+   *
+   * @param message the detail message
+   */
   public ServerRefusedException(String message) {
     super(message);
   }

@@ -5,8 +5,10 @@ import java.util.List;
 /**
  * The status of one server, as reported by this server itself.
  *
+ * @param serverId the id of the server
  * @param role leader, follower, observer, looking or unfounded
  * @param leaderId the id of the current leader; -1 if the server knows none
+ * @param epoch the current epoch of the server
  * @param serving whether the server accepts sessions
  * @param durableZxid the last entry on its disk
  * @param appliedZxid the last entry that it has applied
@@ -15,6 +17,7 @@ import java.util.List;
  * @param sessions the number of sessions in the ensemble
  * @param connections the number of client connections to this server
  * @param watches the number of watches on this server
+ * @param znodes the number of znodes
  * @param committedZxid the last entry that the server knows to be committed
  * @param leaderZxid the last entry that the leader has committed, as far as the server knows; 0
  *     without a leader
@@ -65,6 +68,43 @@ public record ServerStatus(
     long clusterId,
     long startId) {
 
+  /**
+   * Copies the lists.
+   *
+   * @param serverId the id of the server
+   * @param role leader, follower, observer, looking or unfounded
+   * @param leaderId the id of the current leader; -1 if the server knows none
+   * @param epoch the current epoch of the server
+   * @param serving whether the server accepts sessions
+   * @param durableZxid the last entry on its disk
+   * @param appliedZxid the last entry that it has applied
+   * @param digest a hash of its state. Servers with the same {@code appliedZxid} have the same
+   *     digest
+   * @param snapshotZxid the last entry in its newest snapshot; 0 if there is none
+   * @param sessions the number of sessions in the ensemble
+   * @param connections the number of client connections to this server
+   * @param watches the number of watches on this server
+   * @param znodes the number of znodes
+   * @param committedZxid the last entry that the server knows to be committed
+   * @param leaderZxid the last entry that the leader has committed, as far as the server knows; 0
+   *     without a leader
+   * @param lagCommands how many committed commands of this epoch the server has not applied yet; -1
+   *     without a leader
+   * @param lagMillis how long the server has been behind the leader
+   * @param logTimeMillis the time of the last applied entry, on the clock of the leader and since
+   *     1970
+   * @param uptimeMillis the time since the start of the server
+   * @param snapshotAgeMillis the age of the last entry in the newest snapshot; -1 if there is none
+   * @param stateVersion the version of the state machine that is in force
+   * @param stateVersionMax the newest version of the state machine that the server supports
+   * @param reason why the server does not accept sessions; empty if it does
+   * @param alarm a problem that an operator must solve; empty if there is none
+   * @param peers the other servers, in the order of their ids
+   * @param members the present members as {@code ID@HOST:PORT}, with their ports for other servers
+   * @param clusterId the same for all servers of an ensemble; 0 while the server belongs to none,
+   *     and from older releases
+   * @param startId differs for each start of a server; 0 from older releases
+   */
   public ServerStatus {
     peers = List.copyOf(peers);
     members = List.copyOf(members);
@@ -73,6 +113,7 @@ public record ServerStatus(
   /**
    * What a server knows about another one.
    *
+   * @param serverId the id of the other server
    * @param role voter or observer
    * @param linkUp whether the two servers are connected
    * @param state how the leader sends the log to this server: none, asked, snapshot or stream.

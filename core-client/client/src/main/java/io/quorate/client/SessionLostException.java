@@ -8,6 +8,11 @@ package io.quorate.client;
 public final class SessionLostException extends QuorateException {
   private static final long serialVersionUID = 1L;
 
+  /**
+   * Creates the exception.
+   *
+   * @param message the detail message
+   */
   public SessionLostException(String message) {
     super(message);
   }

@@ -8,6 +8,11 @@ package io.quorate.client;
 public sealed class UnavailableException extends QuorateException permits OtherEnsembleException {
   private static final long serialVersionUID = 1L;
 
+  /**
+   * Creates the exception.
+   *
+   * @param message the detail message
+   */
   public UnavailableException(String message) {
     super(message);
   }

@@ -11,27 +11,34 @@ import java.util.function.Consumer;
  *
  * <p>A server that is overloaded can refuse the watch. The client then tries other servers until
  * one accepts it. The watch ends by itself only if no server will ever accept it, see {@link
- * #onEnd}.
+ * #onEnd}. Thread-safe.
  */
 public interface Watch extends AutoCloseable {
   /**
    * Waits until a server has registered the watch for the first time. If you read the znode after
    * that, you miss no change.
    *
-   * <p>Throws {@link UnavailableException} after the request timeout. The client still registers
-   * the watch as soon as it can. After any other exception, the watch has ended.
+   * @throws UnavailableException after the request timeout. The client still registers the watch as
+   *     soon as it can
+   * @throws QuorateException of any other kind, if the watch has ended
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   default void await() throws InterruptedException {
     QuorateClient.result(awaitAsync());
   }
 
-  /** As {@link #await}, with a future. */
+  /**
+   * As {@link #await}, with a future.
+   *
+   * @return a future that completes on success
+   */
   CompletableFuture<Void> awaitAsync();
 
   /**
    * Calls {@code action} for each resync, instead of passing {@link ZnodeEvent.Type#RESYNC} to the
    * listener. Several actions run in the order in which they were added.
    *
+   * @param action runs on the same executor as the listener
    * @return this watch
    */
   Watch onResync(Runnable action);
@@ -43,6 +50,7 @@ public interface Watch extends AutoCloseable {
    * <p>The exception contains the reason, which the client also logs as a warning. Several actions
    * run in the order in which they were added.
    *
+   * @param action runs on the same executor as the listener
    * @return this watch
    */
   Watch onEnd(Consumer<QuorateException> action);

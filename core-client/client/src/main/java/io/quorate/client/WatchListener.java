@@ -7,6 +7,10 @@ package io.quorate.client;
  */
 @FunctionalInterface
 public interface WatchListener {
-  /** Handles an event. The client logs an exception and continues. */
+  /**
+   * Handles an event. The client logs an exception and continues.
+   *
+   * @param event the change, or a resync
+   */
   void onEvent(ZnodeEvent event);
 }

@@ -13,6 +13,14 @@ import java.util.List;
  *     {@code aversion}
  */
 public record ZnodeAcl(List<Acl> acl, ZnodeStat stat) {
+  /**
+   * Copies the list.
+   *
+   * @param acl the entries without duplicates; without {@link Acl#ADMIN}, the hashes of digest
+   *     identities are masked
+   * @param stat the stat of the znode; {@link QuorateClient#setAcl(String, List, int)} compares its
+   *     {@code aversion}
+   */
   public ZnodeAcl {
     acl = List.copyOf(acl);
   }

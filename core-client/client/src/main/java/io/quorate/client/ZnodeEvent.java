@@ -3,6 +3,7 @@ package io.quorate.client;
 /**
  * A change that a watch reports.
  *
+ * @param type what happened to the znode
  * @param path the path of the znode that changed
  * @param zxid the zxid of the change; 0 for {@link Type#RESYNC}
  */
@@ -10,8 +11,11 @@ public record ZnodeEvent(Type type, String path, long zxid) {
 
   /** What happened to the znode. */
   public enum Type {
+    /** The znode was created. */
     CREATED,
+    /** The znode was deleted. */
     DELETED,
+    /** The data of the znode was replaced. */
     DATA_CHANGED,
     /** A direct child was created or deleted. */
     CHILDREN_CHANGED,

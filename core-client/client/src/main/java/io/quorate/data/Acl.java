@@ -51,7 +51,11 @@ public record Acl(int permissions, Identity identity) {
     return FIXED_BYTES + identity.bytes();
   }
 
-  /** Whether the entry contains this permission. */
+  /**
+   * {@return whether the entry contains this permission}
+   *
+   * @param permission for example {@link #READ}
+   */
   public boolean allows(int permission) {
     return (permissions & permission) != 0;
   }

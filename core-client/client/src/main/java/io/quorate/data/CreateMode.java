@@ -33,31 +33,35 @@ public enum CreateMode {
     this.sequential = sequential;
   }
 
-  /** Returns the number of the mode in messages and in the log, which is that of ZooKeeper. */
+  /** {@return the number of the mode in messages and in the log, which is that of ZooKeeper} */
   public int wireNumber() {
     return wireNumber;
   }
 
+  /** {@return whether the ensemble deletes the znode at the end of the session} */
   public boolean isEphemeral() {
     return ephemeral;
   }
 
+  /** {@return whether the server appends a sequence number to the name} */
   public boolean isSequential() {
     return sequential;
   }
 
+  /** {@return whether the mode is {@link #CONTAINER}} */
   public boolean isContainer() {
     return this == CONTAINER;
   }
 
-  /** Whether the mode needs a time to live. */
+  /** {@return whether the mode needs a time to live} */
   public boolean hasTtl() {
     return this == PERSISTENT_TTL || this == PERSISTENT_SEQUENTIAL_TTL;
   }
 
   /**
-   * Returns the mode with this number.
+   * {@return the mode with this number}
    *
+   * @param number the number in a message or in the log
    * @throws IllegalArgumentException if there is none
    */
   public static CreateMode ofWireNumber(int number) {

@@ -21,8 +21,11 @@ public final class Credential {
   private final byte[] bytes;
 
   /**
+   * Creates a credential.
+   *
    * @param scheme for example {@code digest}
    * @param bytes for {@code digest}, {@code user:password} in UTF-8. Copied
+   * @throws IllegalArgumentException if the scheme or the secret is empty or too long
    */
   public Credential(String scheme, byte[] bytes) {
     if (scheme.isEmpty() || scheme.length() > SCHEME_CHARS_MAX) {
@@ -38,16 +41,17 @@ public final class Credential {
     this.bytes = bytes.clone();
   }
 
+  /** {@return the scheme, for example {@code digest}} */
   public String scheme() {
     return scheme;
   }
 
-  /** Returns whether the client presents this credential before its session begins. */
+  /** {@return whether the client presents this credential before its session begins} */
   public boolean isLogin() {
     return scheme.equals(PASSWORD) || scheme.equals(TOKEN);
   }
 
-  /** Returns a copy of the secret. */
+  /** {@return a copy of the secret} */
   public byte[] bytes() {
     return bytes.clone();
   }

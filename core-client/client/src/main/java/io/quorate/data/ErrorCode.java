@@ -83,14 +83,15 @@ public enum ErrorCode {
     this.wireNumber = wireNumber;
   }
 
-  /** Returns the number of the code in messages and in the log. */
+  /** {@return the number of the code in messages and in the log} */
   public int wireNumber() {
     return wireNumber;
   }
 
   /**
-   * Returns the code with this number.
+   * {@return the code with this number}
    *
+   * @param number the number in a message or in the log
    * @throws IllegalArgumentException if there is none
    */
   public static ErrorCode ofWireNumber(int number) {

@@ -50,13 +50,18 @@ public record Identity(String scheme, String id) {
 
   private static final String HIDDEN = "x";
 
-  /** Returns the digest identity of a user with this password. */
+  /**
+   * {@return the digest identity of a user with this password}
+   *
+   * @param user the user name
+   * @param password the password in plain text
+   */
   public static Identity digest(String user, String password) {
     return digest((user + ":" + password).getBytes(UTF_8));
   }
 
   /**
-   * Returns the digest identity for a credential.
+   * {@return the digest identity for a credential}
    *
    * <p>The result is the same as in ZooKeeper, because existing access control lists contain it.
    * Bytes that are not valid UTF-8 therefore count as {@code U+FFFD}.
@@ -75,7 +80,7 @@ public record Identity(String scheme, String id) {
     }
   }
 
-  /** Returns a copy in which an {@code x} replaces the hash of a digest identity. */
+  /** {@return a copy in which an {@code x} replaces the hash of a digest identity} */
   public Identity masked() {
     if (scheme.equals(AUTH)) {
       return new Identity(AUTH, ""); // users of ZooKeeper's shell often write a password there
@@ -91,7 +96,7 @@ public record Identity(String scheme, String id) {
     return Utf8Size.of(List.of(scheme, id));
   }
 
-  /** Returns {@code scheme:id} with the hash, which should not be in a log. */
+  /** {@return {@code scheme:id} with the hash, which should not be in a log} */
   public String text() {
     return scheme + ":" + id;
   }

@@ -9,22 +9,31 @@ public sealed interface OpResult {
   /** The largest size of a result in a message without its texts and data, in bytes. */
   long FIXED_BYTES = 160;
 
-  /** Returns the stat that was read, or the stat after the change; null if there is none. */
+  /** {@return the stat that was read, or the stat after the change; null if there is none} */
   default @Nullable ZnodeStat stat() {
     return null;
   }
 
-  /** Returns the largest size of the result in a message, in bytes. */
+  /** {@return the largest size of the result in a message, in bytes} */
   default long bytes() {
     return FIXED_BYTES;
   }
 
-  /** Returns the same result with each of its paths replaced. */
+  /**
+   * {@return the same result with each of its paths replaced}
+   *
+   * @param mapping returns the new path for an old one
+   */
   default OpResult withPaths(UnaryOperator<String> mapping) {
     return this;
   }
 
-  /** The znode was created under this path, which for sequential modes includes the digits. */
+  /**
+   * The znode was created.
+   *
+   * @param path its path, including the digits of sequential modes
+   * @param stat the stat of the znode
+   */
   record Created(String path, ZnodeStat stat) implements OpResult {
     @Override
     public long bytes() {
@@ -40,14 +49,27 @@ public sealed interface OpResult {
   /** The znode was deleted. */
   record Deleted() implements OpResult {}
 
-  /** The data was replaced. */
+  /**
+   * The data was replaced.
+   *
+   * @param stat the stat after the change
+   */
   record DataSet(ZnodeStat stat) implements OpResult {}
 
   /** The condition was met. */
   record Checked() implements OpResult {}
 
-  /** All operations of a multi were applied. There is one result per operation, in order. */
+  /**
+   * All operations of a multi were applied.
+   *
+   * @param results one result for each operation, in order
+   */
   record MultiDone(List<OpResult> results) implements OpResult {
+    /**
+     * Copies the list.
+     *
+     * @param results one result for each operation, in order
+     */
     public MultiDone {
       results = List.copyOf(results);
     }
@@ -63,14 +85,33 @@ public sealed interface OpResult {
     }
   }
 
-  /** The access control list was replaced. */
+  /**
+   * The access control list was replaced.
+   *
+   * @param stat the stat after the change
+   */
   record AclSet(ZnodeStat stat) implements OpResult {}
 
-  /** The expiry was set. */
+  /**
+   * The expiry was set.
+   *
+   * @param stat the stat after the change
+   */
   record ExpirySet(ZnodeStat stat) implements OpResult {}
 
-  /** An access control list. */
+  /**
+   * An access control list.
+   *
+   * @param acl the entries
+   * @param stat the stat of the znode
+   */
   record AclRead(List<Acl> acl, ZnodeStat stat) implements OpResult {
+    /**
+     * Copies the list.
+     *
+     * @param acl the entries
+     * @param stat the stat of the znode
+     */
     public AclRead {
       acl = List.copyOf(acl);
     }
@@ -84,20 +125,32 @@ public sealed interface OpResult {
   /**
    * The conditions under which the ensemble deletes a znode.
    *
+   * @param container whether the znode is deleted some time after its last child
    * @param ttlMillis the time to live; 0 for none
    * @param expiresAtMillis the expiry, without the time to live; 0 for none
    */
   record Lifetime(boolean container, long ttlMillis, long expiresAtMillis) implements OpResult {}
 
-  /** A number of znodes. */
+  /**
+   * A number of znodes.
+   *
+   * @param count the number of descendants
+   */
   record Count(long count) implements OpResult {}
 
   /**
    * A page of paths.
    *
+   * @param paths in path order
    * @param more whether there are paths after the last one
    */
   record Paths(List<String> paths, boolean more) implements OpResult {
+    /**
+     * Copies the list.
+     *
+     * @param paths in path order
+     * @param more whether there are paths after the last one
+     */
     public Paths {
       paths = List.copyOf(paths);
     }
@@ -113,8 +166,17 @@ public sealed interface OpResult {
     }
   }
 
-  /** The identities of the client. */
+  /**
+   * The identities of the client.
+   *
+   * @param identities the address, and one for each accepted credential
+   */
   record Identities(List<Identity> identities) implements OpResult {
+    /**
+     * Copies the list.
+     *
+     * @param identities the address, and one for each accepted credential
+     */
     public Identities {
       identities = List.copyOf(identities);
     }
@@ -133,7 +195,12 @@ public sealed interface OpResult {
    */
   record WatchesResumed(boolean resync) implements OpResult {}
 
-  /** The data and the stat of a znode. */
+  /**
+   * The data and the stat of a znode.
+   *
+   * @param data the data, or null
+   * @param stat the stat of the znode
+   */
   record Data(byte @Nullable [] data, ZnodeStat stat) implements OpResult {
     @Override
     public long bytes() {
@@ -141,15 +208,28 @@ public sealed interface OpResult {
     }
   }
 
-  /** The stat of a znode; null if it does not exist. */
+  /**
+   * The result of an exists.
+   *
+   * @param stat the stat of the znode; null if it does not exist
+   */
   record Existence(@Nullable ZnodeStat stat) implements OpResult {}
 
   /**
    * A page of children.
    *
+   * @param names in name order
    * @param more whether there are names after the last one
+   * @param stat the stat of the parent
    */
   record ChildNames(List<String> names, boolean more, ZnodeStat stat) implements OpResult {
+    /**
+     * Copies the list.
+     *
+     * @param names in name order
+     * @param more whether there are names after the last one
+     * @param stat the stat of the parent
+     */
     public ChildNames {
       names = List.copyOf(names);
     }
@@ -167,11 +247,17 @@ public sealed interface OpResult {
    * The operation has failed. Nothing was changed, unless the code is {@link
    * ErrorCode#OUTCOME_UNKNOWN}.
    *
+   * @param code the reason
    * @param opIndex the index of the failed operation in its multi; 0 for a single operation
    * @param expected the expected version or czxid, or the limit; 0 if there is none
    * @param found the value that differs from it; 0 if there is none
    */
   record Failure(ErrorCode code, int opIndex, long expected, long found) implements OpResult {
+    /**
+     * {@return the failure of a single operation, without values}
+     *
+     * @param code the reason
+     */
     public static Failure of(ErrorCode code) {
       return new Failure(code, 0, 0, 0);
     }

@@ -5,33 +5,50 @@ public sealed interface ReadOp {
   /** The largest size of an operation in a message without its texts and data, in bytes. */
   long FIXED_BYTES = 64;
 
-  /** Returns the path to read; the root if the operation needs no path. */
+  /** {@return the path to read; the root if the operation needs no path} */
   String path();
 
-  /** Returns the name of the operation in messages. */
+  /** {@return the name of the operation in messages} */
   default String title() {
     String name = getClass().getSimpleName();
     return Character.toLowerCase(name.charAt(0)) + name.substring(1);
   }
 
-  /** Returns the largest size of the operation in a message, in bytes. */
+  /** {@return the largest size of the operation in a message, in bytes} */
   default long bytes() {
     return FIXED_BYTES + Utf8Size.of(path());
   }
 
-  /** Reads data and stat of a znode. */
+  /**
+   * Reads data and stat of a znode.
+   *
+   * @param path the path of the znode
+   */
   record Get(String path) implements ReadOp {}
 
-  /** Reads the stat of a znode. That the znode does not exist is a result, not an error. */
+  /**
+   * Reads the stat of a znode. That the znode does not exist is a result, not an error.
+   *
+   * @param path the path of the znode
+   */
   record Exists(String path) implements ReadOp {}
 
   /**
    * Reads the names of the direct children, in name order, and the stat of the parent.
    *
+   * @param path the path of the parent
    * @param afterName only names greater than this; empty for all
    * @param limit the largest number of names, 1 or more
    */
   record Children(String path, String afterName, int limit) implements ReadOp {
+    /**
+     * Checks the limit.
+     *
+     * @param path the path of the parent
+     * @param afterName only names greater than this; empty for all
+     * @param limit the largest number of names, 1 or more
+     * @throws IllegalArgumentException if the limit is below 1
+     */
     public Children {
       requireAtLeast(1, limit, "limit");
     }
@@ -45,15 +62,22 @@ public sealed interface ReadOp {
   /**
    * Reads the access control list of a znode. Without ADMIN, the hashes of digest identities are
    * masked.
+   *
+   * @param path the path of the znode
    */
   record GetAcl(String path) implements ReadOp {}
 
-  /** Reads whether a znode is a container, its time to live and its expiry. Not for a multi. */
+  /**
+   * Reads whether a znode is a container, its time to live and its expiry. Not for a multi.
+   *
+   * @param path the path of the znode
+   */
   record GetLifetime(String path) implements ReadOp {}
 
   /**
    * Counts the znodes below this one.
    *
+   * @param path the path of the znode
    * @param atMost the read fails with {@link ErrorCode#QUOTA_EXCEEDED} if there are more. In a
    *     multi this enforces a limit, provided that all clients do so
    */
@@ -61,10 +85,23 @@ public sealed interface ReadOp {
     /** Larger than any count. */
     public static final long NO_BOUND = Long.MAX_VALUE;
 
+    /**
+     * Checks the limit.
+     *
+     * @param path the path of the znode
+     * @param atMost the read fails with {@link ErrorCode#QUOTA_EXCEEDED} if there are more. In a
+     *     multi this enforces a limit, provided that all clients do so
+     * @throws IllegalArgumentException if the limit is negative
+     */
     public SubtreeCount {
       requireAtLeast(0, atMost, "atMost");
     }
 
+    /**
+     * Creates a count without a limit.
+     *
+     * @param path the path of the znode
+     */
     public SubtreeCount(String path) {
       this(path, NO_BOUND);
     }
@@ -78,6 +115,14 @@ public sealed interface ReadOp {
    * @param limit the largest number of paths, 1 or more
    */
   record Ephemerals(String path, String afterPath, int limit) implements ReadOp {
+    /**
+     * Checks the limit.
+     *
+     * @param path the start of the paths, compared by characters; empty or {@code /} for all
+     * @param afterPath only paths greater than this; empty for all
+     * @param limit the largest number of paths, 1 or more
+     * @throws IllegalArgumentException if the limit is below 1
+     */
     public Ephemerals {
       requireAtLeast(1, limit, "limit");
     }

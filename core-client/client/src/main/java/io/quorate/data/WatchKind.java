@@ -36,15 +36,22 @@ public enum WatchKind {
     this.oneShot = oneShot;
   }
 
+  /** {@return the number in messages} */
   public int wireNumber() {
     return wireNumber;
   }
 
+  /** {@return whether the watch ends with its first event} */
   public boolean isOneShot() {
     return oneShot;
   }
 
-  /** Returns the kind of watch that a read with this result can set; null if none. */
+  /**
+   * {@return the kind of watch that a read with this result can set; null if none}
+   *
+   * @param op the read
+   * @param result its result
+   */
   public static @Nullable WatchKind setBy(ReadOp op, OpResult result) {
     if (result instanceof OpResult.Failure) {
       return null;
@@ -59,8 +66,9 @@ public enum WatchKind {
   }
 
   /**
-   * Returns the kind with this number.
+   * {@return the kind with this number}
    *
+   * @param number the number in a message or in the log
    * @throws IllegalArgumentException if there is none
    */
   public static WatchKind ofWireNumber(int number) {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface WriteOp {
   /** What grows when an operation succeeds. A full server refuses such operations. */
   enum Growth {
+    /** Nothing that a full server must refuse. */
     NOTHING,
     /** The log, but not the state. */
     LOG,
@@ -25,14 +26,23 @@ public sealed interface WriteOp {
 
   /** The properties that all operations of one kind have in common. */
   enum Kind {
+    /** The kind of {@link Create}. */
     CREATE(1, "create", Acl.CREATE, Growth.STATE),
+    /** The kind of {@link Delete}. */
     DELETE(2, "delete", Acl.DELETE, Growth.NOTHING),
+    /** The kind of {@link SetData}. */
     SET_DATA(3, "set", Acl.WRITE, Growth.STATE),
+    /** The kind of {@link CheckVersion}. */
     CHECK_VERSION(4, "check", Acl.READ, Growth.NOTHING),
+    /** The kind of {@link CheckCzxid}. */
     CHECK_CZXID(5, "check", Acl.READ, Growth.NOTHING),
+    /** The kind of {@link Multi}. */
     MULTI(6, "multi", 0, Growth.NOTHING),
+    /** The kind of {@link SetAcl}. */
     SET_ACL(7, "setAcl", Acl.ADMIN, Growth.STATE),
+    /** The kind of {@link SetExpiry}. */
     SET_EXPIRY(8, "setExpiry", Acl.WRITE, Growth.LOG),
+    /** The kind of {@link Read}. */
     READ(9, "read", 0, Growth.NOTHING);
 
     private final int wireNumber;
@@ -47,30 +57,35 @@ public sealed interface WriteOp {
       this.growth = growth;
     }
 
-    /** Returns the number in the log. Numbers are never reused. */
+    /** {@return the number in the log} Numbers are never reused. */
     public int wireNumber() {
       return wireNumber;
     }
 
-    /** Returns the name in messages and metrics. */
+    /** {@return the name in messages and metrics} */
     public String title() {
       return title;
     }
 
     /**
-     * Returns the permission that the caller needs: on the parent for create and delete, otherwise
-     * on the znode. It is 0 for multis and reads, because their parts have their own.
+     * {@return the permission that the caller needs: on the parent for create and delete, otherwise
+     * on the znode} It is 0 for multis and reads, because their parts have their own.
      */
     public int permission() {
       return permission;
     }
 
-    /** Returns what grows. For a multi, the values of its operations count instead. */
+    /** {@return what grows} For a multi, the values of its operations count instead. */
     public Growth growth() {
       return growth;
     }
 
-    /** Returns the kind with that number. */
+    /**
+     * {@return the kind with that number}
+     *
+     * @param number the number in the log
+     * @throws IllegalArgumentException if there is none
+     */
     public static Kind ofWireNumber(int number) {
       for (Kind kind : values()) {
         if (kind.wireNumber == number) {
@@ -84,32 +99,33 @@ public sealed interface WriteOp {
   /** An expected version that matches every version. */
   int ANY_VERSION = -1;
 
+  /** {@return the kind of this operation} */
   Kind kind();
 
-  /** Returns the path of the znode; the root for a multi. */
+  /** {@return the path of the znode; the root for a multi} */
   String path();
 
-  /** Returns the operations of a multi, otherwise this operation alone. */
+  /** {@return the operations of a multi, otherwise this operation alone} */
   default List<WriteOp> ops() {
     return List.of(this);
   }
 
-  /** Returns the name of the operation in messages. */
+  /** {@return the name of the operation in messages} */
   default String title() {
     return kind().title();
   }
 
-  /** Returns the data to store; null if there is none. */
+  /** {@return the data to store; null if there is none} */
   default byte @Nullable [] data() {
     return null;
   }
 
-  /** Returns the access control list to store; empty if there is none. */
+  /** {@return the access control list to store; empty if there is none} */
   default List<Acl> acl() {
     return List.of();
   }
 
-  /** Returns the largest size of the operation in a message, in bytes. */
+  /** {@return the largest size of the operation in a message, in bytes} */
   default long bytes() {
     byte[] data = data();
     long bytes = ReadOp.FIXED_BYTES + Utf8Size.of(path()) + (data == null ? 0 : data.length);
@@ -127,6 +143,8 @@ public sealed interface WriteOp {
    * Creates a znode.
    *
    * @param path the full path; for sequential modes the prefix, which may end in {@code /}
+   * @param data the data, or null
+   * @param mode the kind of the znode
    * @param acl the access control list, with at least one entry; empty if it is inherited
    * @param ttlMillis the time to live since the last change of the data; 0 for modes without one
    * @param expireAfterMillis the log time until the expiry, see {@link SetExpiry}; 0 for none
@@ -141,7 +159,16 @@ public sealed interface WriteOp {
       long expireAfterMillis,
       boolean inheritsAcl)
       implements WriteOp {
-    /** Creates a znode with its own access control list. */
+    /**
+     * Creates a znode with its own access control list.
+     *
+     * @param path the full path; for sequential modes the prefix, which may end in {@code /}
+     * @param data the data, or null
+     * @param mode the kind of the znode
+     * @param acl the access control list, with at least one entry
+     * @param ttlMillis the time to live since the last change of the data; 0 for modes without one
+     * @param expireAfterMillis the log time until the expiry, see {@link SetExpiry}; 0 for none
+     */
     public Create(
         String path,
         byte @Nullable [] data,
@@ -152,7 +179,13 @@ public sealed interface WriteOp {
       this(path, data, mode, acl, ttlMillis, expireAfterMillis, false);
     }
 
-    /** Creates a znode without expiry that inherits the access control list of its parent. */
+    /**
+     * Creates a znode without expiry that inherits the access control list of its parent.
+     *
+     * @param path the full path; for sequential modes the prefix, which may end in {@code /}
+     * @param data the data, or null
+     * @param mode the kind of the znode
+     */
     public Create(String path, byte @Nullable [] data, CreateMode mode) {
       this(path, data, mode, List.of(), 0, 0, true);
     }
@@ -176,7 +209,12 @@ public sealed interface WriteOp {
     }
   }
 
-  /** Deletes a znode without children, if its version matches. */
+  /**
+   * Deletes a znode without children, if its version matches.
+   *
+   * @param path the path of the znode
+   * @param expectedVersion {@link #ANY_VERSION} matches every version
+   */
   record Delete(String path, int expectedVersion) implements WriteOp {
     @Override
     public Kind kind() {
@@ -184,7 +222,13 @@ public sealed interface WriteOp {
     }
   }
 
-  /** Replaces the data of a znode, if its version matches. */
+  /**
+   * Replaces the data of a znode, if its version matches.
+   *
+   * @param path the path of the znode
+   * @param data the data, or null
+   * @param expectedVersion {@link #ANY_VERSION} matches every version
+   */
   record SetData(String path, byte @Nullable [] data, int expectedVersion) implements WriteOp {
     @Override
     public Kind kind() {
@@ -199,7 +243,12 @@ public sealed interface WriteOp {
     }
   }
 
-  /** Fails unless the znode exists and has that version. Changes nothing. */
+  /**
+   * Fails unless the znode exists and has that version. Changes nothing.
+   *
+   * @param path the path of the znode
+   * @param expectedVersion {@link #ANY_VERSION} matches every version
+   */
   record CheckVersion(String path, int expectedVersion) implements WriteOp {
     @Override
     public Kind kind() {
@@ -210,6 +259,9 @@ public sealed interface WriteOp {
   /**
    * Fails unless the znode exists and was created at {@code expectedCzxid}. Changes nothing. This
    * operation guards every grant.
+   *
+   * @param path the path of the znode
+   * @param expectedCzxid the expected zxid of the creation
    */
   record CheckCzxid(String path, long expectedCzxid) implements WriteOp {
     @Override
@@ -222,9 +274,18 @@ public sealed interface WriteOp {
    * Replaces the access control list, if its version matches. Fires no watch and changes nothing
    * else.
    *
+   * @param path the path of the znode
+   * @param acl the new list
    * @param expectedAversion {@link #ANY_VERSION} matches every version
    */
   record SetAcl(String path, List<Acl> acl, int expectedAversion) implements WriteOp {
+    /**
+     * Copies the list.
+     *
+     * @param path the path of the znode
+     * @param acl the new list
+     * @param expectedAversion {@link #ANY_VERSION} matches every version
+     */
     public SetAcl {
       acl = List.copyOf(acl);
     }
@@ -242,6 +303,7 @@ public sealed interface WriteOp {
    *
    * <p>A new or earlier expiry is a deletion, so it also needs {@link Acl#DELETE} on the parent.
    *
+   * @param path the path of the znode
    * @param expireAfterMillis 0 removes the expiry
    */
   record SetExpiry(String path, long expireAfterMillis) implements WriteOp {
@@ -254,6 +316,8 @@ public sealed interface WriteOp {
   /**
    * A read as one operation of a multi. It sees the changes of the operations before it, and if it
    * fails, the multi fails. Only allowed in a multi.
+   *
+   * @param op the read
    */
   record Read(ReadOp op) implements WriteOp {
     @Override
@@ -277,8 +341,18 @@ public sealed interface WriteOp {
     }
   }
 
-  /** Applies all operations at one zxid, or none. Not empty, and without another multi. */
+  /**
+   * Applies all operations at one zxid, or none. Not empty, and without another multi.
+   *
+   * @param ops the operations, in order
+   */
   record Multi(List<WriteOp> ops) implements WriteOp {
+    /**
+     * Checks and copies the list.
+     *
+     * @param ops the operations, in order
+     * @throws IllegalArgumentException if it is empty or contains a multi
+     */
     public Multi {
       ops = List.copyOf(ops);
       if (ops.isEmpty()) {

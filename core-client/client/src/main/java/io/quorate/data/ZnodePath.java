@@ -15,7 +15,11 @@ public final class ZnodePath {
 
   private ZnodePath() {}
 
-  /** Describes why a path is invalid; null if it is valid. */
+  /**
+   * {@return why a path is invalid; null if it is valid}
+   *
+   * @param path any text
+   */
   public static @Nullable String problemWith(String path) {
     if (path.isEmpty() || path.charAt(0) != '/') {
       return "a path starts with /";
@@ -44,14 +48,19 @@ public final class ZnodePath {
     return null;
   }
 
-  /** Whether a path is valid. */
+  /**
+   * {@return whether a path is valid}
+   *
+   * @param path any text
+   */
   public static boolean isValid(String path) {
     return problemWith(path) == null;
   }
 
   /**
-   * Returns the parent of a path.
+   * {@return the parent of a path}
    *
+   * @param path a valid path
    * @throws IllegalArgumentException if the path is the root or relative
    */
   public static String parent(String path) {
@@ -62,17 +71,31 @@ public final class ZnodePath {
     return slash == 0 ? ROOT : path.substring(0, slash);
   }
 
-  /** Returns the last component of a path; empty for the root. */
+  /**
+   * {@return the last component of a path; empty for the root}
+   *
+   * @param path a valid path
+   */
   public static String name(String path) {
     return path.substring(path.lastIndexOf('/') + 1);
   }
 
-  /** Returns the path of a child. */
+  /**
+   * {@return the path of a child}
+   *
+   * @param parent the path of the parent
+   * @param name the name of the child
+   */
   public static String child(String parent, String name) {
     return parent.equals(ROOT) ? ROOT + name : parent + "/" + name;
   }
 
-  /** Returns whether a path is {@code root} or lies below it. */
+  /**
+   * {@return whether a path is {@code root} or lies below it}
+   *
+   * @param path a valid path
+   * @param root the path of the subtree's root
+   */
   public static boolean isInSubtree(String path, String root) {
     return path.startsWith(root)
         && (root.equals(ROOT)

@@ -21,7 +21,13 @@ public final class Zxid {
 
   private Zxid() {}
 
-  /** Returns the zxid with this epoch and counter. */
+  /**
+   * {@return the zxid with this epoch and counter}
+   *
+   * @param epoch from 0 to 2^31 - 1
+   * @param counter from 0 to 2^32 - 1
+   * @throws IllegalArgumentException if a value is outside its range
+   */
   public static long of(long epoch, long counter) {
     if (epoch < 0 || epoch >= EPOCH_LIMIT) {
       throw new IllegalArgumentException("epoch must be in [0, 2^31), found " + epoch);
@@ -32,17 +38,29 @@ public final class Zxid {
     return epoch << 32 | counter;
   }
 
-  /** Returns the epoch of a zxid. */
+  /**
+   * {@return the epoch of a zxid}
+   *
+   * @param zxid a zxid
+   */
   public static long epoch(long zxid) {
     return zxid >>> 32;
   }
 
-  /** Returns the position of a zxid in its epoch. */
+  /**
+   * {@return the position of a zxid in its epoch}
+   *
+   * @param zxid a zxid
+   */
   public static long counter(long zxid) {
     return zxid & COUNTER_MAX;
   }
 
-  /** Formats a zxid as in messages and logs: {@code 0x} and lower-case hexadecimal digits. */
+  /**
+   * {@return a zxid as in messages and logs: {@code 0x} and lower-case hexadecimal digits}
+   *
+   * @param zxid a zxid
+   */
   public static String format(long zxid) {
     return String.format(Locale.ROOT, "0x%x", zxid);
   }
