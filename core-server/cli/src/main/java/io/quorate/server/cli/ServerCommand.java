@@ -113,7 +113,7 @@ final class ServerCommand implements Callable<Integer> {
     try (QuorateServer server = start(settings);
         Worker files = new Worker("quorate-" + settings.serverId() + "-dynamic-config")) {
       if (dynamicFile != null) {
-        dynamicFile.follow(files, look -> server.post(node -> look.accept(node.requests().view())));
+        dynamicFile.follow(files, look -> server.post(node -> look.accept(node.view())));
       }
       Console.attachTo(server);
       boolean stopped = awaitRole(server);

@@ -8,7 +8,7 @@ import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.request.ClientConnection;
-import io.quorate.server.request.RequestRouter;
+import io.quorate.server.request.RequestAdmission;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -67,7 +67,7 @@ final class LocalIo extends ClientIo {
       this.events = events;
     }
 
-    void post(Consumer<RequestRouter> call) {
+    void post(Consumer<RequestAdmission> call) {
       server.post(
           node -> {
             if (!ended) {

@@ -35,7 +35,7 @@ final class LocalNode {
         node ->
             node.betweenCommands(
                 () -> {
-                  ServerView view = node.requests().view();
+                  ServerView view = node.view();
                   try {
                     if (!view.hasState()) {
                       throw new Problem(

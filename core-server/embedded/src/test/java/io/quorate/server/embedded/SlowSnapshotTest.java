@@ -63,7 +63,7 @@ class SlowSnapshotTest extends ServerFixture {
         .running()
         .post(
             node -> {
-              try (StateView view = node.requests().view().state().view()) {
+              try (StateView view = node.view().state().view()) {
                 record.complete(recordOf(view.tree().at("/n" + (ZNODES - 1))));
               }
             });

@@ -6,11 +6,13 @@ import io.quorate.server.config.WatchConfig;
 import io.quorate.server.divergence.DigestExchange;
 import io.quorate.server.replication.EntryKind;
 import io.quorate.server.replication.LogEntry;
-import io.quorate.server.request.RequestRouter;
+import io.quorate.server.request.Replies;
+import io.quorate.server.request.RequestAdmission;
+import io.quorate.server.request.RequestPath;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.statemachine.StateMachine;
-import io.quorate.server.status.ServerState;
+import io.quorate.server.status.AppliedState;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.ObjIntConsumer;
@@ -36,8 +38,9 @@ final class ApplyLoop {
 
   private final WatchConfig limits;
   private final NodePorts ports;
-  private final ServerState server;
-  private final RequestRouter requests;
+  private final AppliedState applied;
+  private final RequestAdmission admission;
+  private final Replies replies;
   private final LeaderDuties duties;
   private final SnapshotCoordinator snapshots;
   private final DigestExchange digests;
@@ -64,16 +67,17 @@ final class ApplyLoop {
   ApplyLoop(
       WatchConfig limits,
       NodePorts ports,
-      ServerState server,
-      RequestRouter requests,
+      AppliedState applied,
+      RequestPath requests,
       LeaderDuties duties,
       SnapshotCoordinator snapshots,
       DigestExchange digests,
       ObjIntConsumer<String> unsupported) {
     this.limits = limits;
     this.ports = ports;
-    this.server = server;
-    this.requests = requests;
+    this.applied = applied;
+    admission = requests.admission();
+    replies = requests.replies();
     this.duties = duties;
     this.snapshots = snapshots;
     this.digests = digests;
@@ -104,12 +108,12 @@ final class ApplyLoop {
 
   /** Applies a slice; returns whether more can be applied at once. */
   boolean run() {
-    if (server.isLoading()) {
+    if (applied.isLoading()) {
       return false;
     }
     long startNanos = now();
     appliedInTurn = 0;
-    boolean more = applySome(server.state(), startNanos);
+    boolean more = applySome(applied.machine(), startNanos);
     if (appliedInTurn > 0) {
       long nanos = now() - startNanos;
       ports.observers().forEach(each -> each.applyRan(appliedInTurn, nanos));
@@ -122,14 +126,14 @@ final class ApplyLoop {
     fanOutCut = false;
     int slices = 0;
     for (int done = 0; done < SLICE_COMMANDS_MAX; done++) {
-      while (requests.fanOutSome()) {
+      while (replies.fanOutSome()) {
         slices++;
         fanOutCut = slices >= limits.turnSlices() || now() - startNanos >= FAN_OUT_NANOS_MAX;
         if (fanOutCut) {
           return true;
         }
       }
-      if (goesOn && done == 0 && requests.hasNext()) {
+      if (goesOn && done == 0 && admission.hasNext()) {
         return true; // clients that waited come first, because the next command may delay them
       }
       if (waiting.isEmpty()) {
@@ -151,12 +155,12 @@ final class ApplyLoop {
               zxid,
               () -> live.prepare(zxid, entry.timeMillis(), command, limits.sliceWork()))) {
         slices++;
-        server.setApplying(true);
+        applied.setApplying(true);
         if (slices >= limits.turnSlices() || now() - startNanos >= SLICE_NANOS_MAX) {
           return true;
         }
       }
-      server.setApplying(false);
+      applied.setApplying(false);
       if (command == null) {
         live.advance(zxid, entry.timeMillis());
       } else if (live.supports(command)) {
@@ -169,7 +173,7 @@ final class ApplyLoop {
         return false;
       }
       appliedInTurn++;
-      server.applied(live.digest());
+      applied.commandApplied(live.digest());
       if (commands.isEmpty()) {
         waitingBytes -= waiting.remove().payload().length;
         digests.applied(zxid, live.version(), live.digest());
@@ -188,7 +192,7 @@ final class ApplyLoop {
     for (String warning : live.takeQuotaWarnings()) {
       ports.observers().forEach(each -> each.notice(warning, true));
     }
-    requests.applied(zxid, command, result, startNanos);
+    replies.applied(zxid, command, result, startNanos);
   }
 
   /** Each restart meets the same entry again, so the message must tell the way out. */

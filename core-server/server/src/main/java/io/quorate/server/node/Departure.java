@@ -3,7 +3,7 @@ package io.quorate.server.node;
 import io.quorate.server.replication.Input;
 import io.quorate.server.replication.Replica;
 import io.quorate.server.replication.ReplicaStatus;
-import io.quorate.server.request.RequestRouter;
+import io.quorate.server.request.RequestAdmission;
 import io.quorate.server.status.ServerState;
 
 /**
@@ -25,10 +25,10 @@ final class Departure {
   private final Replica replica;
   private final ReplicaDriver driver;
   private final ServerState server;
-  private final RequestRouter requests;
+  private final RequestAdmission requests;
   private Stage stage = Stage.NOT_BEGUN;
 
-  Departure(Replica replica, ReplicaDriver driver, ServerState server, RequestRouter requests) {
+  Departure(Replica replica, ReplicaDriver driver, ServerState server, RequestAdmission requests) {
     this.replica = replica;
     this.driver = driver;
     this.server = server;

@@ -4,6 +4,7 @@ import io.quorate.server.divergence.DigestExchange;
 import io.quorate.server.replication.Input;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.statemachine.StateMachine;
+import io.quorate.server.status.AppliedState;
 import io.quorate.server.status.ServerState;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,7 @@ final class FirstEntry {
   private static final long PATIENCE_NANOS = 3_000_000_000L;
 
   private final ServerState server;
+  private final AppliedState applied;
   private final DigestExchange digests;
   private final boolean closesRoot;
   private final List<Input> held = new ArrayList<>();
@@ -31,6 +33,7 @@ final class FirstEntry {
   FirstEntry(ServerState server, DigestExchange digests, boolean closesRoot) {
     this.closesRoot = closesRoot;
     this.server = server;
+    applied = server.applied();
     this.digests = digests;
   }
 
@@ -46,7 +49,7 @@ final class FirstEntry {
 
   /** Whether other commands must wait. */
   boolean isAwaited() {
-    return open && !server.isLoading() && server.state().isNew();
+    return open && !applied.isLoading() && applied.machine().isNew();
   }
 
   /** Keeps the commands of a follower if they must wait, and returns whether it did. */

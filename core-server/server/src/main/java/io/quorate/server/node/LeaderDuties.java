@@ -6,6 +6,7 @@ import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.session.SessionLeases;
 import io.quorate.server.statemachine.Command;
+import io.quorate.server.status.AppliedState;
 import io.quorate.server.status.ServerState;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,7 @@ final class LeaderDuties {
 
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
-  private final ServerState server;
+  private final AppliedState applied;
   private final NodeClock clock;
   private final SessionLeases leases = new SessionLeases();
   private final Sweeper sweeper;
@@ -33,10 +34,16 @@ final class LeaderDuties {
   private long lastNanos;
 
   LeaderDuties(ServerState server, NodeClock clock, TreeConfig config) {
-    this.server = server;
+    applied = server.applied();
     this.clock = clock;
     lastNanos = clock.monotonicNanos();
     sweeper = new Sweeper(config);
+    server.onChange(
+        (before, now) -> {
+          if (now.endsReplay(before)) {
+            stateLoaded(); // this server could not hear its clients during the replay
+          }
+        });
   }
 
   boolean isLeading() {
@@ -58,8 +65,8 @@ final class LeaderDuties {
   /** Gives every session of the present state a fresh timeout, if this server leads. */
   void stateLoaded() {
     leases.clear();
-    if (leading && !server.isLoading()) {
-      for (SessionInfo session : server.state().sessions()) {
+    if (leading && !applied.isLoading()) {
+      for (SessionInfo session : applied.machine().sessions()) {
         touch(session);
       }
     }
@@ -75,7 +82,7 @@ final class LeaderDuties {
   /** The clients of these sessions have sent something. */
   void touched(List<Long> sessionIds) {
     advance();
-    if (leading && !server.isLoading()) {
+    if (leading && !applied.isLoading()) {
       for (long id : sessionIds) {
         touch(id);
       }
@@ -85,7 +92,7 @@ final class LeaderDuties {
   /** Commands arrived for the log, so the clients of their sessions are alive. */
   void heard(List<Command> commands) {
     advance();
-    if (!leading || server.isLoading()) {
+    if (!leading || applied.isLoading()) {
       return;
     }
     long last = 0;
@@ -127,7 +134,7 @@ final class LeaderDuties {
   List<Command> expirations() {
     List<Command> expirations = new ArrayList<>();
     for (long id : leases.expired(awakeNanos)) {
-      SessionInfo session = server.state().session(id);
+      SessionInfo session = applied.machine().session(id);
       if (session != null) {
         expirations.add(new Command.ExpireSession(id, session.attachZxid()));
       }
@@ -141,7 +148,7 @@ final class LeaderDuties {
    * @param wallMillis time that the leader would write into an entry now
    */
   Command.@Nullable Sweep sweep(long wallMillis) {
-    return sweeper.next(server.state(), awakeNanos, wallMillis);
+    return sweeper.next(applied.machine(), awakeNanos, wallMillis);
   }
 
   /**
@@ -149,13 +156,13 @@ final class LeaderDuties {
    */
   private void attaching(Command.AttachSession attach) {
     if (attach.secretHash() != null
-        && server.state().mayAttach(attach.sessionId(), attach.secretHash())) {
+        && applied.machine().mayAttach(attach.sessionId(), attach.secretHash())) {
       touch(attach.sessionId());
     }
   }
 
   private void touch(long sessionId) {
-    SessionInfo session = server.state().session(sessionId);
+    SessionInfo session = applied.machine().session(sessionId);
     if (session != null) {
       touch(session);
     }
@@ -166,7 +173,7 @@ final class LeaderDuties {
   }
 
   private void removeIfGone(long sessionId) {
-    if (server.state().session(sessionId) == null) {
+    if (applied.machine().session(sessionId) == null) {
       leases.remove(sessionId);
     } else {
       // The expiry came too late, or the close came through an older connection.

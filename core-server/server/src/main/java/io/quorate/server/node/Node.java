@@ -1,6 +1,5 @@
 package io.quorate.server.node;
 
-import io.quorate.data.ErrorCode;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.data.ZnodePath;
@@ -10,6 +9,7 @@ import io.quorate.server.codec.PeerMessageCodec;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.divergence.DigestExchange;
 import io.quorate.server.divergence.Divergence;
+import io.quorate.server.members.ConfigZnode;
 import io.quorate.server.replication.Input;
 import io.quorate.server.replication.Message;
 import io.quorate.server.replication.Recovered;
@@ -18,10 +18,14 @@ import io.quorate.server.replication.SnapshotMeta;
 import io.quorate.server.replication.StateDigest;
 import io.quorate.server.request.Confirmations;
 import io.quorate.server.request.Proposals;
-import io.quorate.server.request.RequestRouter;
+import io.quorate.server.request.Replies;
+import io.quorate.server.request.RequestAdmission;
+import io.quorate.server.request.RequestPath;
+import io.quorate.server.request.ServerView;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.statemachine.StateMachine;
+import io.quorate.server.status.AppliedState;
 import io.quorate.server.status.NodeStatus;
 import io.quorate.server.status.ServerState;
 import io.quorate.server.status.Shortage;
@@ -52,17 +56,18 @@ public final class Node {
   private final NodePorts ports;
   private final Replica replica;
   private final ServerState server;
+  private final AppliedState applied;
   private final Proposals proposals;
-  private final RequestRouter requests;
+  private final ConfigZnode configZnode;
+  private final RequestPath requests;
+  private final RequestAdmission admission;
+  private final Replies replies;
   private final LeaderDuties duties;
   private final DiskGauge disk;
   private final SnapshotCoordinator snapshots;
   private final ReplicaDriver driver;
   private final DigestExchange digests;
   private final Departure departure;
-
-  /** Whether the disks were too full for the log in the last turn. */
-  private boolean wasFull;
 
   /** Whether writes that need space are refused. */
   private boolean refusesGrowth;
@@ -83,10 +88,20 @@ public final class Node {
             StateMachine.supporting(stateMachineVersionMax),
             ports.clock(),
             config.client().suspendAfterNanos());
+    applied = server.applied();
     proposals = new Proposals();
+    configZnode = new ConfigZnode(config, server);
     requests =
-        new RequestRouter(
-            config, server, proposals, ports.secrets(), ports.clock(), ports.observers());
+        new RequestPath(
+            config,
+            server,
+            configZnode,
+            proposals,
+            ports.secrets(),
+            ports.clock(),
+            ports.observers());
+    admission = requests.admission();
+    replies = requests.replies();
     duties = new LeaderDuties(server, ports.clock(), config.tree());
     disk = new DiskGauge(config.storage(), ports.clock().monotonicNanos());
     snapshots =
@@ -105,7 +120,7 @@ public final class Node {
             disk,
             snapshots);
     digests = driver.digests();
-    departure = new Departure(replica, driver, server, requests);
+    departure = new Departure(replica, driver, server, admission);
     driver.publishStatus();
   }
 
@@ -137,11 +152,8 @@ public final class Node {
     reconfigure();
     noteShortage();
     noteOpenRoot();
-    requests.tick();
-    if (!server.hearsLeader()) {
-      requests.refuseSessions(
-          ErrorCode.NOT_SERVING, "this server has not heard from its leader for a while");
-    }
+    admission.tick();
+    requests.leaderLoss().tick();
   }
 
   public void peerUp(int peer) {
@@ -213,8 +225,13 @@ public final class Node {
   }
 
   /** Takes what clients do. Their messages are handled when the turn ends. */
-  public RequestRouter requests() {
-    return requests;
+  public RequestAdmission requests() {
+    return admission;
+  }
+
+  /** Returns a view of this server, which is valid until the next call of the node. */
+  public ServerView view() {
+    return requests.view();
   }
 
   /** The requested snapshot is written, verified and durable. */
@@ -243,15 +260,14 @@ public final class Node {
    * because the following entries belong to that one.
    */
   public void stateLoaded(StateMachine state) {
-    if (!server.isLoading() || state.appliedZxid() != server.loadingZxid()) {
+    if (!applied.isLoading() || state.appliedZxid() != applied.loadingZxid()) {
       return;
     }
     server.loaded(state);
-    requests.stateLoaded(state.appliedZxid());
+    replies.stateLoaded(state.appliedZxid());
     duties.stateLoaded();
     digests.loaded(state.appliedZxid(), state.version(), state.digest());
     ports.observers().forEach(each -> each.stateLoaded(state.appliedZxid(), state.digest()));
-    requests.proposeAgain();
   }
 
   /**
@@ -260,8 +276,8 @@ public final class Node {
    */
   public void expireSession(long sessionId) {
     SessionInfo session =
-        duties.isLeading() && !server.isLoading() && mayPropose()
-            ? server.state().session(sessionId)
+        duties.isLeading() && !applied.isLoading() && mayPropose()
+            ? applied.machine().session(sessionId)
             : null;
     if (session != null) {
       endSessions(List.of(new Command.ExpireSession(sessionId, session.attachZxid())));
@@ -273,17 +289,17 @@ public final class Node {
    * never happens without a quorum, so the caller needs a timeout. One request at a time.
    */
   public void backUp(CompletableFuture<CapturedState> result) {
-    requests.sync(() -> !result.isDone(), () -> snapshots.backUp(result));
+    requests.confirmations().sync(() -> !result.isDone(), () -> snapshots.backUp(result));
   }
 
   /** Runs a reader of the state now, or as soon as no command is applied in part. */
   public void betweenCommands(Runnable reader) {
-    server.betweenCommands(reader);
+    applied.betweenCommands(reader);
   }
 
   /** Whether that session is open in the state of this node. */
   public boolean isSessionOpen(long sessionId) {
-    return !server.isLoading() && server.state().session(sessionId) != null;
+    return !applied.isLoading() && applied.machine().session(sessionId) != null;
   }
 
   /** Returns the status after the last turn. Any thread. */
@@ -310,7 +326,7 @@ public final class Node {
 
   /** Refuses all clients, because this server closes. The caller ends the turn, then stops. */
   public void closing() {
-    requests.close("server " + config.serverId() + " is closing");
+    requests.connections().closeAll("server " + config.serverId() + " is closing");
   }
 
   // --- the turn ----------------------------------------------------------------------------------
@@ -326,7 +342,7 @@ public final class Node {
     boolean more = false;
     if (!server.hasStopped()) {
       handleRequests();
-      noteRoom();
+      server.noteRoom();
       duties.touched(proposals.takeHeardSessions());
       proposeFirstEntry();
       expire();
@@ -334,11 +350,11 @@ public final class Node {
       confirm();
       driver.flush();
       more = driver.apply();
-      if (!server.isLoading() && !server.hasStopped()) {
-        requests.appliedUpTo(server.appliedZxid());
-        snapshots.limitViews(server.state().views(), requests.viewBytesMax(), now());
+      if (!applied.isLoading() && !server.hasStopped()) {
+        replies.appliedUpTo(applied.zxid());
+        snapshots.limitViews(applied.machine().views(), requests.resources().viewBytesMax(), now());
         if (driver.isBetweenEntries()) {
-          snapshots.startIfDue(server.state(), replica, digests.agreedZxid(), now());
+          snapshots.startIfDue(applied.machine(), replica, digests.agreedZxid(), now());
         }
       }
     }
@@ -346,8 +362,8 @@ public final class Node {
     more |= leave();
     // Before the answers leave, so that a client that has one finds its effect in the status.
     driver.publishStatus();
-    more |= requests.flush();
-    more |= requests.hasNext();
+    more |= replies.flush();
+    more |= admission.hasNext();
     ports.observers().forEach(each -> each.turnEnded(server.status()));
     return more && !server.hasStopped();
   }
@@ -355,7 +371,7 @@ public final class Node {
   /** Closes a slice of the refused connections; returns whether there are more. */
   private boolean leave() {
     long startNanos = now();
-    for (int slices = 1; requests.leaveSome(); slices++) {
+    for (int slices = 1; requests.connections().leaveSome(); slices++) {
       if (slices >= config.watches().turnSlices() || now() - startNanos >= LEAVING_NANOS_MAX) {
         return true;
       }
@@ -367,7 +383,7 @@ public final class Node {
   private void handleRequests() {
     long startNanos = now();
     // One message may read a megabyte, so the clock is read after each.
-    while (requests.handleNext() && now() - startNanos < REQUESTS_NANOS_MAX) {}
+    while (admission.handleNext() && now() - startNanos < REQUESTS_NANOS_MAX) {}
   }
 
   /**
@@ -376,7 +392,7 @@ public final class Node {
    */
   private void reconfigure() {
     if (duties.isLeading() && server.serves() && mayPropose()) {
-      Input.Reconfigure wanted = requests.configZnode().wanted();
+      Input.Reconfigure wanted = configZnode.wanted();
       if (wanted != null) {
         driver.step(wanted);
       }
@@ -385,10 +401,10 @@ public final class Node {
 
   /** Tells operators when this server begins and ends to refuse writes for lack of space. */
   private void noteShortage() {
-    if (server.hasStopped() || server.isLoading()) {
+    if (server.hasStopped() || applied.isLoading()) {
       return;
     }
-    Shortage shortage = requests.shortage();
+    Shortage shortage = requests.resources().shortage();
     if (refusesGrowth != (shortage != null)) {
       refusesGrowth = shortage != null;
       String text =
@@ -403,11 +419,11 @@ public final class Node {
   private void noteOpenRoot() {
     if (!config.auth().closesRoot()
         || !server.serves()
-        || server.state().isNew()
+        || applied.machine().isNew()
         || !driver.isBetweenEntries()) {
       return;
     }
-    OpResult root = server.state().read(new ReadOp.GetAcl(ZnodePath.ROOT));
+    OpResult root = applied.machine().read(new ReadOp.GetAcl(ZnodePath.ROOT));
     boolean before = rootIsOpen;
     rootIsOpen = Access.isOpenToChanges(((OpResult.AclRead) root).acl());
     if (rootIsOpen && !before) {
@@ -416,15 +432,6 @@ public final class Node {
               + " on. Close it as an admin with \"quorate set-acl / world:anyone:\", or set"
               + " auth.open.root = on. See docs/operations/tenants.md";
       ports.observers().forEach(each -> each.notice(text, true));
-    }
-  }
-
-  /** Proposes the waiting commands again when the disks have room. */
-  private void noteRoom() {
-    boolean before = wasFull;
-    wasFull = server.logsNothing();
-    if (before && !wasFull) {
-      requests.proposeAgain();
     }
   }
 
@@ -474,7 +481,7 @@ public final class Node {
     if (!server.role().serving()) {
       return;
     }
-    Confirmations.Batch batch = requests.nextConfirmation();
+    Confirmations.Batch batch = requests.confirmations().next();
     if (batch != null) {
       driver.step(new Input.Confirm(batch.token(), batch.sessionIds()));
     }

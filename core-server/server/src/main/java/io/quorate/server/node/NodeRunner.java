@@ -195,7 +195,7 @@ public final class NodeRunner implements PeerInbox, ClientInbox, AutoCloseable {
 
   @Override
   public void ask(Consumer<ServerView> question) {
-    call(owned -> question.accept(owned.requests().view()));
+    call(owned -> question.accept(owned.view()));
   }
 
   // --- turns -------------------------------------------------------------------------------------

@@ -16,9 +16,10 @@ import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.replication.SnapshotMeta;
 import io.quorate.server.replication.StateDigest;
 import io.quorate.server.request.Proposals;
-import io.quorate.server.request.RequestRouter;
+import io.quorate.server.request.RequestPath;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.statemachine.StateMachine;
+import io.quorate.server.status.AppliedState;
 import io.quorate.server.status.ServerState;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,8 +39,9 @@ final class ReplicaDriver {
   private final NodePorts ports;
   private final Replica replica;
   private final ServerState server;
+  private final AppliedState applied;
   private final Proposals proposals;
-  private final RequestRouter requests;
+  private final RequestPath requests;
   private final LeaderDuties duties;
   private final DiskGauge disk;
   private final SnapshotCoordinator snapshots;
@@ -52,12 +54,6 @@ final class ReplicaDriver {
   /** What the replica was told last, see {@link Input.Backlog}. */
   private boolean backlogIsFull;
 
-  /** Counts changes of the role, which make earlier proposals void. */
-  private long roleChanges;
-
-  /** Whether the log was being replayed when the last turn ended. */
-  private boolean replaying;
-
   /** The newest epoch in which this server was a candidate. */
   private long stoodForEpoch;
 
@@ -68,7 +64,7 @@ final class ReplicaDriver {
       Replica replica,
       ServerState server,
       Proposals proposals,
-      RequestRouter requests,
+      RequestPath requests,
       LeaderDuties duties,
       DiskGauge disk,
       SnapshotCoordinator snapshots) {
@@ -77,6 +73,7 @@ final class ReplicaDriver {
     this.ports = ports;
     this.replica = replica;
     this.server = server;
+    applied = server.applied();
     this.proposals = proposals;
     this.requests = requests;
     this.duties = duties;
@@ -88,7 +85,7 @@ final class ReplicaDriver {
         new ApplyLoop(
             config.watches(),
             ports,
-            server,
+            applied,
             requests,
             duties,
             snapshots,
@@ -127,10 +124,10 @@ final class ReplicaDriver {
    * @param endsSessions whether the commands end sessions that timed out
    */
   void propose(List<byte[]> commands, boolean endsSessions) {
-    long before = roleChanges;
+    long before = server.availability().roleChanges();
     int next = 0;
     // After a change of the role, the requests are proposed again in the next turn.
-    while (next < commands.size() && roleChanges == before) {
+    while (next < commands.size() && server.availability().roleChanges() == before) {
       int first = next;
       int bytes = 0;
       while (next < commands.size()
@@ -181,13 +178,7 @@ final class ReplicaDriver {
       more |= !backlogIsFull; // the step may have delivered entries
     }
     digests.advanced();
-    if (replaying && !server.replays()) {
-      replaying = false;
-      // Clients are served from here on. Until now, a leader could not hear them.
-      duties.stateLoaded();
-      requests.proposeAgain();
-    }
-    server.noteCaughtUp();
+    server.noteApplied();
     outbox.flush();
     return more;
   }
@@ -200,9 +191,9 @@ final class ReplicaDriver {
   /** Publishes the status for other threads. */
   void publishStatus() {
     server.publish(
-        requests.connectionCount(),
-        requests.watchCount(),
-        server.isLoading() ? null : requests.shortage(),
+        requests.connections().count(),
+        requests.watches().count(),
+        applied.isLoading() ? null : requests.resources().shortage(),
         disk.space());
   }
 
@@ -219,7 +210,7 @@ final class ReplicaDriver {
     } else if (effect instanceof Effect.Deliver deliver) {
       applyLoop.deliver(deliver.entries());
     } else if (effect instanceof Effect.Confirmed confirmed) {
-      requests.confirmed(confirmed.token(), confirmed.zxid());
+      requests.confirmations().confirmed(confirmed.token(), confirmed.zxid());
     } else if (effect instanceof Effect.Touched touched) {
       duties.touched(touched.sessionIds());
     } else if (effect instanceof Effect.RoleChanged changed) {
@@ -260,14 +251,11 @@ final class ReplicaDriver {
 
   private void roleChanged(ReplicaStatus changed, String cause) {
     server.roleChanged(changed);
-    roleChanges++;
     snapshots.dropWaiting();
     ports.observers().forEach(each -> each.roleChanged(changed, cause));
     digests.roleChanged(changed, ports.clock().monotonicNanos());
-    replaying = server.replays();
     duties.roleChanged(changed);
     firstEntry.roleChanged(duties.isLeading(), ports.clock().monotonicNanos());
-    requests.proposeAgain();
   }
 
   /**
@@ -280,9 +268,9 @@ final class ReplicaDriver {
       haltForVersion("snapshot " + zxid, meta.stateMachineVersion());
       return;
     }
-    requests.refuseSessions(ErrorCode.NOT_SERVING, "this server loads a snapshot");
+    requests.connections().refuseSessions(ErrorCode.NOT_SERVING, "this server loads a snapshot");
     notice("Loading the state from the snapshot at " + zxid, false);
-    requests.stateLoading();
+    requests.replies().stateLoading();
     applyLoop.clear();
     server.loading(meta.zxid());
     digests.loading();
@@ -294,7 +282,7 @@ final class ReplicaDriver {
 
   private void stop(RuntimeException why) {
     server.stop();
-    requests.close("this server stops");
+    requests.connections().closeAll("this server stops");
     ports.faults().fatal("node " + nodeId, why);
   }
 
@@ -316,10 +304,10 @@ final class ReplicaDriver {
   private final class Digests implements DigestExchange.Port {
     @Override
     public @Nullable StateDigest present() {
-      if (server.isLoading() || !isBetweenEntries()) {
+      if (applied.isLoading() || !isBetweenEntries()) {
         return null;
       }
-      StateMachine state = server.state();
+      StateMachine state = applied.machine();
       return new StateDigest(state.appliedZxid(), state.version(), state.digest());
     }
 
@@ -351,13 +339,11 @@ final class ReplicaDriver {
       server.setAlarm(digests.alarmZxid(), text);
       snapshots.dropWaiting();
       notice(text, true);
-      requests.proposeAgain(); // proposes the waiting requests when the alarm is over
     }
 
     @Override
     public void trusted() {
       server.setTrusted(true);
-      requests.proposeAgain();
     }
 
     @Override

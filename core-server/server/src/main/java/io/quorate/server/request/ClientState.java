@@ -151,6 +151,11 @@ final class ClientState {
     return phase == Phase.BOUND;
   }
 
+  /** Whether the connection has a session, or has asked for one. */
+  boolean hasSession() {
+    return isBound() || phase() == Phase.ENTERING;
+  }
+
   long tag() {
     return tag;
   }

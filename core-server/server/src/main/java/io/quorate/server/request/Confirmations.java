@@ -53,8 +53,13 @@ public final class Confirmations {
     gathered.add(waiter);
   }
 
+  /** Runs an action when all writes acknowledged so far are applied here, if it is still wanted. */
+  public void sync(BooleanSupplier wanted, Runnable action) {
+    add(new Waiter(wanted, 0, action));
+  }
+
   /** Returns the next round; null if no request waits for one. */
-  @Nullable Batch next() {
+  public @Nullable Batch next() {
     gathered.removeIf(waiter -> !waiter.isLive().getAsBoolean());
     if (gathered.isEmpty()) {
       return null;
@@ -72,7 +77,7 @@ public final class Confirmations {
   }
 
   /** The leader confirmed the round. Ignores unknown tokens, which belong to earlier attempts. */
-  void confirmed(long token, long zxid) {
+  public void confirmed(long token, long zxid) {
     List<Waiter> waiters = underWay.remove(token);
     if (waiters != null) {
       unapplied.add(new Confirmed(zxid, waiters));

@@ -18,12 +18,16 @@ import org.jspecify.annotations.Nullable;
  * The client connections of this server, and their sessions. All loops follow the ids of the
  * connections.
  */
-final class Connections {
+public final class Connections {
   /** Connections that {@link #flush} writes to. Together this takes about a millisecond. */
   private static final int FLUSHED_MAX = 128;
 
+  /** Connections closed between two checks of the time. Each takes some system calls. */
+  private static final int LEAVING_PER_SLICE = 8;
+
   private final WatchRegistry watches;
   private final Observers observers;
+  private final int watchesPerSlice;
   private final TreeMap<Long, ClientState> byConnection = new TreeMap<>();
   private final Map<Long, ClientState> bySession = new HashMap<>();
 
@@ -43,9 +47,10 @@ final class Connections {
   /** A connection to close after its client was told why. */
   private record Leaving(ClientState connection, ErrorCode code, String reason) {}
 
-  Connections(WatchRegistry watches, Observers observers) {
+  Connections(WatchRegistry watches, Observers observers, int watchesPerSlice) {
     this.watches = watches;
     this.observers = observers;
+    this.watchesPerSlice = watchesPerSlice;
   }
 
   void add(ClientConnection connection) {
@@ -122,11 +127,28 @@ final class Connections {
   }
 
   /**
+   * Refuses every connection that has a session or has asked for one. The connections lose their
+   * sessions at once. {@link #leaveSome} tells the clients why, and closes the connections.
+   */
+  public void refuseSessions(ErrorCode code, String reason) {
+    refuseAll(ClientState::hasSession, code, reason);
+  }
+
+  /** Refuses and closes all connections, because this server ends. */
+  public void closeAll(String reason) {
+    refuseAll(
+        connection -> connection.phase() != ClientState.Phase.OVER, ErrorCode.CLOSING, reason);
+    while (leaveSome()) {
+      // Slice by slice.
+    }
+  }
+
+  /**
    * Closes some refused connections and forgets some of their watches; returns whether there are
    * more.
    */
-  boolean leaveSome(int connections, int watchesDropped) {
-    for (int i = 0; i < connections; i++) {
+  public boolean leaveSome() {
+    for (int i = 0; i < LEAVING_PER_SLICE; i++) {
       Leaving next = leaving.poll();
       if (next == null) {
         break;
@@ -135,7 +157,7 @@ final class Connections {
         refuse(next.connection, next.code, next.reason);
       }
     }
-    return watches.dropSome(watchesDropped) || !leaving.isEmpty();
+    return watches.dropSome(watchesPerSlice) || !leaving.isEmpty();
   }
 
   /** Closes the connection after the queued messages. */
@@ -182,7 +204,7 @@ final class Connections {
     return page;
   }
 
-  int count() {
+  public int count() {
     return byConnection.size();
   }
 

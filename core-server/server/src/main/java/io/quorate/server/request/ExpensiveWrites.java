@@ -4,6 +4,7 @@ import io.quorate.protocol.message.ClientMessage;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.WriteCost;
+import io.quorate.server.status.AppliedState;
 import io.quorate.server.status.ServerState;
 import java.util.HashMap;
 import java.util.Map;
@@ -31,6 +32,7 @@ final class ExpensiveWrites {
   private record Id(long sessionId, long attachZxid, long number) {}
 
   private final ServerState server;
+  private final AppliedState applied;
   private final Map<Id, Long> works = new HashMap<>();
   private final NodeClock clock;
   private long work;
@@ -40,6 +42,7 @@ final class ExpensiveWrites {
 
   ExpensiveWrites(ServerState server, NodeClock clock) {
     this.server = server;
+    applied = server.applied();
     this.clock = clock;
     paidAtNanos = clock.monotonicNanos() - CREDIT_NANOS_MAX;
   }
@@ -101,7 +104,7 @@ final class ExpensiveWrites {
   }
 
   private boolean isVoid(Id id) {
-    SessionInfo session = server.state().session(id.sessionId());
+    SessionInfo session = applied.machine().session(id.sessionId());
     return session == null || session.attachZxid() != id.attachZxid();
   }
 }

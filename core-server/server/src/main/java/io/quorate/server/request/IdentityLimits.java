@@ -5,6 +5,7 @@ import io.quorate.data.OpResult;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.AuthConfig;
 import io.quorate.server.session.SessionInfo;
+import io.quorate.server.status.AppliedState;
 import io.quorate.server.status.ServerState;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,6 +28,7 @@ final class IdentityLimits {
 
   private final AuthConfig config;
   private final ServerState server;
+  private final AppliedState applied;
   private final NodeClock clock;
   private final boolean limitsRates;
   private final Map<Identity, Account> accounts = new HashMap<>();
@@ -56,6 +58,7 @@ final class IdentityLimits {
 
   IdentityLimits(AuthConfig config, ServerState server, NodeClock clock) {
     this.server = server;
+    applied = server.applied();
     this.config = config;
     this.clock = clock;
     limitsRates = !config.requests().isOff() || !config.bytes().isOff();
@@ -105,7 +108,8 @@ final class IdentityLimits {
 
   /** Returns whether a closed connection has left a session that lives and has not moved. */
   private boolean hasLeftSession(ClientState connection) {
-    SessionInfo session = server.serves() ? server.state().session(connection.sessionId()) : null;
+    SessionInfo session =
+        server.serves() ? applied.machine().session(connection.sessionId()) : null;
     return session != null && session.attachZxid() == connection.attachZxid();
   }
 

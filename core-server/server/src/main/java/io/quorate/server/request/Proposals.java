@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Commands for the log. The request path adds them during a turn, and the node takes them at its
- * end. They are lost if the leader changes before they are committed; see {@link
- * RequestRouter#proposeAgain}.
+ * end. They are lost if the leader changes before they are committed; see {@link LeaderLoss}.
  */
 public final class Proposals {
   private List<byte[]> payloads = new ArrayList<>();

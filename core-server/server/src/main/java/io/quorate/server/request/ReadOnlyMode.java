@@ -9,6 +9,7 @@ import io.quorate.server.base.RandomSource;
 import io.quorate.server.config.ClientConfig;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.session.SessionInfo;
+import io.quorate.server.status.AppliedState;
 import io.quorate.server.status.ServerState;
 
 /**
@@ -28,6 +29,7 @@ final class ReadOnlyMode {
 
   private final int nodeId;
   private final ServerState server;
+  private final AppliedState applied;
   private final boolean isAllowed;
   private final ClientConfig limits;
   private final Connections connections;
@@ -46,6 +48,7 @@ final class ReadOnlyMode {
     limits = config.client();
     isAllowed = config.zooKeeper().readOnlyMode();
     this.server = server;
+    applied = server.applied();
     this.connections = connections;
     this.secrets = secrets;
   }
@@ -70,7 +73,7 @@ final class ReadOnlyMode {
   }
 
   boolean welcomes(ClientState connection) {
-    return isOn() && connection.client().takesReadOnly(server.appliedZxid());
+    return isOn() && connection.client().takesReadOnly(applied.zxid());
   }
 
   void open(ClientState connection, ClientMessage.OpenSession request) {
@@ -81,7 +84,7 @@ final class ReadOnlyMode {
     connections.send(
         connection,
         new ServerMessage.SessionOpened(
-            id, secret, timeoutMillis, server.appliedZxid(), writesMax(), nodeId));
+            id, secret, timeoutMillis, applied.zxid(), writesMax(), nodeId));
   }
 
   private long localId() {
@@ -105,8 +108,8 @@ final class ReadOnlyMode {
   /** Returns false if this server does not know that the session belongs to the client. */
   boolean attach(ClientState connection, ClientMessage.AttachSession request) {
     long id = request.sessionId();
-    SessionInfo info = server.state().session(id);
-    if (info == null || !server.state().mayAttach(id, hash.of(request.secret()))) {
+    SessionInfo info = applied.machine().session(id);
+    if (info == null || !applied.machine().mayAttach(id, hash.of(request.secret()))) {
       return false;
     }
     ClientState before = connections.ofSession(id);
@@ -118,7 +121,7 @@ final class ReadOnlyMode {
     connections.send(
         connection,
         new ServerMessage.SessionAttached(
-            id, info.timeoutMillis(), server.appliedZxid(), NO_WRITES, nodeId, info.lastNumber()));
+            id, info.timeoutMillis(), applied.zxid(), NO_WRITES, nodeId, info.lastNumber()));
     return true;
   }
 
@@ -127,16 +130,14 @@ final class ReadOnlyMode {
     if (message instanceof ClientMessage.CloseSession close) {
       // A session of the ensemble continues until its timeout, because it cannot be ended now.
       connections.send(
-          connection,
-          new ServerMessage.Response(close.xid(), server.appliedZxid(), new OpResult.Done()));
+          connection, new ServerMessage.Response(close.xid(), applied.zxid(), new OpResult.Done()));
       connections.end(connection);
     } else if (server.serves() || !welcomes(connection)) {
       return false; // the disks are full, but the server has a quorum and can answer
     } else if (message instanceof ClientMessage.Ping ping) {
       connections.send(
           connection,
-          new ServerMessage.Pong(
-              ping.pingId(), server.appliedZxid(), server.state().logTimeMillis()));
+          new ServerMessage.Pong(ping.pingId(), applied.zxid(), applied.machine().logTimeMillis()));
     } else if (message instanceof ClientMessage.Write
         || message instanceof ClientMessage.Sync
         || message instanceof ClientMessage.OpenSession

@@ -9,8 +9,9 @@ import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodePath;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
+import io.quorate.server.members.ConfigZnode;
 import io.quorate.server.statemachine.Caller;
-import io.quorate.server.status.ServerState;
+import io.quorate.server.status.AppliedState;
 import io.quorate.server.status.Shortage;
 import io.quorate.server.watch.WatchRegistry;
 import java.util.List;
@@ -27,7 +28,7 @@ final class ReadPath {
   /** Large answers in one turn to reads whose znodes were smaller when they arrived. */
   private static final long GROWN_BYTES_MAX = 64 << 20;
 
-  private final ServerState server;
+  private final AppliedState applied;
   private final Resources resources;
   private final Connections connections;
   private final WatchRegistry watches;
@@ -37,12 +38,12 @@ final class ReadPath {
 
   ReadPath(
       ConfigZnode configZnode,
-      ServerState server,
+      AppliedState applied,
       Resources resources,
       Connections connections,
       WatchRegistry watches,
       Resumptions resumptions) {
-    this.server = server;
+    this.applied = applied;
     this.resources = resources;
     this.connections = connections;
     this.watches = watches;
@@ -108,17 +109,17 @@ final class ReadPath {
 
   /** Estimates the size of the answer to a request from the present state. */
   long answerBytes(ClientMessage request) {
-    if (server.isLoading()) {
+    if (applied.isLoading()) {
       return 0;
     }
     if (request instanceof ClientMessage.Read read) {
-      return server.state().answerBytes(read.op());
+      return applied.machine().answerBytes(read.op());
     }
     long bytes = 0;
     if (request instanceof ClientMessage.Write write && write.op() instanceof WriteOp.Multi multi) {
       for (WriteOp op : multi.ops()) {
         if (op instanceof WriteOp.Read read && bytes < MULTI_BYTES_MAX) {
-          bytes += server.state().answerBytes(read.op());
+          bytes += applied.machine().answerBytes(read.op());
         }
       }
     }
@@ -126,7 +127,7 @@ final class ReadPath {
   }
 
   ServerMessage.Response response(long xid, OpResult result) {
-    return new ServerMessage.Response(xid, server.appliedZxid(), result);
+    return new ServerMessage.Response(xid, applied.zxid(), result);
   }
 
   /** Refuses a request because too many wait. Closes the connection if the request cannot fail. */
@@ -157,7 +158,7 @@ final class ReadPath {
     }
     Caller caller = new Caller(connection.sessionId(), identities);
     OpResult found = find(connection, read.op(), caller);
-    OpResult result = configZnode.shown(connection.client(), read.op(), found);
+    OpResult result = configZnode.shown(connection.client().speaksZooKeeper(), read.op(), found);
     WatchKind kind = read.watchId() == 0 ? null : WatchKind.setBy(read.op(), result);
     return kind == null
         ? result
@@ -167,12 +168,12 @@ final class ReadPath {
   private OpResult find(ClientState connection, ReadOp op, Caller caller) {
     if (connection.client().readsOneState()) {
       connection.endListing();
-      return connection.heldState().read(server.state(), op, caller);
+      return connection.heldState().read(applied.machine(), op, caller);
     }
     Listing listing = connection.listing();
     return listing != null && op instanceof ReadOp.Children children
-        ? listing.page(server.state(), children, caller)
-        : server.state().read(op, caller);
+        ? listing.page(applied.machine(), children, caller)
+        : applied.machine().read(op, caller);
   }
 
   private OpResult addWatch(ClientState connection, ClientMessage.AddWatch add) {

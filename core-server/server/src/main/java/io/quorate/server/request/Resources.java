@@ -8,6 +8,7 @@ import io.quorate.server.codec.CommandCodec;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.replication.DiskSpace;
 import io.quorate.server.statemachine.WriteCost;
+import io.quorate.server.status.AppliedState;
 import io.quorate.server.status.ServerState;
 import io.quorate.server.status.Shortage;
 import io.quorate.server.watch.WatchRegistry;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * an equal share of an eighth, so that a single client cannot stop the others. The replicated state
  * does not grow into the last eighth, which is reserved for watches.
  */
-final class Resources {
+public final class Resources {
   private static final int PARTS = 8;
 
   /** The possible work of all unanswered writes. A server does it in about 100 ms. */
@@ -38,6 +39,7 @@ final class Resources {
   private static final long LARGE_ANSWER_BYTES_MAX = 8 << 20;
 
   private final ServerState server;
+  private final AppliedState applied;
   private final Connections connections;
   private final WatchRegistry watches;
   private final long memoryBytesMax;
@@ -47,11 +49,17 @@ final class Resources {
   Resources(
       ServerConfig config, ServerState server, Connections connections, WatchRegistry watches) {
     this.server = server;
+    applied = server.applied();
     this.connections = connections;
     this.watches = watches;
     memoryBytesMax = config.memoryBudgetBytes();
     pendingBytesMax = config.client().pendingBytesMax();
     diskReserveBytes = config.storage().diskReserveBytes();
+  }
+
+  /** Returns why writes that need space are refused; null if they are accepted. */
+  public @Nullable Shortage shortage() {
+    return shortage(null);
   }
 
   /**
@@ -123,8 +131,9 @@ final class Resources {
    * Whether the requests of a client must wait for its earlier writes. The log is applied in order,
    * so a thousand expensive writes in flight would delay all other clients.
    */
-  boolean isBusy(ClientState connection) {
-    return connection.traffic().hasShareOf(WORK_IN_FLIGHT_MAX);
+  boolean isBusy(ClientConnection client) {
+    ClientState connection = connections.withId(client.id());
+    return connection != null && connection.traffic().hasShareOf(WORK_IN_FLIGHT_MAX);
   }
 
   /**
@@ -133,7 +142,7 @@ final class Resources {
    */
   long stateBytesCeiling() {
     long step = memoryBytesMax / CEILING_STEPS;
-    long others = usedBytes() - server.state().stateBytes();
+    long others = usedBytes() - applied.machine().stateBytes();
     return Math.max(0, memoryBytesMax - 3 * memoryBytesMax / (2 * PARTS) - others / step * step);
   }
 
@@ -141,13 +150,13 @@ final class Resources {
    * Returns the memory for open views: the unused part of the budget and an eighth on top. Views
    * give way to clients, so that a slow reader of a view never causes a refused write.
    */
-  long viewBytesMax() {
+  public long viewBytesMax() {
     long unused = Math.max(0, memoryBytesMax - usedBytes());
     return Math.max(VIEW_BYTES_MIN, unused + memoryBytesMax / PARTS);
   }
 
   private long usedBytes() {
-    return server.state().stateBytes() + connections.traffic().pendingBytes() + watches.bytes();
+    return applied.machine().stateBytes() + connections.traffic().pendingBytes() + watches.bytes();
   }
 
   /**
@@ -193,7 +202,7 @@ final class Resources {
    */
   private boolean growsInMemory(WriteOp op, boolean deletes) {
     if (op instanceof WriteOp.SetData set) {
-      ZnodeStat present = server.state().read(new ReadOp.Exists(set.path())).stat();
+      ZnodeStat present = applied.machine().read(new ReadOp.Exists(set.path())).stat();
       byte[] data = set.data();
       return (data == null ? 0 : data.length) > (present == null ? 0 : present.dataLength());
     }

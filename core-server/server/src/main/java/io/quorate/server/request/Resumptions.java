@@ -8,7 +8,7 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.statemachine.StateMachine;
-import io.quorate.server.status.ServerState;
+import io.quorate.server.status.AppliedState;
 import io.quorate.server.watch.ChangeHistory;
 import io.quorate.server.watch.ReadFilter;
 import io.quorate.server.watch.WatchRegistry;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * client missed and registers the other watches. No entry is applied meanwhile.
  */
 final class Resumptions {
-  private final ServerState server;
+  private final AppliedState applied;
   private final Connections connections;
   private final WatchRegistry watches;
   private final ChangeHistory history;
@@ -35,12 +35,12 @@ final class Resumptions {
   private final TreeMap<Long, Resumption> underWay = new TreeMap<>();
 
   Resumptions(
-      ServerState server,
+      AppliedState applied,
       Connections connections,
       WatchRegistry watches,
       ChangeHistory history,
       ReadFilter filter) {
-    this.server = server;
+    this.applied = applied;
     this.connections = connections;
     this.watches = watches;
     this.history = history;
@@ -72,7 +72,7 @@ final class Resumptions {
     first.pending.setAnswer(
         new ServerMessage.Response(
             first.request.xid(),
-            server.appliedZxid(),
+            applied.zxid(),
             new OpResult.WatchesResumed(!first.replay.isKnown())));
     return first.connection;
   }
@@ -153,12 +153,12 @@ final class Resumptions {
     private boolean lookAtZnode() {
       if (done == left.size()) {
         if (!fired.isEmpty()) {
-          connections.send(connection, new ServerMessage.Events(server.appliedZxid(), fired));
+          connections.send(connection, new ServerMessage.Events(applied.zxid(), fired));
         }
         return false;
       }
       ClientMessage.Registration watch = left.get(done++);
-      StateMachine state = server.state();
+      StateMachine state = applied.machine();
       WatchEvent.Type missed =
           missed(watch.kind(), state.read(new ReadOp.Exists(watch.path())).stat());
       if (missed == null || !mayRead(watch.path())) {
@@ -174,7 +174,7 @@ final class Resumptions {
       return readable.computeIfAbsent(
           path,
           unused ->
-              !(server.state().read(new ReadOp.Exists(path), connection.caller())
+              !(applied.machine().read(new ReadOp.Exists(path), connection.caller())
                   instanceof OpResult.Failure));
     }
 

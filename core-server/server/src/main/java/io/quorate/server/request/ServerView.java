@@ -4,9 +4,11 @@ import io.quorate.data.Identity;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.ServerList;
+import io.quorate.server.members.ConfigZnode;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.StateMachine;
+import io.quorate.server.status.AppliedState;
 import io.quorate.server.status.ServerState;
 import io.quorate.server.watch.WatchRegistry;
 import java.util.IntSummaryStatistics;
@@ -26,6 +28,7 @@ public final class ServerView {
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
   private final ServerState server;
+  private final AppliedState applied;
   private final ConfigZnode configZnode;
   private final Connections connections;
   private final WatchRegistry watches;
@@ -71,6 +74,7 @@ public final class ServerView {
       boolean readOnly,
       NodeClock clock) {
     this.server = server;
+    applied = server.applied();
     this.configZnode = configZnode;
     this.clock = clock;
     this.connections = connections;
@@ -92,12 +96,12 @@ public final class ServerView {
 
   /** Whether there is a {@link #state}. There is none while a snapshot is loaded. */
   public boolean hasState() {
-    return !server.isLoading();
+    return !applied.isLoading();
   }
 
   /** The replicated state. Only if {@link #hasState}, which any {@link #service} implies. */
   public StateMachine state() {
-    return server.state();
+    return applied.machine();
   }
 
   /** The members as in {@code /zookeeper/config}. Only if {@link #state} is available. */

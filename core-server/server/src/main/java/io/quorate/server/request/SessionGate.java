@@ -12,6 +12,7 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;
+import io.quorate.server.status.AppliedState;
 import io.quorate.server.status.ServerState;
 import io.quorate.server.status.Shortage;
 import java.util.ArrayDeque;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class SessionGate {
   private final int nodeId;
   private final ServerState server;
+  private final AppliedState applied;
   private final Resources resources;
   private final Proposals proposals;
   private final ClientConfig limits;
@@ -50,6 +52,7 @@ final class SessionGate {
     nodeId = config.serverId();
     limits = config.client();
     this.server = server;
+    applied = server.applied();
     this.resources = resources;
     this.proposals = proposals;
     this.connections = connections;
@@ -139,8 +142,8 @@ final class SessionGate {
       return;
     }
     byte[] secretHash = hash.of(request.secret());
-    if (server.state().session(request.sessionId()) != null
-        && !server.state().mayAttach(request.sessionId(), secretHash)) {
+    if (applied.machine().session(request.sessionId()) != null
+        && !applied.machine().mayAttach(request.sessionId(), secretHash)) {
       // Refused here, so that the attempt does not restart the timeout of the session.
       connections.refuse(
           connection, ErrorCode.SESSION_SECRET_MISMATCH, "the session could not be attached");
@@ -156,14 +159,14 @@ final class SessionGate {
   }
 
   private boolean refusesAsBehind(ClientState connection, long lastZxid) {
-    if (server.appliedZxid() >= lastZxid) {
+    if (applied.zxid() >= lastZxid) {
       return false;
     }
     connections.refuse(
         connection,
         ErrorCode.SERVER_BEHIND,
         "this server has applied "
-            + Zxid.format(server.appliedZxid())
+            + Zxid.format(applied.zxid())
             + ", the client has seen "
             + Zxid.format(lastZxid));
     return true;
@@ -242,7 +245,7 @@ final class SessionGate {
       connections.bind(connection, command.sessionId(), zxid);
       SessionInfo info =
           Invariant.present(
-              server.state().session(command.sessionId()), "the attached session is not open");
+              applied.machine().session(command.sessionId()), "the attached session is not open");
       connections.send(
           connection,
           new ServerMessage.SessionAttached(

@@ -9,6 +9,7 @@ import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.members.MemberChanges;
 import io.quorate.server.session.Refusal;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.ApplyResult;
@@ -16,6 +17,7 @@ import io.quorate.server.statemachine.Caller;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.statemachine.WriteCost;
+import io.quorate.server.status.AppliedState;
 import io.quorate.server.status.ServerState;
 import io.quorate.server.status.Shortage;
 import java.util.ArrayList;
@@ -33,12 +35,13 @@ final class WritePath {
   private static final int SMALL_BYTES_MAX = 4 << 10;
 
   private final ServerState server;
+  private final AppliedState applied;
   private final Resources resources;
   private final Proposals proposals;
   private final boolean enforcesQuotas;
   private final int writesInFlightMax;
   private final Connections connections;
-  private final ConfigZnode configZnode;
+  private final MemberChanges memberChanges;
   private final AdminWrites adminWrites;
   private final ExpensiveWrites expensive;
 
@@ -48,15 +51,16 @@ final class WritePath {
       Resources resources,
       Proposals proposals,
       Connections connections,
-      ConfigZnode configZnode,
+      MemberChanges memberChanges,
       ExpensiveWrites expensive) {
     this.server = server;
+    applied = server.applied();
     this.resources = resources;
     this.proposals = proposals;
     enforcesQuotas = config.zooKeeper().enforcesQuotas();
     writesInFlightMax = config.client().writesInFlightMax();
     this.connections = connections;
-    this.configZnode = configZnode;
+    this.memberChanges = memberChanges;
     this.expensive = expensive;
     adminWrites = new AdminWrites(config.auth());
   }
@@ -112,14 +116,14 @@ final class WritePath {
     if (connection.isReadOnly()) {
       return 0;
     }
-    return server.isLoading()
+    return applied.isLoading()
         ? WriteCost.workAtWorst(op)
-        : WriteCost.workExpected(server.state(), op, connection.identities());
+        : WriteCost.workExpected(applied.machine(), op, connection.identities());
   }
 
   /** Whether the write was applied before, through another connection. */
   private boolean isRepeated(ClientState connection, ClientMessage.Write request) {
-    SessionInfo known = server.state().session(connection.sessionId());
+    SessionInfo known = applied.machine().session(connection.sessionId());
     return known != null && request.number() <= known.lastNumber();
   }
 
@@ -155,7 +159,7 @@ final class WritePath {
           shortage.expected(),
           shortage.found());
     }
-    int change = ConfigZnode.indexOfChange(request.op());
+    int change = MemberChanges.indexOfChange(request.op());
     return change < 0
         ? accepted(connection, request, identitiesOf(connection), request.op())
         : changeOfMembers(connection, request, change);
@@ -164,12 +168,13 @@ final class WritePath {
   private byte[] changeOfMembers(ClientState connection, ClientMessage.Write request, int opIndex) {
     WriteOp op = request.op();
     List<Identity> identities = new ArrayList<>(identitiesOf(connection));
-    if (configZnode.isTrusted(connection, op)) {
+    boolean speaksZooKeeper = connection.client().speaksZooKeeper();
+    if (memberChanges.isTrusted(speaksZooKeeper, connection.identities(), op)) {
       identities.add(Authenticator.SUPER);
     }
     try {
       return accepted(
-          connection, request, identities, configZnode.checked(connection, identities, op));
+          connection, request, identities, memberChanges.checked(speaksZooKeeper, identities, op));
     } catch (Refusal refusal) {
       OpResult.Failure why = refusal.answer();
       return refused(connection, request, why.code(), opIndex, why.expected(), why.found());
@@ -178,7 +183,7 @@ final class WritePath {
 
   private byte[] accepted(
       ClientState connection, ClientMessage.Write request, List<Identity> identities, WriteOp op) {
-    WriteOp logged = EarlyInheritance.resolve(server.state(), connection, op);
+    WriteOp logged = EarlyInheritance.resolve(applied.machine(), connection, op);
     byte[] payload =
         logged == null
             ? null
@@ -196,7 +201,7 @@ final class WritePath {
   }
 
   private List<Identity> withCeiling(List<Identity> identities, WriteOp op) {
-    if (server.state().version() < StateMachine.SECOND_VERSION || !WriteCost.mayAmplify(op)) {
+    if (applied.machine().version() < StateMachine.SECOND_VERSION || !WriteCost.mayAmplify(op)) {
       return identities;
     }
     List<Identity> marked = new ArrayList<>(identities);

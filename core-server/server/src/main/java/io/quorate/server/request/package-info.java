@@ -4,7 +4,7 @@
  *
  * <p>No Netty, no I/O. All classes are confined to the event loop that runs the node.
  *
- * <p>Starting points: {@link io.quorate.server.request.RequestRouter}, {@link
+ * <p>Starting points: {@link io.quorate.server.request.RequestPath}, {@link
  * io.quorate.server.request.ClientConnection}.
  */
 @NullMarked

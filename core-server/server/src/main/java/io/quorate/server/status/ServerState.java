@@ -9,16 +9,19 @@ import io.quorate.server.replication.Replica;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.replication.ReplicaStatus.Role;
 import io.quorate.server.statemachine.StateMachine;
-import java.util.ArrayDeque;
+import io.quorate.server.status.Availability.Joined;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this server can do for its clients at the moment: whether it has a leader, and the
- * replicated state as far as it is applied here.
+ * What this server can do for its clients at the moment.
  *
- * <p>The node keeps it current. The request path only reads it. Only {@link #status} may be called
- * on other threads.
+ * <p>The node reports events here. Each event that changes the {@link Availability} reaches the
+ * listeners at once, so the node does not have to know who reacts to it. Only {@link #status} may
+ * be called on other threads.
  */
 public final class ServerState {
   private static final long NANOS_PER_MILLI = 1_000_000L;
@@ -27,29 +30,12 @@ public final class ServerState {
   private final NodeClock clock;
   private final long suspendAfterNanos;
   private final long startedNanos;
+  private final AppliedState applied;
+  private final List<BiConsumer<Availability, Availability>> listeners = new ArrayList<>();
 
-  private ReplicaStatus role;
-
-  /** What the leader had committed when this server joined it, or became the leader. */
-  private long joinedAtZxid;
-
+  private Availability availability;
   private long leaderHeardNanos;
   private long caughtUpNanos;
-
-  /** Null while it is loaded from a snapshot. */
-  private @Nullable StateMachine state;
-
-  /** The snapshot that is loaded, while {@link #state} is null. */
-  private long loadingZxid;
-
-  private boolean applying;
-
-  /** Wait for the end of the command that is applied in part. */
-  private final ArrayDeque<Runnable> readers = new ArrayDeque<>();
-
-  private long digest;
-  private boolean trusted = true;
-  private long alarmZxid = Zxid.NONE;
   private String alarm = "";
   private String fileProblems = "";
   private boolean leaving;
@@ -62,21 +48,40 @@ public final class ServerState {
    */
   public ServerState(Replica replica, StateMachine state, NodeClock clock, long suspendAfterNanos) {
     this.replica = replica;
-    role = replica.status();
-    this.state = state;
+    applied = new AppliedState(state);
     this.clock = clock;
     this.suspendAfterNanos = suspendAfterNanos;
-    digest = state.digest();
+    availability =
+        new Availability(new Joined(replica.status(), 0, 0), false, false, false, true, Zxid.NONE);
     startedNanos = clock.monotonicNanos();
     caughtUpNanos = startedNanos;
     leaderHeardNanos = startedNanos;
+  }
+
+  // --- availability ------------------------------------------------------------------------------
+
+  public Availability availability() {
+    return availability;
+  }
+
+  /** Calls the listener with the old and the new value after each change. */
+  public void onChange(BiConsumer<Availability, Availability> listener) {
+    listeners.add(listener);
+  }
+
+  private void change(Availability next) {
+    Availability before = availability;
+    if (!next.equals(before)) {
+      availability = next;
+      listeners.forEach(listener -> listener.accept(before, next));
+    }
   }
 
   // --- leader ------------------------------------------------------------------------------------
 
   /** Whether clients are served: this server has a leader, or leads, and its state is current. */
   public boolean serves() {
-    return role.serving() && !replays() && trusted && !stopped;
+    return role().serving() && !replays() && availability.trusted() && !stopped;
   }
 
   /**
@@ -84,7 +89,7 @@ public final class ServerState {
    * servers; the replica looks for another leader only later.
    */
   public boolean hearsLeader() {
-    boolean follows = role.role() == Role.FOLLOWER || role.role() == Role.OBSERVER;
+    boolean follows = role().role() == Role.FOLLOWER || role().role() == Role.OBSERVER;
     return !follows || leaderSilentNanos() < suspendAfterNanos;
   }
 
@@ -97,17 +102,22 @@ public final class ServerState {
    * that leader. After a start without a recent snapshot, this lasts for seconds.
    */
   public boolean replays() {
-    return role.serving() && (isLoading() || appliedZxid() < joinedAtZxid);
+    return isBehind(availability.joined());
+  }
+
+  private boolean isBehind(Joined joined) {
+    return joined.role().serving() && (applied.isLoading() || applied.zxid() < joined.zxid());
   }
 
   public ReplicaStatus role() {
-    return role;
+    return availability.joined().role();
   }
 
   public void roleChanged(ReplicaStatus changed) {
-    role = changed;
-    joinedAtZxid = Math.max(changed.committedZxid(), replica.leaderCommitZxid());
+    long committedZxid = Math.max(changed.committedZxid(), replica.leaderCommitZxid());
+    Joined joined = new Joined(changed, availability.roleChanges() + 1, committedZxid);
     leaderHeard();
+    change(availability.withRole(joined, isBehind(joined)));
   }
 
   /** A message of the leader arrived. */
@@ -115,9 +125,14 @@ public final class ServerState {
     leaderHeardNanos = clock.monotonicNanos();
   }
 
-  /** Records the time if everything that the leader has committed is applied here. */
-  public void noteCaughtUp() {
-    if (role.serving() && !isLoading() && appliedZxid() >= replica.leaderCommitZxid()) {
+  /**
+   * A slice of the log was applied, which may have ended the replay or caught up with the leader.
+   */
+  public void noteApplied() {
+    if (availability.replaying() && !replays()) {
+      change(availability.withRole(availability.joined(), false));
+    }
+    if (role().serving() && !applied.isLoading() && applied.zxid() >= replica.leaderCommitZxid()) {
       caughtUpNanos = clock.monotonicNanos();
     }
   }
@@ -141,76 +156,31 @@ public final class ServerState {
     return room().level() == DiskSpace.Level.SCARCE;
   }
 
+  /** Takes over the disk space that the replica reports. Called once a turn. */
+  public void noteRoom() {
+    change(availability.withFull(logsNothing()));
+  }
+
   // --- replicated state --------------------------------------------------------------------------
 
-  /** The live state. Illegal while it is loaded; no client is connected then. */
-  public StateMachine state() {
-    return Invariant.present(state, "the state is being loaded");
-  }
-
-  /** Zxid of the last applied entry. */
-  public long appliedZxid() {
-    return state().appliedZxid();
-  }
-
-  public boolean isLoading() {
-    return state == null;
-  }
-
-  /**
-   * Whether the next entry is applied in part. Until it is applied completely, the state belongs to
-   * no zxid, and no client may see it.
-   */
-  public boolean isApplying() {
-    return applying;
-  }
-
-  public void setApplying(boolean inPart) {
-    applying = inPart;
-  }
-
-  /** Runs a reader of the state now, or as soon as no command is applied in part. */
-  public void betweenCommands(Runnable reader) {
-    readers.add(reader);
-    runReaders();
-  }
-
-  private void runReaders() {
-    while (!applying && !readers.isEmpty()) {
-      readers.remove().run();
-    }
-  }
-
-  /** An entry was applied completely. */
-  public void applied(long digestAfter) {
-    digest = digestAfter;
-    runReaders();
+  public AppliedState applied() {
+    return applied;
   }
 
   /** The state is replaced by that of a snapshot; {@link #loaded} follows. */
   public void loading(long snapshotZxid) {
-    if (state != null) {
-      state.views().revokeAll();
-    }
-    state = null;
-    applying = false;
-    loadingZxid = snapshotZxid;
-    runReaders();
+    applied.loading(snapshotZxid);
+    change(availability.withLoading(true));
   }
 
-  public void loaded(StateMachine loaded) {
-    state = loaded;
-    digest = loaded.digest();
-  }
-
-  /** The snapshot whose state is awaited while {@link #isLoading}. */
-  public long loadingZxid() {
-    return loadingZxid;
+  public void loaded(StateMachine state) {
+    applied.loaded(state);
+    change(availability.withLoading(false));
   }
 
   /** Whether clients that accept an old state may read this one, although there is no leader. */
   public boolean showsOldState() {
-    return !role.serving() && !isLoading() && trusted && !stopped;
+    return !role().serving() && !applied.isLoading() && availability.trusted() && !stopped;
   }
 
   // --- divergence --------------------------------------------------------------------------------
@@ -219,20 +189,20 @@ public final class ServerState {
    * A rebuilt state is shown to clients only after it was found to agree with the other servers.
    */
   public void setTrusted(boolean agrees) {
-    trusted = agrees;
+    change(availability.withTrusted(agrees));
   }
 
   /** Whether the servers disagree and no majority is right: then nothing is added to the log. */
   public boolean holdsWrites() {
-    return alarmZxid != Zxid.NONE;
+    return availability.alarmZxid() != Zxid.NONE;
   }
 
   /**
    * @param zxid at which the states of the servers differ; {@link Zxid#NONE} when that is over
    */
   public void setAlarm(long zxid, String text) {
-    alarmZxid = zxid;
     alarm = zxid == Zxid.NONE ? "" : text;
+    change(availability.withAlarm(zxid));
   }
 
   // --- for operators -----------------------------------------------------------------------------
@@ -254,19 +224,19 @@ public final class ServerState {
     if (replicaWaits != null) {
       return replicaWaits;
     }
-    if (isLoading()) {
-      return "loads its state from the snapshot of " + Zxid.format(loadingZxid);
+    if (applied.isLoading()) {
+      return "loads its state from the snapshot of " + Zxid.format(applied.loadingZxid());
     }
     if (replays()) {
-      long left = replica.entriesAfter(appliedZxid(), joinedAtZxid);
+      long left = replica.entriesAfter(applied.zxid(), availability.joined().zxid());
       return "replays its log: " + left + " entries are left";
     }
-    if (!trusted) {
+    if (!availability.trusted()) {
       return "has rebuilt its state and waits until it has been compared with the other servers";
     }
     if (!hearsLeader()) {
       return "suspended: has not heard from leader %d for %d ms"
-          .formatted(role.leaderId(), leaderSilentNanos() / NANOS_PER_MILLI);
+          .formatted(role().leaderId(), leaderSilentNanos() / NANOS_PER_MILLI);
     }
     return "";
   }
@@ -298,13 +268,13 @@ public final class ServerState {
    * @param connections of clients to this server
    */
   public void publish(int connections, int watches, @Nullable Shortage refusal, DiskSpace disk) {
-    StateMachine shown = state;
+    StateMachine shown = applied.isLoading() ? null : applied.machine();
     status =
         new NodeStatus(
             replica.status(),
             serves() && hearsLeader() && !leaving,
             shown == null ? 0 : shown.appliedZxid(),
-            shown == null ? 0 : digest,
+            shown == null ? 0 : applied.digest(),
             shown == null ? 0 : shown.sessionCount(),
             connections,
             watches,
@@ -319,7 +289,7 @@ public final class ServerState {
                 shown == null ? 0 : shown.version(),
                 replica.tailCacheBytes(),
                 whyNotServing(),
-                alarmZxid,
+                availability.alarmZxid(),
                 alarm,
                 shortage(refusal, disk),
                 fileProblems,

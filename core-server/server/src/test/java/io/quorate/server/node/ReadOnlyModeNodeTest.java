@@ -40,8 +40,7 @@ class ReadOnlyModeNodeTest {
 
   private void awaitReadOnly() {
     ensemble.await(
-        "the read-only mode",
-        () -> left.node().requests().view().service() == ServerView.Service.READ_ONLY);
+        "the read-only mode", () -> left.node().view().service() == ServerView.Service.READ_ONLY);
   }
 
   private TestClient openReader() {
@@ -129,7 +128,7 @@ class ReadOnlyModeNodeTest {
     ensemble.awaitServing();
     ensemble.settle();
     reader.assertRefused(ErrorCode.NOT_SERVING);
-    assertThat(left.node().requests().view().service()).isEqualTo(ServerView.Service.ALL);
+    assertThat(left.node().view().service()).isEqualTo(ServerView.Service.ALL);
     reader(TestClient.opening()).only(ServerMessage.SessionOpened.class);
   }
 
@@ -139,7 +138,7 @@ class ReadOnlyModeNodeTest {
     left.crash();
     left.restart();
     ensemble.run(5_000);
-    assertThat(left.node().requests().view().service()).isEqualTo(ServerView.Service.NONE);
+    assertThat(left.node().view().service()).isEqualTo(ServerView.Service.NONE);
     reader(TestClient.opening()).assertRefused(ErrorCode.NOT_SERVING);
   }
 }

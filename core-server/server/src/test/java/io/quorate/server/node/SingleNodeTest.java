@@ -783,7 +783,7 @@ class SingleNodeTest {
     List<Long> seen = new ArrayList<>();
     while (server.status().znodes() > without) {
       server.turn();
-      node.betweenCommands(() -> seen.add(node.requests().view().state().znodeCount()));
+      node.betweenCommands(() -> seen.add(node.view().state().znodeCount()));
     }
     ensemble.settle();
 

@@ -187,7 +187,7 @@ record MutantHunt(Mutant mutant, Preset preset) {
               "watch-from-servers-zxid",
               SERVER + "request/Resumptions.java",
               "sinceZxid = request.sinceZxid();",
-              "sinceZxid = server.appliedZxid();",
+              "sinceZxid = applied.zxid();",
               Preset.SESSION),
           hunt(
               "no-check-quorum",
@@ -291,9 +291,9 @@ record MutantHunt(Mutant mutant, Preset preset) {
               Preset.NET),
           hunt(
               "answer-before-events",
-              SERVER + "request/RequestRouter.java",
-              "return fanOut.isOpen() || server.isApplying();",
-              "return server.isApplying();",
+              SERVER + "request/Replies.java",
+              "return fanOut.isOpen() || applied.isApplying();",
+              "return applied.isApplying();",
               Preset.NET),
           hunt(
               "compare-skipped",
@@ -382,13 +382,13 @@ record MutantHunt(Mutant mutant, Preset preset) {
               Preset.SESSION),
           hunt(
               "events-unfiltered",
-              SERVER + "request/RequestRouter.java",
+              SERVER + "request/RequestPath.java",
               "connection != null && Access.allows(acl, Acl.READ, connection.identities())",
               "connection != null",
               Preset.CALM),
           hunt(
               "next-entry-too-soon",
-              SERVER + "request/RequestRouter.java",
+              SERVER + "request/Replies.java",
               "    return fanOut.isOpen() || !resumptions.isEmpty();\n",
               "    return false;\n",
               Preset.CALM),
@@ -485,8 +485,8 @@ record MutantHunt(Mutant mutant, Preset preset) {
               Preset.CALM),
           hunt(
               "change-overwrites-change",
-              SERVER + "request/ConfigZnode.java",
-              "znode().stat().version());",
+              SERVER + "members/MemberChanges.java",
+              "configZnode.znode().stat().version());",
               "WriteOp.ANY_VERSION);",
               Preset.SLOW_DISK));
 

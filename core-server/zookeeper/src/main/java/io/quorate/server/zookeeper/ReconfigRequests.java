@@ -10,7 +10,8 @@ import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerLine;
 import io.quorate.server.config.ServerList;
-import io.quorate.server.request.ConfigZnode;
+import io.quorate.server.members.ConfigZnode;
+import io.quorate.server.members.MemberChanges;
 import io.quorate.server.request.ServerView;
 import io.quorate.server.zookeeper.protocol.ZooKeeperRequest;
 import java.time.Duration;
@@ -93,7 +94,7 @@ final class ReconfigRequests {
     }
     session.write(
         request,
-        new WriteOp.SetData(ServerList.PATH, wanted.toBytes(), ConfigZnode.RECONFIG),
+        new WriteOp.SetData(ServerList.PATH, wanted.toBytes(), MemberChanges.RECONFIG),
         response -> written(request, conditional, wanted, response));
   }
 

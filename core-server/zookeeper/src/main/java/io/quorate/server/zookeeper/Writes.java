@@ -3,7 +3,7 @@ package io.quorate.server.zookeeper;
 import io.quorate.data.CreateMode;
 import io.quorate.data.WriteOp;
 import io.quorate.server.config.ServerList;
-import io.quorate.server.request.ConfigZnode;
+import io.quorate.server.members.MemberChanges;
 import io.quorate.server.zookeeper.protocol.OpCode;
 import io.quorate.server.zookeeper.protocol.ZooKeeperRequest;
 import java.util.ArrayList;
@@ -38,7 +38,8 @@ final class Writes {
     }
     if (request instanceof ZooKeeperRequest.SetData set) {
       // The znode has neither of these versions, and only reconfig may use the first one.
-      boolean isMark = set.version() == ConfigZnode.RECONFIG && set.path().equals(ServerList.PATH);
+      boolean isMark =
+          set.version() == MemberChanges.RECONFIG && set.path().equals(ServerList.PATH);
       return new WriteOp.SetData(set.path(), set.data(), set.version() + (isMark ? 1 : 0));
     }
     if (request instanceof ZooKeeperRequest.SetAcl set) {

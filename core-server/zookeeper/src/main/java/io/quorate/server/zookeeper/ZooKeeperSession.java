@@ -8,7 +8,7 @@ import io.quorate.data.WatchEvent;
 import io.quorate.data.WriteOp;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
-import io.quorate.server.request.ConfigZnode;
+import io.quorate.server.members.MemberChanges;
 import io.quorate.server.request.ServerView;
 import io.quorate.server.zookeeper.protocol.Handshake;
 import io.quorate.server.zookeeper.protocol.OpCode;
@@ -477,7 +477,7 @@ final class ZooKeeperSession {
           response -> reply(request.xid(), response.zxid(), new ZooKeeperReply.Results(List.of())));
     } else {
       WriteOp known = Writes.of(body);
-      if (known != null && ConfigZnode.indexOfChange(known) >= 0) {
+      if (known != null && MemberChanges.indexOfChange(known) >= 0) {
         reconfigs.setData(request, known);
       } else {
         write(request, known == null ? Writes.ALWAYS_REFUSED : known, answer(request));

@@ -1,0 +1,120 @@
+package io.quorate.server.request;
+
+import io.quorate.data.ErrorCode;
+import io.quorate.server.base.NodeClock;
+import io.quorate.server.status.ServerState;
+import io.quorate.server.status.Shortage;
+
+/**
+ * Takes care of the clients while writes cannot reach the log, usually because the leader is lost.
+ *
+ * <p>Requests wait through a short election and are then proposed again. After a longer time, the
+ * clients are sent to other servers.
+ */
+public final class LeaderLoss {
+  private final ServerState server;
+  private final Proposals proposals;
+  private final NodeClock clock;
+  private final Connections connections;
+  private final Resources resources;
+  private final Confirmations confirmations;
+  private final ReadOnlyMode readOnlyMode;
+  private final SessionGate gate;
+  private final ExpensiveWrites expensive;
+  private final WritePath writes;
+  private final Replies replies;
+  private final long suspendAfterNanos;
+
+  /** When the leader was lost, on the node's monotonic clock; meaningful while {@link #lost}. */
+  private long lostAtNanos;
+
+  private boolean lost;
+
+  LeaderLoss(RequestPath path, Replies replies) {
+    server = path.server;
+    proposals = path.proposals;
+    clock = path.clock;
+    connections = path.connections;
+    resources = path.resources;
+    confirmations = path.confirmations;
+    readOnlyMode = path.readOnlyMode;
+    gate = path.gate;
+    expensive = path.expensive;
+    writes = path.writes;
+    this.replies = replies;
+    suspendAfterNanos = path.config.client().suspendAfterNanos();
+    server.onChange(
+        (before, now) -> {
+          if (now.needsProposalsAgain(before)) {
+            proposeAgain();
+          }
+        });
+  }
+
+  /**
+   * Proposes all unanswered commands and quorum rounds again, because they may be lost: the leader
+   * has changed, or did not accept them. If this server does not serve, they wait.
+   */
+  private void proposeAgain() {
+    proposals.take();
+    gate.leaderLost();
+    confirmations.askAgain();
+    expensive.recount(connections);
+    if (server.serves()) {
+      lost = false;
+      readOnlyMode.end();
+      gate.servesAgain();
+      writes.proposeAgain();
+    } else if (!lost) {
+      lost = true;
+      lostAtNanos = clock.monotonicNanos();
+    }
+  }
+
+  /** Time has passed. After a while without a leader, sends the clients to other servers. */
+  public void tick() {
+    long nowNanos = clock.monotonicNanos();
+    if (lost && nowNanos - lostAtNanos >= suspendAfterNanos) {
+      readOnlyMode.begin();
+      if (connections.count() > 0) {
+        sendAway(nowNanos);
+      }
+    }
+    Shortage shortage = lost ? null : resources.shortage();
+    if (shortage != null && shortage.logsNothing()) {
+      giveUpWrites(nowNanos);
+    }
+    if (!server.hearsLeader()) {
+      connections.refuseSessions(
+          ErrorCode.NOT_SERVING, "this server has not heard from its leader for a while");
+    }
+  }
+
+  /** Answers writes that full disks have stopped for too long. Their outcome is unknown. */
+  private void giveUpWrites(long nowNanos) {
+    for (ClientState connection : connections.all()) {
+      PendingRequest oldest = connection.isBound() ? connection.oldest() : null;
+      while (oldest != null
+          && oldest.payload() != null
+          && nowNanos - oldest.arrivedNanos() >= suspendAfterNanos) {
+        writes.giveUp(oldest);
+        replies.drain(connection);
+        oldest = connection.oldest();
+      }
+    }
+  }
+
+  private void sendAway(long nowNanos) {
+    String reason = "this server has not served for a while: " + server.whyNotServing();
+    connections.refuseAll(
+        connection -> connection.isSilentReader(nowNanos),
+        ErrorCode.SESSION_EXPIRED,
+        "the session was silent for its timeout");
+    connections.refuseAll(
+        connection ->
+            connection.hasSession()
+                && !(connection.isReadOnly() && readOnlyMode.welcomes(connection)),
+        ErrorCode.NOT_SERVING,
+        reason);
+  }
+}
