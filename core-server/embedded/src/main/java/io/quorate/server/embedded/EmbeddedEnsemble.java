@@ -5,24 +5,16 @@ import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.Subscription;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerOptions;
-import io.quorate.server.base.NodeClock;
-import io.quorate.server.config.HostPort;
-import io.quorate.server.config.PeerAddress;
-import io.quorate.server.config.Secret;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.status.NodeStatus;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -75,18 +67,13 @@ public final class EmbeddedEnsemble implements AutoCloseable {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
   private static final int SERVERS_MAX = 9;
 
-  private static final String LOOPBACK = "127.0.0.1";
-
   private final FakeClock clock;
   private final ServerClock serverClock;
   private final List<EmbeddedServer> servers;
   private final EnsembleDirectory directory;
 
   /** Null without TLS. */
-  private final @Nullable CertificateAuthority authority;
-
-  /** The directories with the certificates of clients, by subject. */
-  private final Map<String, Path> certificates = new HashMap<>();
+  private final @Nullable EnsembleTls tls;
 
   /** Ids of the servers that {@link #isolate} has disconnected. */
   private final Set<Integer> isolated = new TreeSet<>();
@@ -99,8 +86,8 @@ public final class EmbeddedEnsemble implements AutoCloseable {
       ServerClock serverClock,
       List<EmbeddedServer> servers,
       EnsembleDirectory directory,
-      @Nullable CertificateAuthority authority) {
-    this.authority = authority;
+      @Nullable EnsembleTls tls) {
+    this.tls = tls;
     this.clock = clock;
     this.serverClock = serverClock;
     this.servers = servers;
@@ -158,7 +145,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
             .clientName(name)
             .sessionTimeout(SESSION_TIMEOUT)
             .requestTimeout(REQUEST_TIMEOUT);
-    return authority == null ? builder : builder.tls(certificate("CN=client"));
+    return tls == null ? builder : builder.tls(certificate("CN=client"));
   }
 
   /**
@@ -168,18 +155,12 @@ public final class EmbeddedEnsemble implements AutoCloseable {
    * @param subject for example {@code CN=billing}, which gives the identity {@code x509:CN=billing}
    * @throws IllegalStateException without {@link Builder#tls}
    */
-  public synchronized Path certificate(String subject) {
-    CertificateAuthority issuer = authority;
-    if (issuer == null) {
+  public Path certificate(String subject) {
+    if (tls == null) {
       throw new IllegalStateException(
           "This ensemble has no certificates. Start it with tls(true).");
     }
-    Path next = tlsDirectory(directory).resolve("client-" + certificates.size());
-    return certificates.computeIfAbsent(subject, any -> issuer.issue(next, subject));
-  }
-
-  private static Path tlsDirectory(EnsembleDirectory root) {
-    return root.ofServer(1).resolveSibling("tls");
+    return tls.ofClient(subject);
   }
 
   // ---- servers ---------------------------------------------------------------------------------
@@ -572,13 +553,13 @@ public final class EmbeddedEnsemble implements AutoCloseable {
       EnsembleDirectory root = EnsembleDirectory.open(directory);
       FakeClock clock = new FakeClock();
       ServerClock serverClock = new ServerClock(clock);
-      CertificateAuthority authority =
-          tls ? new CertificateAuthority("CN=Embedded ensemble") : null;
-      ServerConfig base =
-          authority == null ? config : withCertificate(authority, tlsDirectory(root));
-      EmbeddedEnsemble ensemble =
-          new EmbeddedEnsemble(
-              clock, serverClock, places(base, root, serverClock), root, authority);
+      EnsembleTls certificates = tls ? new EnsembleTls(root) : null;
+      ServerConfig base = certificates == null ? config : certificates.secure(config);
+      List<EmbeddedServer> all =
+          root.configs(base, servers, observers).stream()
+              .map(own -> new EmbeddedServer(own, fsync, serverClock, starter))
+              .toList();
+      EmbeddedEnsemble ensemble = new EmbeddedEnsemble(clock, serverClock, all, root, certificates);
       boolean started = false;
       try {
         ensemble.servers.forEach(EmbeddedServer::start);
@@ -590,48 +571,6 @@ public final class EmbeddedEnsemble implements AutoCloseable {
           ensemble.close();
         }
       }
-    }
-
-    private ServerConfig withCertificate(CertificateAuthority authority, Path files) {
-      authority.issue(files, "CN=server", LOOPBACK, "localhost");
-      return config.with(
-          "peer.secret",
-          Objects.requireNonNullElse(
-              config.ensemble().secret(), Secret.of(UUID.randomUUID().toString())),
-          "tls.certificate",
-          files.resolve("tls-combined.pem"),
-          "tls.trust",
-          files.resolve("ca.crt"));
-    }
-
-    private List<EmbeddedServer> places(
-        ServerConfig base, EnsembleDirectory root, NodeClock clock) {
-      int count = servers + observers;
-      List<Integer> ports = root.ports(2 * count);
-      List<PeerAddress> peers = new ArrayList<>();
-      List<PeerAddress> clientAddresses = new ArrayList<>();
-      for (int id = 1; id <= count; id++) {
-        peers.add(new PeerAddress(id, new HostPort(LOOPBACK, ports.get(id - 1)), id > servers));
-        HostPort forClients = new HostPort(LOOPBACK, ports.get(count + id - 1));
-        clientAddresses.add(new PeerAddress(id, forClients));
-      }
-      ServerConfig common =
-          base.with(
-              "ensemble.servers",
-              peers,
-              "zookeeper.client.addresses",
-              count == 1 ? List.of() : clientAddresses);
-      List<EmbeddedServer> places = new ArrayList<>();
-      for (int id = 1; id <= count; id++) {
-        ServerConfig own =
-            common.with(
-                "server.id", id,
-                "data.dir", root.ofServer(id),
-                "peer.port", ports.get(id - 1),
-                "client.port", ports.get(count + id - 1));
-        places.add(new EmbeddedServer(own, fsync, clock, starter));
-      }
-      return List.copyOf(places);
     }
   }
 }

@@ -1,20 +1,26 @@
 package io.quorate.server.embedded;
 
+import io.quorate.server.config.HostPort;
+import io.quorate.server.config.PeerAddress;
+import io.quorate.server.config.ServerConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of an ensemble.
+ * The files of an ensemble, and the ports that belong to them.
  *
  * @param temporary whether {@link #close} deletes them
  */
 record EnsembleDirectory(Path path, boolean temporary) {
+  static final String LOOPBACK = "127.0.0.1";
+
   /** Opens a directory; null for a temporary one. */
   static EnsembleDirectory open(@Nullable Path given) {
     if (given != null) {
@@ -29,6 +35,37 @@ record EnsembleDirectory(Path path, boolean temporary) {
 
   Path ofServer(int id) {
     return path.resolve("server-" + id);
+  }
+
+  /**
+   * Returns the configuration of each server, with its id, directory and ports. Voters come first.
+   */
+  List<ServerConfig> configs(ServerConfig base, int voters, int observers) {
+    int count = voters + observers;
+    List<Integer> ports = ports(2 * count);
+    List<PeerAddress> peers = new ArrayList<>();
+    List<PeerAddress> clientAddresses = new ArrayList<>();
+    for (int id = 1; id <= count; id++) {
+      peers.add(new PeerAddress(id, new HostPort(LOOPBACK, ports.get(id - 1)), id > voters));
+      HostPort forClients = new HostPort(LOOPBACK, ports.get(count + id - 1));
+      clientAddresses.add(new PeerAddress(id, forClients));
+    }
+    ServerConfig common =
+        base.with(
+            "ensemble.servers",
+            peers,
+            "zookeeper.client.addresses",
+            count == 1 ? List.of() : clientAddresses);
+    List<ServerConfig> configs = new ArrayList<>();
+    for (int id = 1; id <= count; id++) {
+      configs.add(
+          common.with(
+              "server.id", id,
+              "data.dir", ofServer(id),
+              "peer.port", ports.get(id - 1),
+              "client.port", ports.get(count + id - 1)));
+    }
+    return configs;
   }
 
   /**

@@ -7,7 +7,6 @@ import io.quorate.data.WatchKind;
 import io.quorate.data.ZnodePath;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
-import io.quorate.server.zookeeper.ZooKeeperSession.Request;
 import io.quorate.server.zookeeper.protocol.ZooKeeperReply;
 import io.quorate.server.zookeeper.protocol.ZooKeeperRequest;
 import java.util.ArrayList;

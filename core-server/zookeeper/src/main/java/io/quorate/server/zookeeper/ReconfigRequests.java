@@ -51,7 +51,7 @@ final class ReconfigRequests {
 
   // --- reconfig ----------------------------------------------------------------------------------
 
-  void begin(ZooKeeperSession.Request request, ZooKeeperRequest.Reconfig reconfig) {
+  void begin(Request request, ZooKeeperRequest.Reconfig reconfig) {
     if (!enabled) {
       refuse(request, DISABLED);
       return;
@@ -74,8 +74,7 @@ final class ReconfigRequests {
         });
   }
 
-  private void change(
-      ZooKeeperSession.Request request, ZooKeeperRequest.Reconfig reconfig, ServerList current) {
+  private void change(Request request, ZooKeeperRequest.Reconfig reconfig, ServerList current) {
     if (current.peers().get(0).address().port() == 0) { // a standalone server
       refuse(request, ErrorCode.UNIMPLEMENTED.wireNumber());
       return;
@@ -120,10 +119,7 @@ final class ReconfigRequests {
   }
 
   private void written(
-      ZooKeeperSession.Request request,
-      boolean conditional,
-      ServerList wanted,
-      ServerMessage.Response response) {
+      Request request, boolean conditional, ServerList wanted, ServerMessage.Response response) {
     if (response.result() instanceof OpResult.DataSet set) {
       byte[] text = new ServerList(wanted.servers(), set.stat().mzxid()).toBytes();
       ZnodeStat stat = ConfigZnode.shown(set.stat(), ConfigZnode.VERSION_OF_A_LIST, text.length);
@@ -157,7 +153,7 @@ final class ReconfigRequests {
   }
 
   /** Answers with an error. ZooKeeper writes a refused reconfig to the log, too. */
-  private void refuse(ZooKeeperSession.Request request, int error) {
+  private void refuse(Request request, int error) {
     session.write(
         request,
         Writes.ALWAYS_REFUSED,
@@ -168,13 +164,13 @@ final class ReconfigRequests {
   // --- setData -----------------------------------------------------------------------------------
 
   /** Handles a write or a multi that sets the data of the znode. */
-  void setData(ZooKeeperSession.Request request, WriteOp op) {
+  void setData(Request request, WriteOp op) {
     session.setBusy(true);
     setData(request, op, 1);
   }
 
   /** The node makes the write conditional, so an unconditional one may need several attempts. */
-  private void setData(ZooKeeperSession.Request request, WriteOp op, int attempt) {
+  private void setData(Request request, WriteOp op, int attempt) {
     session.write(
         request,
         op,

@@ -9,7 +9,6 @@ import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
-import io.quorate.server.zookeeper.ZooKeeperSession.Request;
 import io.quorate.server.zookeeper.protocol.ZooKeeperRequest;
 import java.util.ArrayList;
 import java.util.List;

@@ -17,7 +17,7 @@ import io.quorate.server.transport.Unwatched;
 import io.quorate.server.transport.client.Admission;
 import io.quorate.server.transport.client.ClientPort;
 import io.quorate.server.transport.client.ClientSocket;
-import io.quorate.server.zookeeper.ZooKeeperSession.SaslStep;
+import io.quorate.server.zookeeper.AuthRequests.SaslStep;
 import io.quorate.tls.Reloadable;
 import java.nio.ByteBuffer;
 import java.time.Duration;

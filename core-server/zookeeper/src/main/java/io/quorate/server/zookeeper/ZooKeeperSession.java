@@ -1,7 +1,6 @@
 package io.quorate.server.zookeeper;
 
 import io.quorate.data.ErrorCode;
-import io.quorate.data.Identity;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.data.WatchEvent;
@@ -10,6 +9,7 @@ import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.members.MemberChanges;
 import io.quorate.server.request.ServerView;
+import io.quorate.server.zookeeper.AuthRequests.SaslStep;
 import io.quorate.server.zookeeper.protocol.Handshake;
 import io.quorate.server.zookeeper.protocol.OpCode;
 import io.quorate.server.zookeeper.protocol.ReplyCodec;
@@ -59,36 +59,8 @@ final class ZooKeeperSession {
     void end();
   }
 
-  /**
-   * The result of a SASL token.
-   *
-   * @param token for the client; null if this step needs no answer
-   * @param identity null unless this step completes the login
-   * @param error 0, or the error after which the connection closes
-   */
-  record SaslStep(byte @Nullable [] token, @Nullable Identity identity, int error) {
-    /** The answer of a ZooKeeper server without SASL. */
-    static final SaslStep IGNORED = new SaslStep(null, null, 0);
-  }
-
   /** A message to the node whose answer is missing, with the xid of the client's request. */
   private record Expected(int xid, Consumer<ServerMessage.Response> answered) {}
-
-  /**
-   * A request of the client.
-   *
-   * @param bytes size of the frame
-   * @param code null if the operation is unknown
-   * @param body null if the request is invalid
-   * @param error the reason why the body is null; otherwise 0
-   */
-  record Request(
-      int xid, int bytes, @Nullable OpCode code, @Nullable ZooKeeperRequest body, int error) {
-    /** Returns the request for one of so many messages, which share its size. */
-    Request partOf(int messages) {
-      return new Request(xid, bytes / Math.max(1, messages), code, body, error);
-    }
-  }
 
   private enum Phase {
     /** The client has sent nothing yet. */
@@ -131,6 +103,7 @@ final class ZooKeeperSession {
   private final WatchRequests watches = new WatchRequests(this);
   private final ReadRequests reads = new ReadRequests(this, watches);
   private final ReconfigRequests reconfigs;
+  private final AuthRequests auths;
 
   /** Frames that are not begun. They stay encoded, because decoding can multiply their size. */
   private final ArrayDeque<ByteBuffer> waiting = new ArrayDeque<>();
@@ -176,6 +149,7 @@ final class ZooKeeperSession {
   ZooKeeperSession(Connection connection, boolean allowsReconfig) {
     this.connection = connection;
     reconfigs = new ReconfigRequests(this, connection, allowsReconfig);
+    auths = new AuthRequests(this, connection);
   }
 
   /** Returns the session timeout; 0 while there is no session. */
@@ -237,25 +211,11 @@ final class ZooKeeperSession {
       end();
     } else if (phase != Phase.CLOSED) {
       if (waiting.isEmpty() && mayBegin(frame)) {
-        begin(read(frame));
+        begin(Request.read(frame));
       } else {
         waiting.add(ByteBuffer.allocate(bytes).put(frame).flip());
         waitingBytes += OBJECT_BYTES + bytes;
       }
-    }
-  }
-
-  private static Request read(ByteBuffer body) {
-    int bytes = body.remaining();
-    int xid = body.getInt();
-    OpCode code = OpCode.ofNumber(body.getInt());
-    if (code == null || code == OpCode.DELETE_CONTAINER || code == OpCode.CREATE_SESSION) {
-      return new Request(xid, bytes, null, null, ErrorCode.UNIMPLEMENTED.wireNumber());
-    }
-    try {
-      return new Request(xid, bytes, code, RequestCodec.decode(code, body), 0);
-    } catch (IllegalArgumentException e) {
-      return new Request(xid, bytes, code, null, ErrorCode.MALFORMED.wireNumber());
     }
   }
 
@@ -281,7 +241,7 @@ final class ZooKeeperSession {
   }
 
   /** Closes the connection without an answer, as ZooKeeper does. The client connects again. */
-  private void end() {
+  void end() {
     phase = Phase.CLOSED;
     waiting.clear();
     waitingBytes = 0;
@@ -367,7 +327,7 @@ final class ZooKeeperSession {
     goOn();
   }
 
-  private void send(byte[] frame) {
+  void send(byte[] frame) {
     if (heldBack == null) {
       connection.send(frame);
       return;
@@ -420,7 +380,7 @@ final class ZooKeeperSession {
     while (!waiting.isEmpty() && mayBegin(waiting.element())) {
       ByteBuffer next = waiting.remove();
       waitingBytes -= OBJECT_BYTES + next.remaining();
-      begin(read(next));
+      begin(Request.read(next));
     }
   }
 
@@ -453,13 +413,11 @@ final class ZooKeeperSession {
     } else if (body instanceof ZooKeeperRequest.Reconfig reconfig) {
       reconfigs.begin(request, reconfig);
     } else if (body instanceof ZooKeeperRequest.Sasl sasl) {
-      busy = true;
-      connection.sasl(
-          sasl.token() == null ? new byte[0] : sasl.token(), step -> answerSasl(request, step));
+      auths.sasl(request, sasl);
     } else if (body instanceof ZooKeeperRequest.Plain plain) {
       plain(request, plain);
     } else if (body instanceof ZooKeeperRequest.Auth auth) {
-      authenticate(request, auth);
+      auths.authenticate(request, auth);
     } else if (body instanceof ZooKeeperRequest.Read read) {
       reads.begin(request, read);
     } else if (body instanceof ZooKeeperRequest.AddWatch add) {
@@ -589,51 +547,6 @@ final class ZooKeeperSession {
               request,
               new ClientMessage.Read(nextXid(), new ReadOp.WhoAmI(), NO_WATCH, false),
               answer(request));
-    }
-  }
-
-  private void authenticate(Request request, ZooKeeperRequest.Auth auth) {
-    if (auth.scheme().equals(Identity.IP)) {
-      // The session has the identity of its address from the beginning.
-      takePlace(request, response -> authenticated(request, 0));
-      return;
-    }
-    // The certificate proves the scheme x509, and SASL has its own requests.
-    byte[] credential = auth.scheme().equals(Identity.X509) ? new byte[0] : auth.credential();
-    if (credential == null || auth.scheme().equals(Identity.SASL)) {
-      takePlace(request, response -> authenticated(request, ErrorCode.AUTH_FAILED.wireNumber()));
-      return;
-    }
-    ask(
-        request,
-        new ClientMessage.Auth(nextXid(), auth.scheme(), credential),
-        response -> authenticated(request, Results.error(response.result())));
-  }
-
-  private void answerSasl(Request request, SaslStep step) {
-    Consumer<ServerMessage.Response> answered =
-        response -> {
-          busy = false;
-          send(
-              ReplyCodec.encode(
-                  new ReplyCodec.Header(request.xid(), 0, step.error()),
-                  new ZooKeeperReply.Token(step.token())));
-          if (step.error() != 0) {
-            end();
-          }
-        };
-    if (step.identity() == null) {
-      takePlace(request, answered);
-    } else {
-      // This lets the node take the new identity from the connection.
-      ask(request, new ClientMessage.Auth(nextXid(), Identity.SASL, new byte[0]), answered);
-    }
-  }
-
-  private void authenticated(Request request, int error) {
-    reply(request.xid(), 0, error);
-    if (error != 0) {
-      end();
     }
   }
 

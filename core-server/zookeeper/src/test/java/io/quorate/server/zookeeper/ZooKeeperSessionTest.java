@@ -45,7 +45,7 @@ class ZooKeeperSessionTest {
                 Duration delay, Function<ServerView, T> ask, Consumer<T> then) {}
 
             @Override
-            public void sasl(byte[] token, Consumer<ZooKeeperSession.SaslStep> done) {}
+            public void sasl(byte[] token, Consumer<AuthRequests.SaslStep> done) {}
 
             @Override
             public void end() {}

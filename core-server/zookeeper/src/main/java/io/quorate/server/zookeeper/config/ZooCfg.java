@@ -5,20 +5,15 @@ import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ConfigKey;
 import io.quorate.server.config.ConfigParser;
 import io.quorate.server.config.ConfigProblem;
-import io.quorate.server.config.EnsembleConfig;
 import io.quorate.server.config.FourLetterWord;
 import io.quorate.server.config.HostPort;
-import io.quorate.server.config.Need;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.config.ServerLine;
-import io.quorate.server.config.ServerList;
 import io.quorate.server.config.Settings;
 import io.quorate.server.storage.DirectoryOwner;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * ignores. An instance translates one file.
  */
 public final class ZooCfg {
-  private static final String OURS = "quorate.";
+  static final String OURS = "quorate.";
   private static final String PROPERTY = "zookeeper.";
   private static final String READ_ONLY_MODE = "readonlymode.enabled";
 
@@ -67,7 +62,7 @@ public final class ZooCfg {
           "follower.nodelay",
           ZooCfgSecurity.JAAS_FILE);
 
-  private static final String ALL_ADDRESSES = "0.0.0.0";
+  static final String ALL_ADDRESSES = "0.0.0.0";
   private static final ServerConfig DEFAULTS = ServerConfig.defaults();
 
   /** The maximum of {@code sweep.containers.unused}. */
@@ -78,8 +73,7 @@ public final class ZooCfg {
   private static final int SESSION_TICKS_MAX = 20;
   private static final long NO_LIMIT = 1_000_000;
 
-  private static final String SERVER = "server.";
-  private static final String LOOPBACK = "127.0.0.1";
+  static final String LOOPBACK = "127.0.0.1";
 
   private final ZooCfgFile cfg;
   private final Supplier<String> hostName;
@@ -91,10 +85,6 @@ public final class ZooCfg {
 
   private final List<ConfigProblem> problems = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
-  private List<ServerLine> servers = List.of();
-
-  /** The keys of the servers in the file, such as {@code server.1}, by their ids. */
-  private final Map<Integer, String> serverKeys = new TreeMap<>();
 
   private ZooCfg(ZooCfgFile cfg, Map<String, String> properties, Supplier<String> hostName) {
     this.cfg = cfg;
@@ -196,31 +186,25 @@ public final class ZooCfg {
     Path dataLogDir = cfg.get("dataLogDir") == null ? null : directory("dataLogDir");
     used.remove("dataLogDir");
     give("data.dir", dataDir.resolve("quorate").toString(), "dataDir");
-    FormerIds former = new FormerIds(owners.apply(dataDir.resolve("quorate")), readServers());
-    servers = former.servers();
-    former.numbers().forEach((id, number) -> serverKeys.put(number, serverKeys.remove(id)));
-    notes.addAll(former.notes());
-    readId(dataDir, former);
-    readPlaces();
+    ZooCfgServers servers =
+        new ZooCfgServers(this, cfg, hostName, owners.apply(dataDir.resolve("quorate")));
+    servers.readId(dataDir);
+    readClientPlace(servers.readPlaces());
     readTimes();
     readTheRest();
+    servers.giveClientAddresses();
     new ZooCfgSecurity(this).translate();
     readOurs();
-    giveSecret();
+    servers.giveSecret();
     ServerConfig config = ConfigParser.of(cfg.file(), List.copyOf(given.values()), problems);
     noteUnused();
-    String dynamic = take("dynamicConfigFile");
-    DynamicConfigFile dynamicFile =
-        dynamic == null || servers.isEmpty() || !config.zooKeeper().allowsReconfig()
-            ? null
-            : new DynamicConfigFile(Path.of(dynamic), config.serverId(), former.servers());
     return new Translated(
         config,
         notes,
         dataDir,
         dataLogDir,
         take("admin.serverPort") != null || cfg.get(OURS + "admin.port") != null,
-        dynamicFile);
+        servers.dynamicFile(config));
   }
 
   // --- finding and giving ------------------------------------------------------------------------
@@ -230,6 +214,11 @@ public final class ZooCfg {
     used.add(key);
     String value = cfg.get(key) == null ? cfg.get(PROPERTY + key) : cfg.get(key);
     return value == null ? properties.get(key) : value;
+  }
+
+  /** Keeps a setting out of the list of unused ones. */
+  void markUsed(String key) {
+    used.add(key);
   }
 
   /** Sets a setting of Quorate, and replaces an earlier value. */
@@ -268,6 +257,11 @@ public final class ZooCfg {
     notes.add(placeOf(name) + " " + effect);
   }
 
+  /** Adds a line to the notes for the operator. */
+  void note(String line) {
+    notes.add(line);
+  }
+
   /** Returns the names of all settings, without the prefix of system properties. */
   Set<String> names() {
     Set<String> names = new TreeSet<>(properties.keySet());
@@ -292,7 +286,7 @@ public final class ZooCfg {
     return "-D" + (WITHOUT_PREFIX.contains(name) ? "" : PROPERTY) + name;
   }
 
-  private void wrong(String subject, String expected, String found) {
+  void wrong(String subject, String expected, String found) {
     String file = cfg.file().toString();
     problems.add(new ConfigProblem(file, cfg.lineOf(subject), subject, expected, found));
   }
@@ -318,134 +312,7 @@ public final class ZooCfg {
     return Long.parseLong(value);
   }
 
-  // --- who and where -----------------------------------------------------------------------------
-
-  private List<ServerLine> readServers() {
-    TreeMap<String, String> lines = new TreeMap<>(cfg.values());
-    String dynamic = take("dynamicConfigFile");
-    if (dynamic != null) {
-      try {
-        lines.putAll(ZooCfgFile.read(Path.of(dynamic)).values());
-      } catch (IOException e) {
-        wrong("dynamicConfigFile", "a file with the servers", e.toString());
-      }
-    }
-    List<ServerLine> found = new ArrayList<>();
-    lines.forEach(
-        (key, line) -> {
-          if (key.startsWith(SERVER)) {
-            used.add(key);
-            readServer(key, line, found);
-          }
-        });
-    return found;
-  }
-
-  private void readServer(String key, String line, List<ServerLine> found) {
-    int id = idIn(key.substring(SERVER.length()));
-    if (id < 0) {
-      wrong(key, PeerAddress.EXPECTED_ID, key.substring(SERVER.length()));
-      return;
-    }
-    try {
-      found.add(ServerLine.parse(id, line));
-      serverKeys.put(id, key);
-    } catch (IllegalArgumentException e) {
-      wrong(key, ServerLine.EXPECTED, "\"" + line + "\"");
-    }
-  }
-
-  /** Returns the id in a text; -1 if it is invalid. */
-  private static int idIn(String text) {
-    try {
-      return PeerAddress.parseId(text);
-    } catch (IllegalArgumentException e) {
-      return -1;
-    }
-  }
-
-  private void readId(Path dataDir, FormerIds former) {
-    Path file = dataDir.resolve("myid");
-    String id = "";
-    try {
-      // Start scripts of containers append a line at each start. ZooKeeper reads the first one.
-      id = Files.exists(file) ? Files.readString(file).lines().findFirst().orElse("").strip() : "";
-    } catch (IOException e) {
-      wrong("myid", "a readable file " + file, e.toString());
-    }
-    int ours = former.ownNumber(idIn(id));
-    if (servers.size() <= 1) {
-      ours = servers.isEmpty() ? 1 : servers.get(0).peer().id();
-    } else if (!serverKeys.containsKey(ours)) {
-      String all = String.join(", ", serverKeys.values());
-      wrong("myid", "the number of this server in " + file + ", one of " + all, "\"" + id + "\"");
-      ours = servers.get(0).peer().id();
-    }
-    give("server.id", String.valueOf(ours), "myid");
-  }
-
-  /**
-   * Returns the server with an address that other servers can use. Many files contain 0.0.0.0 for
-   * their own server.
-   */
-  private ServerLine withAddress(ServerLine server, boolean isSelf) {
-    PeerAddress peer = server.peer();
-    if (!peer.address().isWildcard()) {
-      return server;
-    }
-    if (!isSelf && !new ServerList(servers, 0).isUnreachableVoter(peer)) {
-      return server;
-    }
-    if (!isSelf) {
-      wrong(
-          keyOf(server),
-          "a name or an address at which this server reaches the other one",
-          peer.address().host());
-    }
-    String name = servers.size() == 1 ? "" : hostName.get();
-    HostPort address = new HostPort(name.isEmpty() ? LOOPBACK : name, peer.address().port());
-    return server.with(new PeerAddress(peer.id(), address, peer.observer()));
-  }
-
-  private String keyOf(ServerLine server) {
-    return Invariant.present(serverKeys.get(server.id()), "every server has a key");
-  }
-
-  private void readPlaces() {
-    String id = Invariant.present(given.get("server.id"), "readId gives it").text();
-    boolean everywhere = "true".equalsIgnoreCase(take("quorumListenOnAllIPs"));
-    ServerLine self = null;
-    List<ServerLine> reachable = new ArrayList<>();
-    for (ServerLine server : servers) {
-      boolean isSelf = String.valueOf(server.peer().id()).equals(id);
-      ServerLine named = withAddress(server, isSelf);
-      self = isSelf ? named : self;
-      everywhere |= isSelf && server.peer().address().isWildcard();
-      reachable.add(named);
-    }
-    servers = reachable;
-    String all = join(servers.stream().map(server -> server.peer().toString()).toList());
-    if (self == null) {
-      // A single server needs no port for others. An invalid id was reported before.
-      give("ensemble.servers", all.isEmpty() ? "1@127.0.0.1:0" : all, "server.*");
-      give("peer.port", "0", "server.*");
-    } else {
-      HostPort place = self.peer().address();
-      // A single server needs no remote connections, unless it can grow.
-      everywhere &=
-          servers.size() > 1
-              || ("true".equalsIgnoreCase(take("reconfigEnabled")) && !place.isLoopback());
-      give("ensemble.servers", all, "server.*");
-      give("peer.bind", everywhere ? ALL_ADDRESSES : place.host(), keyOf(self));
-      give("peer.port", String.valueOf(place.port()), keyOf(self));
-      notes.add("each server uses only the first of its two ports for other servers: " + place);
-    }
-    readClientPlace(self == null ? null : self.client());
-  }
-
-  private static String join(List<String> servers) {
-    return String.join(", ", servers);
-  }
+  // --- ports -------------------------------------------------------------------------------------
 
   private void readClientPlace(@Nullable HostPort inServerLine) {
     String port = take("clientPort");
@@ -547,7 +414,6 @@ public final class ZooCfg {
         "zookeeper.enforce.quota",
         enforceQuota != null && enforceQuota.equalsIgnoreCase("true") ? "on" : "off",
         "enforceQuota");
-    giveClientAddresses();
   }
 
   /** ZooKeeper has one interval for containers and times to live, and keeps unused containers. */
@@ -566,21 +432,6 @@ public final class ZooCfg {
         UNUSED_INTERVAL);
   }
 
-  /**
-   * Sets the client addresses of all servers, if the file contains all of them. A loopback address
-   * is useless to clients on other machines, so it counts only if all servers have one.
-   */
-  private void giveClientAddresses() {
-    long local = servers.stream().filter(one -> one.peer().address().isLoopback()).count();
-    boolean all =
-        servers.stream().allMatch(server -> server.client() != null && server.client().port() != 0);
-    if (!servers.isEmpty() && all && (local == 0 || local == servers.size())) {
-      List<String> places =
-          servers.stream().map(one -> one.id() + "@" + one.reachableClient()).toList();
-      give("zookeeper.client.addresses", join(places), "server.*");
-    }
-  }
-
   /** Reads the settings {@code quorate.NAME}. Unknown names are reported later. */
   private void readOurs() {
     cfg.values()
@@ -591,27 +442,6 @@ public final class ZooCfg {
                 give(name.substring(OURS.length()), value, name);
               }
             });
-  }
-
-  /**
-   * Sets the same known secret on all servers if the file has none. ZooKeeper's servers do not
-   * authenticate each other, but the protocol between Quorate's servers needs a secret.
-   */
-  private void giveSecret() {
-    boolean isGiven = given.containsKey("peer.secret") || given.containsKey("peer.secret.file");
-    // A single server needs it too if the file names it, because others can join it.
-    if (isGiven || servers.isEmpty()) {
-      return;
-    }
-    give("peer.secret", EnsembleConfig.NO_SECRET, "server.*");
-    boolean usesTls = Need.REQUIRED.toString().equals(given("peer.tls"));
-    if (!usesTls && servers.stream().anyMatch(server -> !server.peer().address().isLoopback())) {
-      notes.add(
-          "NO SECRET between the servers, as with ZooKeeper: a program that can connect to their"
-              + " ports can replace all data. Set "
-              + OURS
-              + "peer.secret.file=FILE to the same secret on each server");
-    }
   }
 
   private void noteUnused() {

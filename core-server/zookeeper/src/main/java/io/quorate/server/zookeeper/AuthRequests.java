@@ -1,0 +1,88 @@
+package io.quorate.server.zookeeper;
+
+import io.quorate.data.ErrorCode;
+import io.quorate.data.Identity;
+import io.quorate.protocol.message.ClientMessage;
+import io.quorate.protocol.message.ServerMessage;
+import io.quorate.server.zookeeper.protocol.ReplyCodec;
+import io.quorate.server.zookeeper.protocol.ZooKeeperReply;
+import io.quorate.server.zookeeper.protocol.ZooKeeperRequest;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Handles the requests with which a ZooKeeper client proves an identity: auth and SASL. */
+final class AuthRequests {
+  /**
+   * The result of a SASL token.
+   *
+   * @param token for the client; null if this step needs no answer
+   * @param identity null unless this step completes the login
+   * @param error 0, or the error after which the connection closes
+   */
+  record SaslStep(byte @Nullable [] token, @Nullable Identity identity, int error) {
+    /** The answer of a ZooKeeper server without SASL. */
+    static final SaslStep IGNORED = new SaslStep(null, null, 0);
+  }
+
+  private final ZooKeeperSession session;
+  private final ZooKeeperSession.Connection connection;
+
+  AuthRequests(ZooKeeperSession session, ZooKeeperSession.Connection connection) {
+    this.session = session;
+    this.connection = connection;
+  }
+
+  void authenticate(Request request, ZooKeeperRequest.Auth auth) {
+    if (auth.scheme().equals(Identity.IP)) {
+      // The session has the identity of its address from the beginning.
+      session.takePlace(request, response -> authenticated(request, 0));
+      return;
+    }
+    // The certificate proves the scheme x509, and SASL has its own requests.
+    byte[] credential = auth.scheme().equals(Identity.X509) ? new byte[0] : auth.credential();
+    if (credential == null || auth.scheme().equals(Identity.SASL)) {
+      session.takePlace(
+          request, response -> authenticated(request, ErrorCode.AUTH_FAILED.wireNumber()));
+      return;
+    }
+    session.ask(
+        request,
+        new ClientMessage.Auth(session.nextXid(), auth.scheme(), credential),
+        response -> authenticated(request, Results.error(response.result())));
+  }
+
+  /** Evaluates a SASL token. The next request waits for the result. */
+  void sasl(Request request, ZooKeeperRequest.Sasl sasl) {
+    session.setBusy(true);
+    connection.sasl(
+        sasl.token() == null ? new byte[0] : sasl.token(), step -> answerSasl(request, step));
+  }
+
+  private void answerSasl(Request request, SaslStep step) {
+    Consumer<ServerMessage.Response> answered =
+        response -> {
+          session.setBusy(false);
+          session.send(
+              ReplyCodec.encode(
+                  new ReplyCodec.Header(request.xid(), 0, step.error()),
+                  new ZooKeeperReply.Token(step.token())));
+          if (step.error() != 0) {
+            session.end();
+          }
+        };
+    if (step.identity() == null) {
+      session.takePlace(request, answered);
+    } else {
+      // This lets the node take the new identity from the connection.
+      session.ask(
+          request, new ClientMessage.Auth(session.nextXid(), Identity.SASL, new byte[0]), answered);
+    }
+  }
+
+  private void authenticated(Request request, int error) {
+    session.reply(request.xid(), 0, error);
+    if (error != 0) {
+      session.end();
+    }
+  }
+}
