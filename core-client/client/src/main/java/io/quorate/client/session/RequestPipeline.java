@@ -30,7 +30,7 @@ final class RequestPipeline {
   private static final long MILLI = 1_000_000L;
   private static final String WATCH_CLOSED = "the watch is closed";
 
-  private final RequestQueue queue;
+  private final OutgoingRequests queue;
   private final ServerRotation servers;
   private final SessionWatches watches;
   private final Consumer<SessionOutput> out;
@@ -44,7 +44,7 @@ final class RequestPipeline {
    * @param out receives messages, outcomes and notices for listeners
    */
   RequestPipeline(
-      RequestQueue queue,
+      OutgoingRequests queue,
       ServerRotation servers,
       SessionWatches watches,
       List<Credential> credentials,

@@ -49,7 +49,7 @@ public final class SessionMachine {
   private final ServerLink link;
   private final SafeDeadline safe;
   private final SessionWatches watches = new SessionWatches();
-  private final RequestQueue queue = new RequestQueue();
+  private final OutgoingRequests queue = new OutgoingRequests();
   private final RequestPipeline requests;
   private List<SessionOutput> out = new ArrayList<>();
 

@@ -716,11 +716,11 @@ final class SessionMachineTest {
   @Test
   void queueBeyondItsBound_isRefusedAtOnce() {
     tick();
-    for (int i = 0; i <= RequestQueue.QUEUED_MAX; i++) {
+    for (int i = 0; i <= OutgoingRequests.QUEUED_MAX; i++) {
       write("w" + i);
     }
     assertThat(completed())
-        .containsExactly(Map.entry("w" + RequestQueue.QUEUED_MAX, Reason.OVERLOADED));
+        .containsExactly(Map.entry("w" + OutgoingRequests.QUEUED_MAX, Reason.OVERLOADED));
   }
 
   @ParameterizedTest

@@ -86,7 +86,7 @@ final class MemberCommand {
     ServerLine server = require(before, id);
     ServerList wanted =
         write(before, before.with(server.with(new PeerAddress(id, server.peer().address()))));
-    Members members = await(wanted, now -> now.votes(id) && !now.hasSurplusVoters());
+    MemberComparison members = await(wanted, now -> now.votes(id) && !now.hasSurplusVoters());
     quorate.print("Server " + id + " votes. " + members.summary());
   }
 
@@ -96,7 +96,7 @@ final class MemberCommand {
           "Removes a server, and waits until it has left. The server then stops by itself.")
   void remove(@Parameters(paramLabel = "ID") int id) throws InterruptedException {
     ServerList before = read();
-    Members members = await(before, now -> true);
+    MemberComparison members = await(before, now -> true);
     if (!members.contains(id)) { // else an earlier removal may still be under way
       require(before, id);
     }
@@ -109,7 +109,7 @@ final class MemberCommand {
     ServerList wanted = write(before, before.without(id));
     // The server that answers may be the one that stops.
     boolean askedItself = members.status().serverId() == id;
-    Members after = poll(wanted, now -> !now.contains(id), askedItself);
+    MemberComparison after = poll(wanted, now -> !now.contains(id), askedItself);
     quorate.print("Server " + id + " is removed." + (after == null ? "" : " " + after.summary()));
     printSettings(wanted, "Update the configuration of the remaining servers:");
   }
@@ -197,7 +197,7 @@ final class MemberCommand {
 
   /** Waits until a new server is a member, and says how to start it. */
   private void announce(int id, ServerList before, ServerList wanted) throws InterruptedException {
-    Members members = await(wanted, now -> now.contains(id));
+    MemberComparison members = await(wanted, now -> now.contains(id));
     ServerLine server = require(wanted, id);
     if (members.hasJoined(id)) {
       quorate.print("Server " + id + " is a member. Keep its data directory.");
@@ -261,7 +261,8 @@ final class MemberCommand {
     }
   }
 
-  private Members await(ServerList wanted, Predicate<Members> done) throws InterruptedException {
+  private MemberComparison await(ServerList wanted, Predicate<MemberComparison> done)
+      throws InterruptedException {
     return Objects.requireNonNull(poll(wanted, done, false));
   }
 
@@ -270,8 +271,8 @@ final class MemberCommand {
    *
    * @param endsWithSilence whether to return null if no server answers, or only a removed one
    */
-  private @Nullable Members poll(
-      ServerList wanted, Predicate<Members> done, boolean endsWithSilence)
+  private @Nullable MemberComparison poll(
+      ServerList wanted, Predicate<MemberComparison> done, boolean endsWithSilence)
       throws InterruptedException {
     long endNanos = System.nanoTime() + quorate.client.timeout.toNanos();
     while (true) {
@@ -280,7 +281,8 @@ final class MemberCommand {
       if (isGone(status) && endsWithSilence) {
         return null;
       }
-      Members members = status != null && status.serving() ? new Members(wanted, status) : null;
+      MemberComparison members =
+          status != null && status.serving() ? new MemberComparison(wanted, status) : null;
       if (members != null && done.test(members)) {
         return members;
       }

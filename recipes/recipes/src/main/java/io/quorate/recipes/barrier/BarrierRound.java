@@ -6,7 +6,7 @@ import io.quorate.client.Znode;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.ForwardingGrant;
 import io.quorate.recipes.WaitTimeoutException;
-import io.quorate.recipes.barrier.Rounds.Range;
+import io.quorate.recipes.barrier.RoundPolicy.Range;
 import io.quorate.recipes.internal.QueueView;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.Waits;
@@ -88,7 +88,7 @@ public final class BarrierRound extends ForwardingGrant {
 
   /** Returns the last member that is still there. So a member that leaves earlier wakes nobody. */
   private CompletableFuture<Optional<String>> obstacle(QuorateClient patient, Range members) {
-    return QueueView.read(patient, path, "", QueueView.labels(Rounds.PREFIX))
+    return QueueView.read(patient, path, "", QueueView.labels(RoundPolicy.PREFIX))
         .thenApply(
             queue ->
                 queue.contenders().stream()

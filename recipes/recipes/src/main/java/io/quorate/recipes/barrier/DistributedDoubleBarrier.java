@@ -59,11 +59,11 @@ public final class DistributedDoubleBarrier {
    * As {@link #enter}, with a future. If you end the future in any way, this member leaves again.
    */
   public CompletableFuture<BarrierRound> enterAsync(Duration timeout) {
-    Rounds rounds =
-        new Rounds(path, size, ops -> client.spi().withoutRequestTimeout().multiAsync(ops));
+    RoundPolicy rounds =
+        new RoundPolicy(path, size, ops -> client.spi().withoutRequestTimeout().multiAsync(ops));
     AcquireRequest request =
-        new AcquireRequest(toString(), path, Rounds.PREFIX)
-            .policy(QueueView.labels(Rounds.PREFIX), rounds)
+        new AcquireRequest(toString(), path, RoundPolicy.PREFIX)
+            .policy(QueueView.labels(RoundPolicy.PREFIX), rounds)
             .directoryData(Numbers.bytes(size));
     Function<ZnodeGrant, BarrierRound> view = it -> new BarrierRound(client, path, it, meters);
     return Waits.forCaller(

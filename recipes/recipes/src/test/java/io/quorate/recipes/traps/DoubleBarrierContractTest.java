@@ -37,7 +37,7 @@ class DoubleBarrierContractTest extends RecipeContract {
         Map.entry(CommonTrap.C8, asLock),
         Map.entry(CommonTrap.C10, asLock),
         Map.entry(CommonTrap.C17B, asLock),
-        Map.entry(CommonTrap.C22, "`RoundsTest`: numbers around 2^31"),
+        Map.entry(CommonTrap.C22, "`RoundPolicyTest`: numbers around 2^31"),
         Map.entry(CommonTrap.C17, "all waiters continue at once, as intended"));
   }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Goal: {@code member list} shows whether a server votes at each step of a change. Method: a
  * constructed status, because real servers pass some steps within milliseconds.
  */
-class MembersTest {
+class MemberComparisonTest {
   @ParameterizedTest
   @CsvSource({
     "voter, participant, voter",
@@ -27,10 +27,10 @@ class MembersTest {
     ServerList list =
         ServerList.parse("server.1=zk1:2888:3888:participant\n" + second + "version=1");
 
-    Members members = new Members(list, leaderWithPeer(present));
+    MemberComparison members = new MemberComparison(list, leaderWithPeer(present));
 
     assertThat(members.table().members())
-        .extracting(Members.Row::role)
+        .extracting(MemberComparison.Row::role)
         .containsExactly("voter", shown);
   }
 

@@ -7,7 +7,7 @@ import io.quorate.client.Op;
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.Decision;
-import io.quorate.recipes.barrier.Rounds.Range;
+import io.quorate.recipes.barrier.RoundPolicy.Range;
 import io.quorate.recipes.internal.Ephemeral;
 import io.quorate.recipes.internal.QueueView;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Goal: a round begins with exactly the members that are present. */
-class RoundsTest {
+class RoundPolicyTest {
 
   /** The operations with which the member started a round for the others. */
   private static final List<Op> begun = new ArrayList<>();
@@ -25,11 +25,11 @@ class RoundsTest {
   /** Returns the decision for member {@code own} when the given members are present. */
   private static Decision decide(String stored, int own, int... numbers) {
     begun.clear();
-    List<String> names = IntStream.of(numbers).mapToObj(RoundsTest::name).toList();
-    QueueView queue = QueueView.of(names, name(own), QueueView.labels(Rounds.PREFIX));
+    List<String> names = IntStream.of(numbers).mapToObj(RoundPolicyTest::name).toList();
+    QueueView queue = QueueView.of(names, name(own), QueueView.labels(RoundPolicy.PREFIX));
     ZnodeStat stat = new ZnodeStat(1, 1, 0, 0, 0, 9, 0, 0, 0, 0, 0);
     Znode barrier = new Znode(stored.getBytes(UTF_8), stat, 7);
-    return new Rounds("/b", 3, RoundsTest::begin)
+    return new RoundPolicy("/b", 3, RoundPolicyTest::begin)
         .decide(
             new QueueView(queue.contenders(), queue.index(), List.of(), barrier, false),
             new Ephemeral("/b/" + name(own), 5, 6))
@@ -42,7 +42,7 @@ class RoundsTest {
   }
 
   private static String name(int number) {
-    return Rounds.PREFIX + "%010d".formatted(number);
+    return RoundPolicy.PREFIX + "%010d".formatted(number);
   }
 
   private static final Decision WAITS = new Decision.Wait(name(4));

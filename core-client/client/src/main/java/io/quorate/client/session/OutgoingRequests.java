@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Everything here is limited: the requests that wait, the writes in flight (by the server's
  * limit), the other requests in flight, and the bytes of both.
  */
-final class RequestQueue {
+final class OutgoingRequests {
   /** The largest number of requests that wait to be sent. */
   static final int QUEUED_MAX = 16_384;
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param status of a server that serves. Only the leader knows how far the others are
  */
-record Members(ServerList wanted, ServerStatus status) {
+record MemberComparison(ServerList wanted, ServerStatus status) {
 
   boolean contains(int id) {
     return id == status.serverId() || peer(id) != null;

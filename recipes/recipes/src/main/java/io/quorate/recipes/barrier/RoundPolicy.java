@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Any member that sees enough others begins the round. The last one to enter always sees them.
  */
-final class Rounds implements QueuePolicy {
+final class RoundPolicy implements QueuePolicy {
   static final String PREFIX = "member-";
 
   private final String path;
@@ -41,7 +41,7 @@ final class Rounds implements QueuePolicy {
   /**
    * @param transaction applies operations, or fails when the session ends
    */
-  Rounds(String path, int size, Function<List<Op>, CompletableFuture<?>> transaction) {
+  RoundPolicy(String path, int size, Function<List<Op>, CompletableFuture<?>> transaction) {
     this.path = path;
     this.size = size;
     this.transaction = transaction;
