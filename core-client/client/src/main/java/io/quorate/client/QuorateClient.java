@@ -6,6 +6,7 @@ import io.quorate.client.connection.ServerAddress;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
+import io.quorate.data.ServerStatus;
 import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodeStat;
 import java.net.InetSocketAddress;

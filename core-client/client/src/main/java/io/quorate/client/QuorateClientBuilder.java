@@ -6,6 +6,7 @@ import io.quorate.client.connection.ConnectString;
 import io.quorate.client.connection.ConnectionSecurity;
 import io.quorate.client.session.SessionConfig;
 import io.quorate.data.Credential;
+import io.quorate.data.ServerStatus;
 import io.quorate.data.ZnodePath;
 import io.quorate.protocol.Framing;
 import io.quorate.tls.Certificates;

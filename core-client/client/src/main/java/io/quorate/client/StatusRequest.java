@@ -4,12 +4,11 @@ import io.quorate.client.connection.ClientIo;
 import io.quorate.client.connection.ConnectionSecurity;
 import io.quorate.client.connection.ServerAddress;
 import io.quorate.client.connection.SessionIo;
+import io.quorate.data.ServerStatus;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -55,9 +54,10 @@ final class StatusRequest implements SessionIo.Events {
 
   @Override
   public void received(ServerMessage message) {
-    if (message instanceof ServerMessage.Status status) {
+    if (message instanceof ServerMessage.Status answer) {
+      ServerStatus status = answer.status();
       if (member.orElse(status.serverId()) == status.serverId()) {
-        future.complete(convert(status));
+        future.complete(status);
         end();
       } else {
         down("its release cannot ask other members");
@@ -85,49 +85,5 @@ final class StatusRequest implements SessionIo.Events {
       link.close();
     }
     io.shutDown();
-  }
-
-  private static ServerStatus convert(ServerMessage.Status status) {
-    List<ServerStatus.Peer> peers = new ArrayList<>();
-    for (ServerMessage.PeerStatus peer : status.peers()) {
-      peers.add(
-          new ServerStatus.Peer(
-              peer.serverId(),
-              peer.role(),
-              peer.linkUp(),
-              peer.state(),
-              peer.counts(),
-              peer.matchZxid(),
-              peer.ackAgeMillis()));
-    }
-    return new ServerStatus(
-        status.serverId(),
-        status.role(),
-        status.leaderId(),
-        status.epoch(),
-        status.serving(),
-        status.durableZxid(),
-        status.appliedZxid(),
-        status.digest(),
-        status.snapshotZxid(),
-        status.sessions(),
-        status.connections(),
-        status.watches(),
-        status.znodes(),
-        status.committedZxid(),
-        status.leaderZxid(),
-        status.lagCommands(),
-        status.lagMillis(),
-        status.logTimeMillis(),
-        status.uptimeMillis(),
-        status.snapshotAgeMillis(),
-        status.stateVersion(),
-        status.stateVersionMax(),
-        status.reason(),
-        status.alarm(),
-        peers,
-        status.members(),
-        status.clusterId(),
-        status.startId());
   }
 }

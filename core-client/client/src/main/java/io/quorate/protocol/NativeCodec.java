@@ -3,6 +3,7 @@ package io.quorate.protocol;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.data.ErrorCode;
+import io.quorate.data.ServerStatus;
 import io.quorate.data.WatchEvent;
 import io.quorate.data.WatchKind;
 import io.quorate.protocol.message.ClientMessage;
@@ -273,7 +274,7 @@ public final class NativeCodec {
               .setCode(refused.code().wireNumber())
               .setReason(refused.reason()));
     } else if (message instanceof ServerMessage.Status status) {
-      frame.setStatus(toWire(status));
+      frame.setStatus(toWire(status.status()).setXid(status.xid()));
     } else {
       throw new IllegalArgumentException("no encoding for " + message.getClass());
     }
@@ -299,7 +300,8 @@ public final class NativeCodec {
           new ServerMessage.Refused(
               WireValues.known(ErrorCode::ofWireNumber, frame.getRefused().getCode()),
               frame.getRefused().getReason());
-      case STATUS -> fromWire(frame.getStatus());
+      case STATUS ->
+          new ServerMessage.Status(frame.getStatus().getXid(), fromWire(frame.getStatus()));
       case BODY_NOT_SET -> throw WireValues.unknown("message");
     };
   }
@@ -353,15 +355,9 @@ public final class NativeCodec {
     return new ServerMessage.Events(WireValues.atLeast(0, events.getZxid(), "zxid"), fired);
   }
 
-  /** Returns a status as the answer to another query. */
-  public static ServerMessage.Status withXid(ServerMessage.Status status, long xid) {
-    return fromWire(toWire(status).toBuilder().setXid(xid).build());
-  }
-
-  private static Wire.Status toWire(ServerMessage.Status status) {
+  private static Wire.Status.Builder toWire(ServerStatus status) {
     Wire.Status.Builder wire =
         Wire.Status.newBuilder()
-            .setXid(status.xid())
             .setServerId(status.serverId())
             .setRole(status.role())
             .setLeaderId(status.leaderId())
@@ -389,7 +385,7 @@ public final class NativeCodec {
             .setClusterId(status.clusterId())
             .setStartId(status.startId())
             .addAllMembers(status.members());
-    for (ServerMessage.PeerStatus peer : status.peers()) {
+    for (ServerStatus.Peer peer : status.peers()) {
       wire.addPeers(
           Wire.PeerStatus.newBuilder()
               .setServerId(peer.serverId())
@@ -400,14 +396,14 @@ public final class NativeCodec {
               .setMatchZxid(peer.matchZxid())
               .setAckAgeMillis(peer.ackAgeMillis()));
     }
-    return wire.build();
+    return wire;
   }
 
-  private static ServerMessage.Status fromWire(Wire.Status status) {
-    List<ServerMessage.PeerStatus> peers = new ArrayList<>();
+  private static ServerStatus fromWire(Wire.Status status) {
+    List<ServerStatus.Peer> peers = new ArrayList<>();
     for (Wire.PeerStatus peer : status.getPeersList()) {
       peers.add(
-          new ServerMessage.PeerStatus(
+          new ServerStatus.Peer(
               peer.getServerId(),
               peer.getRole(),
               peer.getLinkUp(),
@@ -416,8 +412,7 @@ public final class NativeCodec {
               peer.getMatchZxid(),
               peer.getAckAgeMillis()));
     }
-    return new ServerMessage.Status(
-        status.getXid(),
+    return new ServerStatus(
         status.getServerId(),
         status.getRole(),
         status.getLeaderId(),

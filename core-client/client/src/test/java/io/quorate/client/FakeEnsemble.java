@@ -8,6 +8,7 @@ import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
+import io.quorate.data.ServerStatus;
 import io.quorate.data.WatchEvent;
 import io.quorate.data.WatchKind;
 import io.quorate.data.WriteOp;
@@ -521,34 +522,35 @@ final class FakeEnsemble implements AutoCloseable {
         send(
             new ServerMessage.Status(
                 query.xid(),
-                server.id,
-                "leader",
-                1,
-                3,
-                true,
-                zxid,
-                zxid,
-                7,
-                0,
-                1,
-                1,
-                0,
-                9,
-                zxid,
-                zxid,
-                0,
-                0,
-                1_000,
-                2_000,
-                -1,
-                1,
-                1,
-                "",
-                "",
-                List.of(new ServerMessage.PeerStatus(2, "voter", true, "stream", true, zxid, 5)),
-                List.of(),
-                0,
-                0));
+                new ServerStatus(
+                    server.id,
+                    "leader",
+                    1,
+                    3,
+                    true,
+                    zxid,
+                    zxid,
+                    7,
+                    0,
+                    1,
+                    1,
+                    0,
+                    9,
+                    zxid,
+                    zxid,
+                    0,
+                    0,
+                    1_000,
+                    2_000,
+                    -1,
+                    1,
+                    1,
+                    "",
+                    "",
+                    List.of(new ServerStatus.Peer(2, "voter", true, "stream", true, zxid, 5)),
+                    List.of(),
+                    0,
+                    0)));
         return;
       }
       if (sessionId == 0) {

@@ -14,6 +14,7 @@ import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
+import io.quorate.data.ServerStatus;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

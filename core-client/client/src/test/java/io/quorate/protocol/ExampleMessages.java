@@ -6,6 +6,7 @@ import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
+import io.quorate.data.ServerStatus;
 import io.quorate.data.WatchEvent;
 import io.quorate.data.WatchKind;
 import io.quorate.data.WriteOp;
@@ -136,36 +137,37 @@ public final class ExampleMessages {
     messages.add(
         new ServerMessage.Status(
             1,
-            2,
-            "leader",
-            2,
-            3,
-            true,
-            4,
-            5,
-            -6,
-            7,
-            8,
-            9,
-            10,
-            1_000_000_000_000L,
-            11,
-            12,
-            -1,
-            13,
-            14,
-            15,
-            -1,
-            16,
-            17,
-            "",
-            "low on disk",
-            List.of(
-                new ServerMessage.PeerStatus(1, "voter", true, "stream", true, 18, 19),
-                new ServerMessage.PeerStatus(3, "observer", false, "none", false, 0, -1)),
-            List.of("1@a:2888", "2@b:2888", "3@[::1]:2888"),
-            -20,
-            21));
+            new ServerStatus(
+                2,
+                "leader",
+                2,
+                3,
+                true,
+                4,
+                5,
+                -6,
+                7,
+                8,
+                9,
+                10,
+                1_000_000_000_000L,
+                11,
+                12,
+                -1,
+                13,
+                14,
+                15,
+                -1,
+                16,
+                17,
+                "",
+                "low on disk",
+                List.of(
+                    new ServerStatus.Peer(1, "voter", true, "stream", true, 18, 19),
+                    new ServerStatus.Peer(3, "observer", false, "none", false, 0, -1)),
+                List.of("1@a:2888", "2@b:2888", "3@[::1]:2888"),
+                -20,
+                21)));
     return messages.stream();
   }
 }

@@ -270,7 +270,7 @@ public final class QuorateServer implements AutoCloseable {
               sockets.peers(),
               node,
               StatusRelay.responder(
-                  () -> node.status().toMessage(0, options.clock()), this::answerPeer));
+                  () -> node.status().toServerStatus(options.clock()), this::answerPeer));
       sockets.peers().start(inquiries);
       Monitors monitors =
           sockets

@@ -1,5 +1,6 @@
 package io.quorate.server;
 
+import io.quorate.data.ServerStatus;
 import io.quorate.protocol.NativeCodec;
 import io.quorate.protocol.ProtocolException;
 import io.quorate.protocol.message.ServerMessage;
@@ -24,8 +25,7 @@ final class StatusRelay implements MemberStatuses {
   private final PeerInquiries inquiries;
 
   /** Clients share the open question to a peer, so that they cannot flood its link. */
-  private final Map<Integer, CompletableFuture<ServerMessage.Status>> asked =
-      new ConcurrentHashMap<>();
+  private final Map<Integer, CompletableFuture<ServerStatus>> asked = new ConcurrentHashMap<>();
 
   StatusRelay(PeerInquiries inquiries) {
     this.inquiries = inquiries;
@@ -33,15 +33,16 @@ final class StatusRelay implements MemberStatuses {
 
   /** Returns a responder that answers the question for the status, and passes others on. */
   static Function<byte[], CompletableFuture<byte[]>> responder(
-      Supplier<ServerMessage.Status> status, Function<byte[], CompletableFuture<byte[]>> others) {
+      Supplier<ServerStatus> status, Function<byte[], CompletableFuture<byte[]>> others) {
     return question ->
         question.length == 0
-            ? CompletableFuture.completedFuture(NativeCodec.encode(status.get()))
+            ? CompletableFuture.completedFuture(
+                NativeCodec.encode(new ServerMessage.Status(0, status.get())))
             : others.apply(question);
   }
 
   @Override
-  public CompletableFuture<ServerMessage.Status> of(int serverId) {
+  public CompletableFuture<ServerStatus> of(int serverId) {
     if (!inquiries.peers().contains(serverId)) {
       return NONE.of(serverId);
     }
@@ -53,9 +54,9 @@ final class StatusRelay implements MemberStatuses {
                 : inquiries.ask(id, new byte[0], TIMEOUT).thenApply(StatusRelay::decode));
   }
 
-  private static ServerMessage.Status decode(byte[] answer) {
+  private static ServerStatus decode(byte[] answer) {
     try {
-      return (ServerMessage.Status) NativeCodec.decodeServer(ByteBuffer.wrap(answer));
+      return ((ServerMessage.Status) NativeCodec.decodeServer(ByteBuffer.wrap(answer))).status();
     } catch (ProtocolException e) {
       throw new CompletionException(e);
     }

@@ -2,6 +2,7 @@ package io.quorate.protocol.message;
 
 import io.quorate.data.ErrorCode;
 import io.quorate.data.OpResult;
+import io.quorate.data.ServerStatus;
 import io.quorate.data.WatchEvent;
 import java.util.List;
 
@@ -120,54 +121,6 @@ public sealed interface ServerMessage {
   /** The event of one watch. */
   record Fired(long watchId, WatchEvent.Type type, String path) {}
 
-  /**
-   * The status of this server. {@code ServerStatus} in the package {@code io.quorate.client}
-   * describes the fields.
-   */
-  record Status(
-      long xid,
-      int serverId,
-      String role,
-      int leaderId,
-      long epoch,
-      boolean serving,
-      long durableZxid,
-      long appliedZxid,
-      long digest,
-      long snapshotZxid,
-      int sessions,
-      int connections,
-      int watches,
-      long znodes,
-      long committedZxid,
-      long leaderZxid,
-      long lagCommands,
-      long lagMillis,
-      long logTimeMillis,
-      long uptimeMillis,
-      long snapshotAgeMillis,
-      int stateVersion,
-      int stateVersionMax,
-      String reason,
-      String alarm,
-      List<PeerStatus> peers,
-      List<String> members,
-      long clusterId,
-      long startId)
-      implements ServerMessage {
-    public Status {
-      peers = List.copyOf(peers);
-      members = List.copyOf(members);
-    }
-  }
-
-  /** What this server knows about another one. See {@code ServerStatus.Peer}. */
-  record PeerStatus(
-      int serverId,
-      String role,
-      boolean linkUp,
-      String state,
-      boolean counts,
-      long matchZxid,
-      long ackAgeMillis) {}
+  /** The answer to a {@link ClientMessage.StatusQuery}. */
+  record Status(long xid, ServerStatus status) implements ServerMessage {}
 }

@@ -6,7 +6,7 @@ import io.quorate.client.BadArgumentsException;
 import io.quorate.client.BadVersionException;
 import io.quorate.client.NoAuthException;
 import io.quorate.client.QuorateClientBuilder;
-import io.quorate.client.ServerStatus;
+import io.quorate.data.ServerStatus;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerLine;

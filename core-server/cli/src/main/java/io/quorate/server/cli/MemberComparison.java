@@ -1,6 +1,6 @@
 package io.quorate.server.cli;
 
-import io.quorate.client.ServerStatus;
+import io.quorate.data.ServerStatus;
 import io.quorate.data.Zxid;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.ServerLine;

@@ -1,6 +1,6 @@
 package io.quorate.server.cli;
 
-import io.quorate.client.ServerStatus;
+import io.quorate.data.ServerStatus;
 import io.quorate.data.Zxid;
 import io.quorate.server.admin.RecordJson;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.quorate.server.cli;
 
 import io.quorate.client.QuorateClientBuilder;
-import io.quorate.client.ServerStatus;
 import io.quorate.client.connection.ServerAddress;
+import io.quorate.data.ServerStatus;
 import io.quorate.data.Zxid;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Consistency;
 import io.quorate.client.QuorateClient;
-import io.quorate.client.ServerStatus;
+import io.quorate.data.ServerStatus;
 import io.quorate.server.TerminatingFaultHandler;
 import io.quorate.server.embedded.FreePorts;
 import java.io.BufferedReader;

@@ -1,7 +1,7 @@
 package io.quorate.server.console;
 
+import io.quorate.data.ServerStatus;
 import io.quorate.data.Zxid;
-import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.status.NodeStatus;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
@@ -18,10 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param reference the status of the leader, or of this server if the leader has not answered
  */
 record Diagnosis(
-    int id,
-    @Nullable Report report,
-    ServerMessage.@Nullable PeerStatus link,
-    ServerMessage.Status reference) {
+    int id, @Nullable Report report, ServerStatus.@Nullable Peer link, ServerStatus reference) {
   private static final long LAG_MILLIS = 1_000;
   private static final long SLOW_DISK_MILLIS = 100;
   private static final double BUSY = 0.9;

@@ -1,6 +1,6 @@
 package io.quorate.server.console;
 
-import io.quorate.protocol.message.ServerMessage;
+import io.quorate.data.ServerStatus;
 import io.quorate.server.replication.Member;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -40,15 +40,15 @@ record Overview(
    * @param self the id of this server, whose report is always there
    */
   static Overview of(int self, SortedMap<Integer, Report> reports) {
-    ServerMessage.Status own = Objects.requireNonNull(reports.get(self)).status();
+    ServerStatus own = Objects.requireNonNull(reports.get(self)).status();
     // The leader knows best how far the others are.
-    ServerMessage.Status best =
+    ServerStatus best =
         reports.values().stream()
             .map(Report::status)
             .filter(status -> status.role().equals("leader") && status.serving())
-            .max(Comparator.comparingLong(ServerMessage.Status::epoch))
+            .max(Comparator.comparingLong(ServerStatus::epoch))
             .orElse(own);
-    Map<Integer, ServerMessage.PeerStatus> peers = new HashMap<>();
+    Map<Integer, ServerStatus.Peer> peers = new HashMap<>();
     best.peers().forEach(peer -> peers.put(peer.serverId(), peer));
     Set<Integer> ids = new TreeSet<>(peers.keySet());
     ids.addAll(List.of(self, best.serverId()));
@@ -86,7 +86,7 @@ record Overview(
         warnings);
   }
 
-  private static String addressOf(int id, ServerMessage.Status status) {
+  private static String addressOf(int id, ServerStatus status) {
     return status.members().stream()
         .filter(member -> member.startsWith(id + "@"))
         .map(member -> member.substring(member.indexOf('@') + 1))

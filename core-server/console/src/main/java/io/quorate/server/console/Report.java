@@ -1,7 +1,7 @@
 package io.quorate.server.console;
 
 import io.micrometer.core.instrument.Gauge;
-import io.quorate.protocol.message.ServerMessage;
+import io.quorate.data.ServerStatus;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.audit.JournalEntry;
 import io.quorate.server.status.NodeStatus;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param certificateDays until its first certificate expires; null without TLS
  */
 record Report(
-    ServerMessage.Status status,
+    ServerStatus status,
     String release,
     long usableBytes,
     long diskWaitMillis,
@@ -34,7 +34,7 @@ record Report(
     Gauge expiry = server.options().meters().find("quorate.server.tls.expiry.seconds").gauge();
     double seconds = expiry == null ? Double.NaN : expiry.value();
     return new Report(
-        status.toMessage(0, server.options().clock()),
+        status.toServerStatus(server.options().clock()),
         QuorateServer.release(),
         status.more().usableBytes(),
         TimeUnit.NANOSECONDS.toMillis(server.logBusyNanos()),

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.WatchScope;
 import io.quorate.data.CreateMode;
-import io.quorate.protocol.message.ServerMessage;
+import io.quorate.data.ServerStatus;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.transport.Await;
 import java.util.List;
@@ -92,9 +92,8 @@ class EnsembleTest extends ConsoleFixture {
     "0, 2, 0.1, the writes reach it too slowly"
   })
   void lag_hasACause(long pauseMillis, float syncMillis, float busy, String cause) {
-    ServerMessage.Status status =
-        new ServerMessage.Status(
-            0,
+    ServerStatus status =
+        new ServerStatus(
             2,
             "follower",
             1,
@@ -138,7 +137,7 @@ class EnsembleTest extends ConsoleFixture {
   void serverThatDoesNotAnswer_isNotHealthy() {
     start(3);
     QuorateServer leader = servers.get(get("overview").path("leader").asInt() - 1);
-    ServerMessage.Status own = leader.status().toMessage(0, leader.options().clock());
+    ServerStatus own = leader.status().toServerStatus(leader.options().clock());
 
     assertThat(own.peers())
         .isNotEmpty()

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Consistency;
 import io.quorate.client.QuorateClient;
-import io.quorate.client.ServerStatus;
 import io.quorate.client.ZnodeEvent;
+import io.quorate.data.ServerStatus;
 import io.quorate.data.ZnodeStat;
 import io.quorate.server.replication.SyncPlan;
 import io.quorate.server.transport.Await;

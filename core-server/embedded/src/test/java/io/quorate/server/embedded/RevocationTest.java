@@ -256,7 +256,7 @@ class RevocationTest extends SecurityFixture {
     return ensemble
         .server(1)
         .status()
-        .toMessage(0, ensemble.server(1).running().options().clock())
+        .toServerStatus(ensemble.server(1).running().options().clock())
         .alarm();
   }
 

@@ -83,7 +83,9 @@ public final class AdminPages {
       case "/ready":
         return verdict(Health.ready(status.get(), now));
       case "/status":
-        return new Page(OK, JSON, RecordJson.of(status.get().toMessage(0, clock)) + "\n");
+        // The field xid has no meaning here, but the page has always begun with it.
+        String fields = RecordJson.of(status.get().toServerStatus(clock)).substring(1);
+        return new Page(OK, JSON, "{\"xid\":0," + fields + "\n");
       case "/metrics":
         return scrape == null
             ? new Page(NOT_FOUND, TEXT, "this server has no registry for Prometheus\n")

@@ -1,7 +1,7 @@
 package io.quorate.server.request;
 
 import io.quorate.data.Identity;
-import io.quorate.protocol.message.ServerMessage;
+import io.quorate.data.ServerStatus;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.ServerList;
 import io.quorate.server.members.ConfigZnode;
@@ -90,8 +90,8 @@ public final class ServerView {
     return readOnly ? Service.READ_ONLY : Service.NONE;
   }
 
-  public ServerMessage.Status status() {
-    return server.status().toMessage(0, clock);
+  public ServerStatus status() {
+    return server.status().toServerStatus(clock);
   }
 
   /** Whether there is a {@link #state}. There is none while a snapshot is loaded. */

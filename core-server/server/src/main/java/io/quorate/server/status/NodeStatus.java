@@ -1,5 +1,6 @@
 package io.quorate.server.status;
 
+import io.quorate.data.ServerStatus;
 import io.quorate.data.Zxid;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.NodeClock;
@@ -114,16 +115,20 @@ public record NodeStatus(
     return serving && lagCommands() == 0 ? 0 : Math.max(0, nowNanos - more.caughtUpNanos());
   }
 
+  /** Returns the answer to the status query of a client. */
+  public ServerMessage.Status toMessage(long xid, NodeClock clock) {
+    return new ServerMessage.Status(xid, toServerStatus(clock));
+  }
+
   /**
-   * The answer to a client or probe that asks for the status.
+   * Returns this status as clients and operators see it now.
    *
    * @param clock of the node
    */
-  public ServerMessage.Status toMessage(long xid, NodeClock clock) {
+  public ServerStatus toServerStatus(NodeClock clock) {
     long nowNanos = clock.monotonicNanos();
     long snapshotTime = more.snapshotTimeMillis();
-    return new ServerMessage.Status(
-        xid,
+    return new ServerStatus(
         replica.nodeId(),
         replica.role().name().toLowerCase(Locale.ROOT),
         replica.leaderId(),
@@ -148,7 +153,7 @@ public record NodeStatus(
         StateMachine.VERSION,
         more.reason(),
         more.findings(),
-        more.peers().stream().map(NodeStatus::toMessage).toList(),
+        more.peers().stream().map(NodeStatus::toPeer).toList(),
         more.members().stream().map(NodeStatus::addressOf).toList(),
         more.clusterId(),
         more.startedNanos());
@@ -159,8 +164,8 @@ public record NodeStatus(
     return member.id() + "@" + host + ":" + member.peerPort();
   }
 
-  private static ServerMessage.PeerStatus toMessage(PeerStatus peer) {
-    return new ServerMessage.PeerStatus(
+  private static ServerStatus.Peer toPeer(PeerStatus peer) {
+    return new ServerStatus.Peer(
         peer.id(),
         peer.voter() ? "voter" : "observer",
         peer.linkUp(),

@@ -153,7 +153,7 @@ class AdminServerTest {
   void status_isTheSamePictureAsJson() throws IOException {
     assertThat(get(start(), "/status"))
         .contains("content-type: application/json")
-        .contains("\"serverId\":1,\"role\":\"follower\",\"leaderId\":3,\"epoch\":5")
+        .contains("{\"xid\":0,\"serverId\":1,\"role\":\"follower\",\"leaderId\":3,\"epoch\":5")
         .contains("\"appliedZxid\":\"0x500000064\"")
         .contains("\"digest\":\"fffffffffffffffe\"")
         .contains("\"reason\":\"\",\"alarm\":\"\"")

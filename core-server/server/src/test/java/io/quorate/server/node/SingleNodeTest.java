@@ -8,6 +8,7 @@ import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
+import io.quorate.data.ServerStatus;
 import io.quorate.data.WatchEvent;
 import io.quorate.data.WatchKind;
 import io.quorate.data.WriteOp;
@@ -474,8 +475,9 @@ class SingleNodeTest {
 
     client.send(new ClientMessage.StatusQuery(5));
 
-    ServerMessage.Status status = client.only(ServerMessage.Status.class);
-    assertThat(status.xid()).isEqualTo(5);
+    ServerMessage.Status answer = client.only(ServerMessage.Status.class);
+    ServerStatus status = answer.status();
+    assertThat(answer.xid()).isEqualTo(5);
     assertThat(status.role()).isEqualTo("leader");
     assertThat(status.serving()).isTrue();
     assertThat(status.appliedZxid()).isEqualTo(status.durableZxid());

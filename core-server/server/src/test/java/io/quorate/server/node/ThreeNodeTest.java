@@ -403,7 +403,7 @@ class ThreeNodeTest {
       TestClient client = new TestClient(ensemble, server);
       client.send(new ClientMessage.StatusQuery(1));
       client.send(new ClientMessage.OpenSession(5_000, "late"));
-      assertThat(client.only(ServerMessage.Status.class).serving()).isFalse();
+      assertThat(client.only(ServerMessage.Status.class).status().serving()).isFalse();
       client.assertRefused(ErrorCode.NOT_SERVING);
     }
   }

@@ -2,7 +2,7 @@ package io.quorate.server.process;
 
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
-import io.quorate.client.ServerStatus;
+import io.quorate.data.ServerStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.quorate.server.transport.client;
 
-import io.quorate.protocol.message.ServerMessage;
+import io.quorate.data.ServerStatus;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 
@@ -10,5 +10,5 @@ public interface MemberStatuses {
   MemberStatuses NONE = serverId -> CompletableFuture.failedFuture(new TimeoutException());
 
   /** The future fails if the member does not answer in time. It completes on any thread. */
-  CompletableFuture<ServerMessage.Status> of(int serverId);
+  CompletableFuture<ServerStatus> of(int serverId);
 }

@@ -47,7 +47,7 @@ public final class NativeConnection extends ClientSocket {
                         channel,
                         () -> {
                           if (status != null) {
-                            send(NativeCodec.withXid(status, xid));
+                            send(new ServerMessage.Status(xid, status));
                             flush();
                           } else {
                             String reason = "no answer from server " + serverId;

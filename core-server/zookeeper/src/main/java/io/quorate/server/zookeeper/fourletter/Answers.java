@@ -1,6 +1,6 @@
 package io.quorate.server.zookeeper.fourletter;
 
-import io.quorate.protocol.message.ServerMessage;
+import io.quorate.data.ServerStatus;
 import io.quorate.server.config.FourLetterWord;
 import io.quorate.server.config.ZooKeeperConfig;
 import io.quorate.server.request.ServerView;
@@ -119,7 +119,7 @@ public final class Answers {
   }
 
   private static void hash(ServerView server, StringBuilder text) {
-    ServerMessage.Status status = server.status();
+    ServerStatus status = server.status();
     text.append(Long.toHexString(status.appliedZxid())).append(": ");
     text.append(Long.toUnsignedString(status.digest())).append('\n');
   }

@@ -1,7 +1,7 @@
 package io.quorate.server.zookeeper.fourletter;
 
+import io.quorate.data.ServerStatus;
 import io.quorate.data.Zxid;
-import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.ServerLine;
 import io.quorate.server.request.ServerView;
@@ -111,7 +111,7 @@ final class CommandAnswer implements Answer {
     return server.service() == ServerView.Service.READ_ONLY;
   }
 
-  private static boolean leads(ServerMessage.Status status) {
+  private static boolean leads(ServerStatus status) {
     return status.role().equals("leader");
   }
 
@@ -232,11 +232,11 @@ final class CommandAnswer implements Answer {
 
   // --- ensemble
 
-  private void hash(ServerMessage.Status status) {
+  private void hash(ServerStatus status) {
     json.array("digests").object().put("zxid", status.appliedZxid()).put("digest", status.digest());
   }
 
-  private void lastSnapshot(ServerMessage.Status status) {
+  private void lastSnapshot(ServerStatus status) {
     long age = status.snapshotAgeMillis();
     json.put("zxid", Long.toHexString(status.snapshotZxid()));
     json.put(
@@ -245,19 +245,19 @@ final class CommandAnswer implements Answer {
   }
 
   private void leader(ServerView server) {
-    ServerMessage.Status status = server.status();
+    ServerStatus status = server.status();
     ServerLine leader = server.members().server(status.leaderId());
     json.put("is_leader", leads(status)).put("leader_id", status.leaderId());
     json.put("leader_ip", leader == null ? "" : leader.peer().address().host());
   }
 
   private void observers(ServerView server) {
-    List<ServerMessage.PeerStatus> synced =
+    List<ServerStatus.Peer> synced =
         server.status().peers().stream()
             .filter(peer -> ServerTexts.isSynced(peer, "observer"))
             .toList();
     json.put("synced_observers", synced.size()).array("observers");
-    for (ServerMessage.PeerStatus observer : synced) {
+    for (ServerStatus.Peer observer : synced) {
       ServerLine line = server.members().server(observer.serverId());
       json.object().put("remote_socket_address", line == null ? "" : line.peer().address());
       json.put("sid", observer.serverId()).put("last_zxid", observer.matchZxid()).end();
@@ -281,7 +281,7 @@ final class CommandAnswer implements Answer {
   }
 
   private void zabState(ServerView server) {
-    ServerMessage.Status status = server.status();
+    ServerStatus status = server.status();
     boolean serves = server.service() == ServerView.Service.ALL;
     ServerLine self = serves ? server.members().server(status.serverId()) : null;
     json.put("myid", status.serverId()).put("is_leader", leads(status));

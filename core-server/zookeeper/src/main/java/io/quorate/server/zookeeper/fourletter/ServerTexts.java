@@ -1,6 +1,6 @@
 package io.quorate.server.zookeeper.fourletter;
 
-import io.quorate.protocol.message.ServerMessage;
+import io.quorate.data.ServerStatus;
 import io.quorate.server.request.ServerView;
 import io.quorate.server.request.Traffic;
 import io.quorate.server.transport.client.ServerInfo;
@@ -42,7 +42,7 @@ final class ServerTexts {
 
   /** Writes the end of {@code srvr} and {@code stat}. */
   void figures(ServerView server, StringBuilder text) {
-    ServerMessage.Status status = server.status();
+    ServerStatus status = server.status();
     Traffic traffic = server.traffic();
     Latency latency = new Latency(traffic);
     text.append("Latency min/avg/max: ").append(latency.min()).append('/');
@@ -70,7 +70,7 @@ final class ServerTexts {
   }
 
   /** Returns the mode. ZooKeeper calls a server without peers standalone, not leader. */
-  static String mode(ServerView server, ServerMessage.Status status) {
+  static String mode(ServerView server, ServerStatus status) {
     if (server.service() == ServerView.Service.READ_ONLY) {
       return "read-only";
     }
@@ -89,7 +89,7 @@ final class ServerTexts {
   /** Returns the figures of {@code mntr}: those of the node, and then the given ones. */
   Map<String, Object> monitor(ServerView server, Map<String, Object> measured) {
     Map<String, Object> figures = new LinkedHashMap<>();
-    ServerMessage.Status status = server.status();
+    ServerStatus status = server.status();
     Traffic traffic = server.traffic();
     Latency latency = new Latency(traffic);
     String mode = mode(server, status);
@@ -132,13 +132,13 @@ final class ServerTexts {
     };
   }
 
-  private static long voters(ServerMessage.Status status) {
+  private static long voters(ServerStatus status) {
     long others = status.peers().stream().filter(peer -> peer.role().equals("voter")).count();
     return others + (status.role().equals("observer") ? 0 : 1);
   }
 
-  private static void peers(List<ServerMessage.PeerStatus> peers, Map<String, Object> figures) {
-    long learners = peers.stream().filter(ServerMessage.PeerStatus::linkUp).count();
+  private static void peers(List<ServerStatus.Peer> peers, Map<String, Object> figures) {
+    long learners = peers.stream().filter(ServerStatus.Peer::linkUp).count();
     long followers = peers.stream().filter(peer -> isSynced(peer, "voter")).count();
     figures.put("learners", learners);
     figures.put("synced_followers", followers);
@@ -147,7 +147,7 @@ final class ServerTexts {
     figures.put("pending_syncs", peers.stream().filter(p -> p.state().equals("snapshot")).count());
   }
 
-  static boolean isSynced(ServerMessage.PeerStatus peer, String role) {
+  static boolean isSynced(ServerStatus.Peer peer, String role) {
     return peer.linkUp() && peer.role().equals(role) && peer.state().equals("stream");
   }
 }

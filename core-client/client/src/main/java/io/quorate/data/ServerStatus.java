@@ -1,4 +1,4 @@
-package io.quorate.client;
+package io.quorate.data;
 
 import java.util.List;
 
