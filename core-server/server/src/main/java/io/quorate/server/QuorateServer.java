@@ -12,6 +12,7 @@ import io.quorate.server.config.ClientConfig;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.divergence.Divergence;
 import io.quorate.server.members.ConfigZnode;
+import io.quorate.server.metrics.Load;
 import io.quorate.server.metrics.NodeMeters;
 import io.quorate.server.metrics.ServerMeters;
 import io.quorate.server.metrics.StorageMeters;
@@ -98,6 +99,7 @@ public final class QuorateServer implements AutoCloseable {
       NodeRunner node,
       PeerInquiries inquiries,
       Monitors monitors,
+      Supplier<Load> load,
       List<AutoCloseable> opened) {
     void close() {
       closeReversed(opened);
@@ -244,6 +246,7 @@ public final class QuorateServer implements AutoCloseable {
       Storage storage = new FileStorage(patient, at.serverId(), storageOptions(at), log::found);
       opened.add(storage);
       NodeMeters meters = new NodeMeters(options.meters(), options.clock(), at.serverId());
+      StorageMeters storageMeters = new StorageMeters(options.meters(), at.serverId());
       ServerInfo info = info(sockets);
       meters.registerFiles(info.logBytes(), info.snapshotBytes());
       NodeRunner node =
@@ -261,7 +264,7 @@ public final class QuorateServer implements AutoCloseable {
                   meters,
                   recorder,
                   archive,
-                  new StorageMeters(options.meters(), at.serverId()),
+                  storageMeters,
                   options.observer()));
       opened.add(node);
       node.start(sockets.peers(), rebuilt);
@@ -284,7 +287,8 @@ public final class QuorateServer implements AutoCloseable {
         patient.waitForRoom(node::waitsForRoom);
       }
       started = true;
-      return new Running(sockets, node, inquiries, monitors, opened);
+      return new Running(
+          sockets, node, inquiries, monitors, () -> meters.load(storageMeters), opened);
     } finally {
       if (!started) {
         closeReversed(opened);
@@ -486,6 +490,16 @@ public final class QuorateServer implements AutoCloseable {
   /** Returns the way to ask the consoles of the other servers. A rebuild replaces it. */
   public PeerInquiries inquiries() {
     return running.inquiries();
+  }
+
+  /** Returns the work of the node so far. A rebuild starts it at zero again. */
+  public Load load() {
+    return running.load().get();
+  }
+
+  /** Returns the time until the first certificate expires; NaN without TLS. */
+  public double secondsUntilCertificateExpiry() {
+    return security.secondsUntilExpiry();
   }
 
   /** Returns how long the log thread has waited for the disk; 0 if it does not. */

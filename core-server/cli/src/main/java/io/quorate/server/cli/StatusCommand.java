@@ -46,7 +46,7 @@ final class StatusCommand implements Callable<Integer> {
   }
 
   /** The output of {@code --json}. */
-  record Report(List<ServerStatus> servers, List<String> alarms) {}
+  record JsonOutput(List<ServerStatus> servers, List<String> alarms) {}
 
   @Override
   public Integer call() throws InterruptedException {
@@ -55,7 +55,7 @@ final class StatusCommand implements Callable<Integer> {
     List<ServerStatus> answers = survey.statuses();
     List<String> alarms = survey.alarms();
     if (json) {
-      quorate.print(RecordJson.of(new Report(answers, alarms)));
+      quorate.print(RecordJson.of(new JsonOutput(answers, alarms)));
     } else {
       survey.table(HEADINGS, StatusCommand::row).forEach(quorate::print);
       for (ServerStatus status : answers) {

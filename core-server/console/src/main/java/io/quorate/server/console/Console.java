@@ -51,10 +51,10 @@ public final class Console implements WebConsole {
     peers = new Worker(name);
     sampler = new Worker(name);
     LocalNode node = new LocalNode(server);
-    Vitals vitals = new Vitals(server.options().meters());
-    reports = new Reports(server, node, vitals);
+    LoadHistory history = new LoadHistory();
+    reports = new Reports(server, node, history);
     api = new Api(server, node, reports);
-    sampler.every(Duration.ofMillis(Vitals.INTERVAL_MILLIS), vitals::sample);
+    sampler.every(Duration.ofMillis(LoadHistory.INTERVAL_MILLIS), () -> history.add(server.load()));
   }
 
   /** Serves the console on the admin port of a server, until the server is closed. */

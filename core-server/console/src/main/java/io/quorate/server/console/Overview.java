@@ -2,11 +2,14 @@ package io.quorate.server.console;
 
 import io.quorate.data.ServerStatus;
 import io.quorate.server.replication.Member;
+import io.quorate.server.status.HealthFinding;
+import io.quorate.server.status.HealthRules;
+import io.quorate.server.status.Lag;
+import io.quorate.server.status.Observation;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -27,63 +30,88 @@ record Overview(
     int sessions,
     long znodes,
     List<Server> servers,
-    List<Diagnosis.Warning> warnings) {
+    List<Warning> warnings) {
+
+  /**
+   * @param next what the operator should do
+   */
+  record Warning(String text, String next) {
+    static Warning of(HealthFinding finding) {
+      String text = finding.text();
+      return new Warning(
+          Character.toUpperCase(text.charAt(0)) + text.substring(1) + ".", finding.advice());
+    }
+  }
 
   /**
    * @param behind committed writes that the server lacks; -1 if that is unknown
    * @param report null if the server has not answered
    */
   record Server(
-      int id, String address, String role, long behind, long lagMillis, @Nullable Report report) {}
+      int id,
+      String address,
+      String role,
+      long behind,
+      long lagMillis,
+      boolean lags,
+      @Nullable ServerReport report) {}
 
   /**
    * @param self the id of this server, whose report is always there
    */
-  static Overview of(int self, SortedMap<Integer, Report> reports) {
+  static Overview of(int self, SortedMap<Integer, ServerReport> reports) {
     ServerStatus own = Objects.requireNonNull(reports.get(self)).status();
     // The leader knows best how far the others are.
     ServerStatus best =
         reports.values().stream()
-            .map(Report::status)
-            .filter(status -> status.role().equals("leader") && status.serving())
+            .map(ServerReport::status)
+            .filter(HealthRules::leads)
             .max(Comparator.comparingLong(ServerStatus::epoch))
             .orElse(own);
-    Map<Integer, ServerStatus.Peer> peers = new HashMap<>();
-    best.peers().forEach(peer -> peers.put(peer.serverId(), peer));
-    Set<Integer> ids = new TreeSet<>(peers.keySet());
-    ids.addAll(List.of(self, best.serverId()));
+    Set<Integer> ids = new TreeSet<>(List.of(self, best.serverId()));
+    best.peers().forEach(peer -> ids.add(peer.serverId()));
 
-    List<Server> servers = new ArrayList<>();
-    List<Diagnosis.Warning> warnings = new ArrayList<>();
-    int healthy = 0;
+    // A removed server can still be connected and answer, but it is no member.
+    List<Observation> members = new ArrayList<>();
+    Set<Integer> healthy = new HashSet<>();
     for (int id : ids) {
-      Diagnosis diagnosis = new Diagnosis(id, reports.get(id), peers.get(id), best);
-      servers.add(
-          new Server(
-              id,
-              addressOf(id, best),
-              diagnosis.role(),
-              diagnosis.behind(),
-              diagnosis.lagMillis(),
-              reports.get(id)));
-      warnings.addAll(diagnosis.warnings());
-      healthy += diagnosis.isHealthy() ? 1 : 0;
+      ServerReport report = reports.get(id);
+      if (report != null) {
+        members.add(Observation.of(addressOf(id, best), report.status(), report.vitals()));
+        healthy.add(id);
+      }
     }
+    List<HealthFinding> findings = HealthRules.findings(members);
+    List<HealthFinding> problems =
+        findings.stream().filter(each -> each.isAtLeast(HealthFinding.Severity.PROBLEM)).toList();
+    problems.forEach(problem -> healthy.remove(problem.serverId()));
     int leader = best.serving() ? best.leaderId() : Member.NOBODY;
     long electionMillis =
         reports.values().stream()
             .filter(report -> report.status().epoch() == best.epoch())
-            .mapToLong(Report::electionMillis)
+            .mapToLong(ServerReport::electionMillis)
             .max()
             .orElse(0);
     return new Overview(
-        summary(leader, healthy, ids.size()),
+        summary(leader, healthy.size(), ids.size(), problems),
         leader,
         electionMillis,
         best.sessions(),
         best.znodes(),
-        servers,
-        warnings);
+        ids.stream().map(id -> row(id, reports.get(id), best)).toList(),
+        findings.stream().map(Warning::of).toList());
+  }
+
+  private static Server row(int id, @Nullable ServerReport report, ServerStatus best) {
+    boolean linked = best.peers().stream().anyMatch(peer -> peer.serverId() == id && peer.linkUp());
+    String silent = linked ? "no answer" : "unreachable";
+    String role = report == null ? silent : report.status().role();
+    Lag lag =
+        report == null
+            ? Lag.of(id, null, null, best)
+            : Lag.of(id, report.status(), report.vitals(), best);
+    return new Server(
+        id, addressOf(id, best), role, lag.writes(), lag.millis(), lag.exceedsLimit(), report);
   }
 
   private static String addressOf(int id, ServerStatus status) {
@@ -94,13 +122,15 @@ record Overview(
         .orElse("");
   }
 
-  /** The servers compare their digests themselves, and a difference shows as an alarm. */
-  private static String summary(int leader, int healthy, int all) {
+  private static String summary(int leader, int healthy, int all, List<HealthFinding> problems) {
     if (leader == Member.NOBODY) {
       return "This server knows no leader, so it cannot write.";
     }
     if (healthy < all) {
       return "%d of %d servers %s healthy.".formatted(healthy, all, healthy == 1 ? "is" : "are");
+    }
+    if (!problems.isEmpty()) {
+      return "The servers do not agree.";
     }
     return all == 1 ? "The server is running." : "All " + all + " servers agree.";
   }

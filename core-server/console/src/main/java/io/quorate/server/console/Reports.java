@@ -28,7 +28,7 @@ final class Reports {
 
   private final QuorateServer server;
   private final LocalNode node;
-  private final Vitals vitals;
+  private final LoadHistory history;
 
   enum Topic {
     HEALTH,
@@ -64,16 +64,16 @@ final class Reports {
 
   record Watching(@Nullable Connection connection, List<String> paths) {}
 
-  Reports(QuorateServer server, LocalNode node, Vitals vitals) {
+  Reports(QuorateServer server, LocalNode node, LoadHistory history) {
     this.server = server;
     this.node = node;
-    this.vitals = vitals;
+    this.history = history;
   }
 
   // ---- questions
 
-  SortedMap<Integer, Report> ofServers() {
-    return askAll(new Question(Topic.HEALTH, 0, ""), Report.class);
+  SortedMap<Integer, ServerReport> ofServers() {
+    return askAll(new Question(Topic.HEALTH, 0, ""), ServerReport.class);
   }
 
   /** Returns the connections by their sessions. */
@@ -141,7 +141,7 @@ final class Reports {
 
   private Object answer(Question question) {
     return switch (question.topic()) {
-      case HEALTH -> Report.of(server, vitals);
+      case HEALTH -> ServerReport.of(server, history);
       case CONNECTIONS -> node.ask(view -> connectionsAfter(question.number(), view));
       case SESSION -> node.ask(view -> watching(question.number(), view));
       case WATCHERS ->

@@ -7,18 +7,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.WatchScope;
 import io.quorate.data.CreateMode;
-import io.quorate.data.ServerStatus;
 import io.quorate.server.QuorateServer;
+import io.quorate.server.status.Vitals;
 import io.quorate.server.transport.Await;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.retry.RetryOneTime;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Goal: the console of one server shows the health and the sessions of all servers. */
 @Tag("slow")
@@ -30,14 +30,15 @@ class EnsembleTest extends ConsoleFixture {
     Await.until(
         "three reports",
         () -> !each(get("overview").path("servers"), "/report/release").contains(""));
-    assertThat(get("overview").path("summary").asText()).isEqualTo("All 3 servers agree.");
+    Await.until(
+        "agreement", () -> get("overview").path("summary").asText().equals("All 3 servers agree."));
     assertThat(get("overview").path("electionMillis").asLong()).isPositive();
 
     servers.get(2).kill();
 
     Await.until("a warning", () -> get("overview").path("summary").asText().startsWith("2 of 3"));
     assertThat(each(get("overview").path("warnings"), "/text"))
-        .anyMatch(text -> text.startsWith("Server 3 has no connection"));
+        .anyMatch(text -> text.startsWith("Server 3 is not connected"));
   }
 
   @Test
@@ -84,64 +85,33 @@ class EnsembleTest extends ConsoleFixture {
     assertThat(get("znode?path=/a").at("/value/text").asText()).isEqualTo("kept");
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "0, 900, 0.1, its disk needs 900 ms",
-    "4000, 900, 0.1, its process was paused for 4000 ms",
-    "0, 2, 0.99, it has no CPU time",
-    "0, 2, 0.1, the writes reach it too slowly"
-  })
-  void lag_hasACause(long pauseMillis, float syncMillis, float busy, String cause) {
-    ServerStatus status =
-        new ServerStatus(
-            2,
-            "follower",
-            1,
-            1,
-            true,
-            5,
-            5,
-            0,
-            0,
-            0,
-            0,
-            0,
-            0,
-            5,
-            90,
-            85,
-            2500,
-            0,
-            0,
-            0,
-            1,
-            1,
-            "",
-            "",
-            List.of(),
-            List.of(),
-            0,
-            0);
-    Vitals.Sample sample = new Vitals.Sample(0, 0, 0, null, null, syncMillis, busy, pauseMillis);
-    Report report = new Report(status, "", 0, 0, 0, "", null, 0, List.of(sample));
-
-    assertThat(new Diagnosis(2, report, null, status).warnings())
-        .singleElement()
-        .extracting(Diagnosis.Warning::text)
-        .asString()
-        .startsWith("Server 2 has lagged for 2 s and lacks 85 writes, because " + cause);
-  }
-
   /** The link was measured before the request, so it can still look healthy. */
   @Test
   void serverThatDoesNotAnswer_isNotHealthy() {
     start(3);
     QuorateServer leader = servers.get(get("overview").path("leader").asInt() - 1);
-    ServerStatus own = leader.status().toServerStatus(leader.options().clock());
+    ServerReport own = ServerReport.of(leader, new LoadHistory());
 
-    assertThat(own.peers())
-        .isNotEmpty()
-        .noneMatch(peer -> new Diagnosis(peer.serverId(), null, peer, own).isHealthy());
+    Overview overview = Overview.of(leader.id(), new TreeMap<>(Map.of(leader.id(), own)));
+
+    assertThat(overview.summary()).isEqualTo("1 of 3 servers is healthy.");
+    assertThat(overview.warnings()).hasSize(2);
+  }
+
+  @Test
+  void samples_showTheLoadOfTheServer() throws InterruptedException {
+    start(1);
+    QuorateClient client = connect("writer").client();
+    LoadHistory history = new LoadHistory();
+    history.add(servers.get(0).load());
+    client.create("/a", bytes(""));
+    client.create("/b", bytes("")); // The turn that answered the first write has ended now.
+    history.add(servers.get(0).load());
+
+    Vitals.Sample sample = history.samples().get(0);
+    assertThat(sample.writes()).isPositive();
+    assertThat(sample.writeMillis()).isPositive();
+    assertThat(sample.syncMillis()).isPositive();
   }
 
   @Test

@@ -75,13 +75,12 @@ public final class AdminPages {
   }
 
   Page page(String path) {
-    long now = clock.monotonicNanos();
     Supplier<String> scrape = metrics;
     switch (path) {
       case "/live":
-        return verdict(Health.live(status.get(), logBusyNanos.getAsLong(), now));
+        return verdict(probes().live());
       case "/ready":
-        return verdict(Health.ready(status.get(), now));
+        return verdict(probes().ready());
       case "/status":
         // The field xid has no meaning here, but the page has always begun with it.
         String fields = RecordJson.of(status.get().toServerStatus(clock)).substring(1);
@@ -96,7 +95,11 @@ public final class AdminPages {
     }
   }
 
-  private static Page verdict(Health.Verdict verdict) {
+  private Probes probes() {
+    return new Probes(status.get(), logBusyNanos.getAsLong(), clock);
+  }
+
+  private static Page verdict(Probes.Verdict verdict) {
     return new Page(verdict.ok() ? OK : UNAVAILABLE, TEXT, verdict.reason() + "\n");
   }
 }

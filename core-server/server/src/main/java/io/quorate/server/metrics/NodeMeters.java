@@ -183,6 +183,11 @@ public final class NodeMeters implements NodeObserver {
     meters.size("quorate.server.disk.used", description, snapshots::getAsLong, "what", "snapshots");
   }
 
+  /** Returns the work of this node and its storage so far. Any thread. */
+  public Load load(StorageMeters storage) {
+    return requests.load(storage.syncs(), Load.Timing.of(turn));
+  }
+
   private Supplier<Number> of(ToDoubleFunction<NodeStatus> value) {
     return () -> {
       NodeStatus present = status;

@@ -10,10 +10,12 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts requests by kind and outcome, and times them. Confined to the node thread.
+ * Counts requests by kind and outcome, and times them. Confined to the node thread, except for
+ * {@link #load}.
  *
  * <p>All answers of a turn leave at its end, so that one look at the clock times them all. Of a
  * long turn only the first requests are timed, which bounds the cost.
@@ -35,6 +37,7 @@ final class RequestMeters {
   private final class Samples {
     private final Timer timer;
     private final long[] arrivedNanos = new long[SAMPLES_PER_TURN_MAX];
+    private final AtomicLong answered = new AtomicLong();
     private int count;
 
     Samples(String type) {
@@ -49,6 +52,7 @@ final class RequestMeters {
     }
 
     void add(long nanos) {
+      answered.incrementAndGet();
       if (count < SAMPLES_PER_TURN_MAX) {
         arrivedNanos[count++] = nanos;
       }
@@ -78,6 +82,16 @@ final class RequestMeters {
   void turnEnded(long nowNanos) {
     writes.record(nowNanos);
     reads.record(nowNanos);
+  }
+
+  Load load(Load.Timing syncs, Load.Timing turns) {
+    return new Load(
+        reads.answered.get(),
+        writes.answered.get(),
+        Load.Timing.of(reads.timer),
+        Load.Timing.of(writes.timer),
+        syncs,
+        turns);
   }
 
   private Counter counter(String kind, int outcome) {

@@ -63,6 +63,10 @@ public final class StorageMeters implements NodeObserver {
         snapshotBytes::get);
   }
 
+  Load.Timing syncs() {
+    return Load.Timing.of(sync);
+  }
+
   @Override
   public void stored(Effect.Storage effect, @Nullable Input completion, long nanos) {
     if (effect instanceof Effect.SaveHardState) {

@@ -159,6 +159,17 @@ public record NodeStatus(
         more.startedNanos());
   }
 
+  /**
+   * Returns the vitals that the probes need.
+   *
+   * @param logBusyNanos duration of the log thread's present operation so far; 0 if it is idle
+   */
+  public Vitals toVitals(NodeClock clock, long logBusyNanos) {
+    long ageMillis = (clock.monotonicNanos() - more.atNanos()) / NANOS_PER_MILLI;
+    boolean writesHeld = !more.alarm().isEmpty();
+    return new Vitals(ageMillis, logBusyNanos / NANOS_PER_MILLI, writesHeld, null, 0, List.of());
+  }
+
   private static String addressOf(Member member) {
     String host = member.host().contains(":") ? "[" + member.host() + "]" : member.host();
     return member.id() + "@" + host + ":" + member.peerPort();

@@ -56,8 +56,7 @@ class BrowserTest {
       browser.open(url);
       browser.awaitText("All 3 servers agree");
       ProcessHandle.of(leader.pid()).orElseThrow().destroyForcibly();
-      browser.awaitText(
-          "2 of 3 servers", "has no connection to server", "unreachable", "has led for");
+      browser.awaitText("2 of 3 servers", "is not connected", "unreachable", "has led for");
       check(browser, null, "Check that its process runs", "has led for \\d\\d s");
       for (String tab : List.of("Sessions", "Tree", "Changes")) {
         browser.click(tab);

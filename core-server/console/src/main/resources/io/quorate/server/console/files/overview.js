@@ -70,9 +70,9 @@ function Servers({ servers }) {
     ${election && html`<${Note}>The last election: ${election.election}.<//>`}`;
 }
 
-function lag({ behind, lagMillis, report }) {
-  if (behind < 0 || (!report && lagMillis < 1000)) return 'unknown';
-  return lagMillis < 1000 ? 'none' : html`<${Badge} tone="bad">${count(behind, 'write')}, for ${duration(lagMillis)}<//>`;
+function lag({ behind, lagMillis, lags, report }) {
+  if (behind < 0 || (!report && !lags)) return 'unknown';
+  return !lags ? 'none' : html`<${Badge} tone="bad">${count(behind, 'write')}, for ${duration(lagMillis)}<//>`;
 }
 
 /** One line for each server. */
@@ -111,7 +111,7 @@ function Chart({ field, title, servers }) {
       const sample = samples.find((each) => each.timeMillis >= time * 1000);
       return sample && sample.timeMillis - time * 1000 < SAMPLE_SECONDS * 1000 + sample.pauseMillis ? sample[field] : null;
     });
-    servers.filter(({ report }) => report).forEach(({ id, report }) => { lastSamples.current[id] = report.samples; });
+    servers.filter(({ report }) => report).forEach(({ id, report }) => { lastSamples.current[id] = report.vitals?.samples; });
     plot.current.setData([times, ...ids.map((id) => lineOf(lastSamples.current[id] ?? []))]);
   }, [servers]);
 
@@ -119,7 +119,7 @@ function Chart({ field, title, servers }) {
     <figcaption>${title}</figcaption>
     <div ref=${box} class="plot" aria-hidden="true" />
     <p class="legend">
-      ${servers.map(({ id, report }) => html`<span><span class=${'swatch color-' + ((id - 1) % 8)} /> Server ${id}: ${format(report?.samples.at(-1)?.[field])} </span>`)}
+      ${servers.map(({ id, report }) => html`<span><span class=${'swatch color-' + ((id - 1) % 8)} /> Server ${id}: ${format(report?.vitals?.samples.at(-1)?.[field])} </span>`)}
     </p>
   </figure>`;
 }

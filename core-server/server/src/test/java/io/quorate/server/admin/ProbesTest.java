@@ -2,6 +2,7 @@ package io.quorate.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.server.base.NodeClock;
 import io.quorate.server.status.NodeStatus;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -12,7 +13,13 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Goal: the probes report the node's real health. Method: a table of statuses, with the expected
  * liveness and readiness.
  */
-class HealthTest {
+class ProbesTest {
+  private record FixedClock(long monotonicNanos, long wallMillis) implements NodeClock {}
+
+  private static Probes probes(NodeStatus status, long logBusyNanos, long nowNanos) {
+    return new Probes(status, logBusyNanos, new FixedClock(nowNanos, 0));
+  }
+
   @ParameterizedTest(name = "picture {0} s old, disk busy for {1} s")
   @CsvSource({
     "0, 0, true, live",
@@ -24,12 +31,13 @@ class HealthTest {
   })
   void live_isProgress(long pictureSeconds, long diskSeconds, boolean ok, String reason) {
     long now = TimeUnit.SECONDS.toNanos(100);
-    Health.Verdict verdict =
-        Health.live(
-            Pictures.serving().at(now - TimeUnit.SECONDS.toNanos(pictureSeconds)).build(),
-            TimeUnit.SECONDS.toNanos(diskSeconds),
-            now);
-    assertThat(verdict).isEqualTo(new Health.Verdict(ok, reason));
+    Probes.Verdict verdict =
+        probes(
+                Pictures.serving().at(now - TimeUnit.SECONDS.toNanos(pictureSeconds)).build(),
+                TimeUnit.SECONDS.toNanos(diskSeconds),
+                now)
+            .live();
+    assertThat(verdict).isEqualTo(new Probes.Verdict(ok, reason));
   }
 
   @ParameterizedTest
@@ -56,16 +64,16 @@ class HealthTest {
             .at(now)
             .alarm(alarm)
             .behind(behind, now - TimeUnit.SECONDS.toNanos(behindSeconds));
-    Health.Verdict verdict =
-        Health.ready((serving ? picture : picture.notServing(reason)).build(), now);
-    assertThat(verdict).isEqualTo(new Health.Verdict(ok, text));
+    Probes.Verdict verdict =
+        probes((serving ? picture : picture.notServing(reason)).build(), 0, now).ready();
+    assertThat(verdict).isEqualTo(new Probes.Verdict(ok, text));
   }
 
   @Test
   void ready_saysWhatIsShort_andStaysSo() {
     NodeStatus picture = Pictures.serving().at(1).shortOf("its disk is low").build();
-    assertThat(Health.ready(picture, 1))
-        .isEqualTo(new Health.Verdict(true, "ready, but its disk is low"));
+    assertThat(probes(picture, 0, 1).ready())
+        .isEqualTo(new Probes.Verdict(true, "ready, but its disk is low"));
   }
 
   @ParameterizedTest
@@ -73,10 +81,19 @@ class HealthTest {
   void ready_needsAFreshPicture(long pictureSeconds, boolean ok) {
     long now = TimeUnit.SECONDS.toNanos(100);
     assertThat(
-            Health.ready(
+            probes(
                     Pictures.serving().at(now - TimeUnit.SECONDS.toNanos(pictureSeconds)).build(),
+                    0,
                     now)
+                .ready()
                 .ok())
         .isEqualTo(ok);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"30, true", "31, false"})
+  void ready_toleratesASlowDisk_untilTheServerIsNotLive(long diskSeconds, boolean ok) {
+    Probes probes = probes(Pictures.serving().build(), TimeUnit.SECONDS.toNanos(diskSeconds), 0);
+    assertThat(probes.ready().ok()).isEqualTo(ok);
   }
 }
