@@ -23,10 +23,10 @@ final class Api {
     edits = new Edits(server);
   }
 
-  /** Returns the data of the response, or throws a {@link Problem}. */
+  /** Returns the data of the response, or throws a {@link ApiException}. */
   Object call(String method, WebConsole.Request request, Budget budget) {
     if (request.headers().getOrDefault("sec-fetch-site", "").endsWith("-site")) {
-      throw new Problem(403, "The console does not answer the pages of other sites.");
+      throw new ApiException(403, "The console does not answer the pages of other sites.");
     }
     budget.checkTime(); // the request may have waited for a thread
     User user = User.of(request, server.config());
@@ -35,7 +35,8 @@ final class Api {
       return new Me(server.id(), names, user.mayView(), user.mayEdit());
     }
     if (!user.mayView()) {
-      throw new Problem(403, "Sign in with an identity that has the role viewer (auth.viewers).");
+      throw new ApiException(
+          403, "Sign in with an identity that has the role viewer (auth.viewers).");
     }
     if (request.method().equals("POST")) {
       return post(method, request, user, budget);
@@ -63,17 +64,17 @@ final class Api {
       case "largest" -> new Znodes(tree).largest(query);
       case "changes" -> new Changes(tree, journal).all(query);
       case "change" -> new Changes(tree, journal).at(query);
-      default -> throw new Problem(404, "The console has no method " + method + ".");
+      default -> throw new ApiException(404, "The console has no method " + method + ".");
     };
   }
 
   private Object post(String method, WebConsole.Request request, User user, Budget budget) {
     // A cross-site request with JSON needs a CORS preflight, which we never allow.
     if (!request.headers().getOrDefault("content-type", "").startsWith("application/json")) {
-      throw new Problem(415, "Expected the content type application/json.");
+      throw new ApiException(415, "Expected the content type application/json.");
     }
     if (!user.mayEdit()) {
-      throw new Problem(403, "Editing needs the role operator (auth.operators).");
+      throw new ApiException(403, "Editing needs the role operator (auth.operators).");
     }
     if (method.equals("editing")) {
       return edits.enable(user);
@@ -83,7 +84,7 @@ final class Api {
       return switch (method) {
         case "preview" -> edits.preview(edit, tree);
         case "edit" -> edits.apply(edit, tree, user);
-        default -> throw new Problem(404, "The console has no method " + method + ".");
+        default -> throw new ApiException(404, "The console has no method " + method + ".");
       };
     }
   }

@@ -15,18 +15,21 @@ final class Budget {
   private final long endNanos = System.nanoTime() + TIME.toNanos();
   private long bytesLeft = BYTES;
 
-  /** Throws a {@link Problem} if the time is over. */
+  /** Throws a {@link ApiException} if the time is over. */
   void checkTime() {
     if (System.nanoTime() - endNanos > 0) {
-      throw new Problem("This view takes too long. Use a filter or a smaller subtree.");
+      throw new ApiException("This view takes too long. Use a filter or a smaller subtree.");
     }
   }
 
-  /** Counts names or data that the request keeps. Throws a {@link Problem} if they are too many. */
+  /**
+   * Counts names or data that the request keeps. Throws a {@link ApiException} if they are too
+   * many.
+   */
   void spend(long bytes) {
     bytesLeft -= bytes;
     if (bytesLeft < 0) {
-      throw new Problem("This view has too much data. Use a filter or a smaller subtree.");
+      throw new ApiException("This view has too much data. Use a filter or a smaller subtree.");
     }
   }
 }

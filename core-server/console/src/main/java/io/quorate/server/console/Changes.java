@@ -120,7 +120,7 @@ record Changes(ReadableTree tree, Journal journal) {
             .filter(each -> each.zxid() == zxid && isVisible(tree, each))
             .iterator();
     if (!entries.hasNext()) {
-      throw new Problem("The journal of this server does not have this change.");
+      throw new ApiException("The journal of this server does not have this change.");
     }
     JournalEntry newest = entries.next();
     JournalEntry oldest = newest;

@@ -87,10 +87,10 @@ public final class Console implements WebConsole {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     long startNanos = threads.getCurrentThreadCpuTime();
     Object data = null;
-    Problem problem = null;
+    ApiException problem = null;
     try {
       data = api.call(request.path().substring(API.length()), request, budget);
-    } catch (Problem e) {
+    } catch (ApiException e) {
       problem = e;
     } catch (RuntimeException e) {
       LOG.warn(
@@ -98,7 +98,7 @@ public final class Console implements WebConsole {
           request.path(),
           server.id(),
           e);
-      problem = new Problem(500, "The console has failed. The log of the server says why.");
+      problem = new ApiException(500, "The console has failed. The log of the server says why.");
     }
     long cpuMillis = TimeUnit.NANOSECONDS.toMillis(threads.getCurrentThreadCpuTime() - startNanos);
     Response response =

@@ -70,7 +70,7 @@ final class Edits {
 
     Action validAction() {
       if (action == null) {
-        throw new Problem(400, "Expected an action, found none.");
+        throw new ApiException(400, "Expected an action, found none.");
       }
       return action;
     }
@@ -146,7 +146,7 @@ final class Edits {
   /** Returns when the ensemble has made the change. */
   boolean apply(Edit edit, ReadableTree tree, User user) {
     if (edit.permit() == null || !user.identities().equals(permits.getIfPresent(edit.permit()))) {
-      throw new Problem(403, "Editing is not enabled, or its time is over. Enable it again.");
+      throw new ApiException(403, "Editing is not enabled, or its time is over. Enable it again.");
     }
     LocalIo io = new LocalIo(server, user, lastConnectionId::decrementAndGet);
     try (Quorate quorate =
@@ -166,10 +166,10 @@ final class Edits {
       }
       return true;
     } catch (QuorateException | IllegalArgumentException e) {
-      throw new Problem(String.valueOf(e.getMessage()));
+      throw new ApiException(String.valueOf(e.getMessage()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new Problem("The server is closing. The change may have happened or not.");
+      throw new ApiException("The server is closing. The change may have happened or not.");
     }
   }
 
@@ -184,7 +184,7 @@ final class Edits {
     int versions = Recipes.versionNames(tree, path).size();
     if (edit.action() == Action.REQUEUE) {
       if (!path.matches("/.+/dead/[^/]+")) {
-        throw new Problem(path + " is not a dead letter.");
+        throw new ApiException(path + " is not a dead letter.");
       }
       quorate
           .queue(ZnodePath.parent(ZnodePath.parent(path)), Codec.BYTES)
@@ -210,7 +210,7 @@ final class Edits {
     }
   }
 
-  private static Problem changedMeanwhile(String path) {
-    return new Problem(path + " has changed since the preview. Look at the difference again.");
+  private static ApiException changedMeanwhile(String path) {
+    return new ApiException(path + " has changed since the preview. Look at the difference again.");
   }
 }

@@ -30,6 +30,7 @@ final class Json {
     } catch (IOException e) {
       // The message of the parser could quote the data.
     }
-    throw new Problem(400, "Expected JSON for " + type.getSimpleName() + ", found something else.");
+    throw new ApiException(
+        400, "Expected JSON for " + type.getSimpleName() + ", found something else.");
   }
 }

@@ -38,7 +38,7 @@ final class LocalNode {
                   ServerView view = node.view();
                   try {
                     if (!view.hasState()) {
-                      throw new Problem(
+                      throw new ApiException(
                           "This server is loading a snapshot. Wait, or use another server.");
                     }
                     T result = question.apply(view);
@@ -54,7 +54,7 @@ final class LocalNode {
     } catch (CompletionException e) {
       throw e.getCause() instanceof RuntimeException cause
           ? cause
-          : new Problem("This server is too busy to answer. Wait, or use another server.");
+          : new ApiException("This server is too busy to answer. Wait, or use another server.");
     }
   }
 }

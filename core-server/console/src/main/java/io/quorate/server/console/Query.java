@@ -3,7 +3,7 @@ package io.quorate.server.console;
 import io.quorate.data.ZnodePath;
 import java.util.Map;
 
-/** The parameters of a request. An invalid one is a {@link Problem}. */
+/** The parameters of a request. An invalid one is a {@link ApiException}. */
 record Query(Map<String, String> parameters) {
   /** A search takes time in proportion to this length times that of the searched text. */
   private static final int SEARCH_CHARS_MAX = 256;
@@ -19,7 +19,7 @@ record Query(Map<String, String> parameters) {
     try {
       return text.isEmpty() ? otherwise : Long.decode(text);
     } catch (NumberFormatException e) {
-      throw new Problem("Expected a number for %s, found %s.".formatted(name, text));
+      throw new ApiException("Expected a number for %s, found %s.".formatted(name, text));
     }
   }
 
@@ -31,7 +31,7 @@ record Query(Map<String, String> parameters) {
   static String valid(String path) {
     String problem = ZnodePath.problemWith(path);
     if (problem != null) {
-      throw new Problem("%s is not a valid path: %s.".formatted(path, problem));
+      throw new ApiException("%s is not a valid path: %s.".formatted(path, problem));
     }
     return path;
   }
@@ -40,7 +40,7 @@ record Query(Map<String, String> parameters) {
   boolean matches(String name, String text) {
     String wanted = lowerCase(text(name).strip());
     if (wanted.length() > SEARCH_CHARS_MAX) {
-      throw new Problem(
+      throw new ApiException(
           "Expected at most %d characters to search for, found %d."
               .formatted(SEARCH_CHARS_MAX, wanted.length()));
     }

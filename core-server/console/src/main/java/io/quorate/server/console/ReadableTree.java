@@ -24,11 +24,11 @@ record ReadableTree(StateView state, User user, Budget budget) implements AutoCl
     return znode != null && user.may(Acl.READ, znode.acl()) ? znode : null;
   }
 
-  /** Returns a znode, or throws a {@link Problem} that says why the user cannot see it. */
+  /** Returns a znode, or throws a {@link ApiException} that says why the user cannot see it. */
   FoundZnode require(String path) {
     FoundZnode znode = at(path);
     if (znode == null) {
-      throw new Problem(
+      throw new ApiException(
           state.tree().exists(path)
               ? "The access control list of " + path + " does not let you read it."
               : path + " does not exist.");
@@ -89,7 +89,7 @@ record ReadableTree(StateView state, User user, Budget budget) implements AutoCl
   private void checkLimits() {
     budget.checkTime();
     if (state.pin().isRevoked()) {
-      throw new Problem("The data has changed too much while this view was read. Try again.");
+      throw new ApiException("The data has changed too much while this view was read. Try again.");
     }
   }
 

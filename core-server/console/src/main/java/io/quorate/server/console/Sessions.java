@@ -109,7 +109,7 @@ record Sessions(ReadableTree tree, LocalNode node, Reports reports) {
   Detail one(long id) {
     SessionInfo info = tree.session(id);
     if (info == null) {
-      throw new Problem("Session " + Zxid.format(id) + " has ended, or never existed.");
+      throw new ApiException("Session " + Zxid.format(id) + " has ended, or never existed.");
     }
     Reports.Watching watching = reports.ofSession(id);
     OpResult.Paths ephemerals =
