@@ -126,19 +126,15 @@ record Changes(ReadableTree tree, Journal journal) {
     JournalEntry oldest = newest;
     while (entries.hasNext()) {
       JournalEntry earlier = entries.next();
-      if (changesData(earlier)) {
+      if (earlier.changesData()) {
         oldest = earlier;
-        newest = changesData(newest) ? newest : earlier;
+        newest = newest.changesData() ? newest : earlier;
       }
     }
     byte[] before = Objects.requireNonNull(oldest.change()).before();
     byte[] after = Objects.requireNonNull(newest.change()).after();
     return new Detail(
         row(newest), before == null || after == null ? null : Difference.of(before, after), before);
-  }
-
-  private static boolean changesData(JournalEntry entry) {
-    return entry.operation().matches("create|set|delete");
   }
 
   private static boolean matches(Query query, JournalEntry entry) {
@@ -176,7 +172,7 @@ record Changes(ReadableTree tree, Journal journal) {
         actor.clientName(),
         actor.address(),
         actor.identities(),
-        entry.operation().equals("setAcl")
+        !entry.changesData() && !entry.acl().isEmpty()
             ? entry.acl().stream().map(AclText::of).collect(Collectors.joining(", "))
             : entry.detail(),
         change == null || change.before() == null

@@ -1,5 +1,6 @@
 package io.quorate.server.console;
 
+import io.quorate.data.WatchEvent;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.Zxid;
 import io.quorate.server.audit.Actor;
@@ -206,21 +207,22 @@ final class Timeline {
     }
 
     void undo(JournalEntry entry) {
+      JournalEntry.Change change = Objects.requireNonNull(entry.change());
+      boolean isDeletion = change.type() == WatchEvent.Type.NODE_DELETED;
       LockQueue.Request request = LockQueue.Request.parse(ZnodePath.name(entry.path()));
       if (request == null) {
         // The servers delete the marker at the end of a lock delay. A release deletes it too.
-        if (entry.operation().equals("delete") && entry.actor().sessionId() == 0) {
+        if (isDeletion && entry.actor().sessionId() == 0) {
           queue.setDelayed(true);
           setHolders(List.of(), entry.timeMillis());
         }
         return;
       }
-      JournalEntry.Change change = Objects.requireNonNull(entry.change());
       Actor actor = entry.actor();
-      boolean isCreation = entry.operation().equals("create");
+      boolean isCreation = change.type() == WatchEvent.Type.NODE_CREATED;
       if (isCreation) {
         queue.remove(request);
-      } else if (entry.operation().equals("delete")) {
+      } else if (isDeletion) {
         queue.add(request);
         if (queue.first(1).contains(request)) {
           queue.setDelayed(false); // a delay begins with the loss of the holder

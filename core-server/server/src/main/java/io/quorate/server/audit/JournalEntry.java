@@ -2,6 +2,7 @@ package io.quorate.server.audit;
 
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
+import io.quorate.data.WatchEvent;
 import io.quorate.server.access.Access;
 import io.quorate.server.base.ByteReader;
 import io.quorate.server.base.ByteWriter;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param acl empty unless the operation sets one; without the hashes of passwords
  * @param result {@code ok}, or the error in lower case
  * @param detail a text for people; may be empty
- * @param change null unless the operation has changed a znode
+ * @param change null unless the operation has changed a znode, and the server has a console
  */
 public record JournalEntry(
     long timeMillis,
@@ -36,6 +37,8 @@ public record JournalEntry(
   /** The operation that records the election of a new leader. */
   public static final String ELECTION = "election";
 
+  private static final List<WatchEvent.Type> TYPES = List.of(WatchEvent.Type.values());
+
   // A request may have a megabyte of path or list, even if it fails.
   private static final int TEXT_CHARS_MAX = 1 << 10;
   private static final int ID_CHARS_MAX = 256;
@@ -48,10 +51,15 @@ public record JournalEntry(
   /**
    * The data of a znode before and after an operation. A value is null if it was not kept.
    *
+   * @param type null if the operation has left the data as it was
    * @param readers the access control list of the znode. A very long list loses entries, so it
    *     never allows more than the original
    */
-  public record Change(List<Acl> readers, byte @Nullable [] before, byte @Nullable [] after) {
+  public record Change(
+      WatchEvent.@Nullable Type type,
+      List<Acl> readers,
+      byte @Nullable [] before,
+      byte @Nullable [] after) {
     public Change {
       readers = readersIn(readers);
     }
@@ -75,7 +83,8 @@ public record JournalEntry(
               .formatted(path.length(), acl.size());
     }
     if (path.length() > TEXT_CHARS_MAX && change != null) {
-      change = new Change(List.of(), null, null); // nobody can look up its present permissions
+      // Nobody can look up the present permissions of a shortened path.
+      change = new Change(change.type(), List.of(), null, null);
     }
     path = shortened(path, TEXT_CHARS_MAX);
     detail = shortened(detail, TEXT_CHARS_MAX);
@@ -89,6 +98,11 @@ public record JournalEntry(
       long timeMillis, long zxid, String operation, String detail) {
     return new JournalEntry(
         timeMillis, zxid, Actor.ENSEMBLE, operation, "", List.of(), "", detail, null);
+  }
+
+  /** Whether the operation has created, set or deleted a znode. */
+  public boolean changesData() {
+    return change != null && change.type() != null;
   }
 
   /** Returns a copy without the parts that can be much larger than their request. */
@@ -106,7 +120,7 @@ public record JournalEntry(
         acl,
         result,
         detail,
-        new Change(readers, null, null));
+        new Change(change.type(), readers, null, null));
   }
 
   private static String shortened(String text, int charsMax) {
@@ -127,6 +141,8 @@ public record JournalEntry(
     OperationFormat.putAclOrOpen(out, acl);
     out.putString(result).putString(detail).putBoolean(change != null);
     if (change != null) {
+      WatchEvent.Type type = change.type();
+      out.putByte(type == null ? 0 : 1 + TYPES.indexOf(type));
       OperationFormat.putAclOrOpen(out, change.readers());
       out.putBytes(change.before()).putBytes(change.after());
     }
@@ -143,9 +159,15 @@ public record JournalEntry(
         OperationFormat.readAclOrOpen(in),
         in.readString(),
         in.readString(),
-        in.readBoolean()
-            ? new Change(
-                OperationFormat.readAclOrOpen(in), in.readBytesOrNull(), in.readBytesOrNull())
-            : null);
+        in.readBoolean() ? readChange(in) : null);
+  }
+
+  private static Change readChange(ByteReader in) {
+    int type = in.readByte();
+    return new Change(
+        type == 0 ? null : TYPES.get(type - 1),
+        OperationFormat.readAclOrOpen(in),
+        in.readBytesOrNull(),
+        in.readBytesOrNull());
   }
 }

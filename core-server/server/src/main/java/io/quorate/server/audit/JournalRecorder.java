@@ -24,11 +24,11 @@ import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Caller;
 import io.quorate.server.statemachine.Command;
-import io.quorate.server.statemachine.OldZnode;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.threads.Guard;
-import io.quorate.server.tree.ZnodeChange;
+import io.quorate.server.tree.AppliedChange;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -45,6 +45,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Writes are recorded when they are applied, so every server has the writes of all clients. A
  * client cannot hide a write by closing its connection before the answer. Reads and logins appear
  * only at the client's own server.
+ *
+ * <p>Only the console reads the data of znodes. A server without an admin port has no console, so
+ * it records only the entries for its audit log.
  */
 public final class JournalRecorder implements NodeObserver, AutoCloseable {
   private static final String OK = "ok";
@@ -55,6 +58,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
   private final NodeClock clock;
   private final Journal journal;
   private final @Nullable AuditFile file;
+  private final boolean hasConsole;
 
   /** Strangers must not rotate the history away by connecting again and again. */
   private final LogLimit strangerLimit = new LogLimit(100, TimeUnit.MINUTES.toNanos(1));
@@ -77,7 +81,8 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
   private boolean hadLeader;
 
   /**
-   * The client of the present command. It is read early, because the command may end its session.
+   * The client of the present command, for the console. It is read early, because the command may
+   * end its session.
    */
   private String clientName = "";
 
@@ -90,6 +95,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
     this.config = server.audit();
     this.auth = server.auth();
     this.clock = clock;
+    hasConsole = server.admin().isOn();
     journal = new Journal(server.withinBudget(config.journalBytesMax()));
     Path path = config.file();
     file =
@@ -128,7 +134,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
 
   @Override
   public void commandApplying(Command command, StateMachine state) {
-    SessionInfo session = state.session(sessionOf(command));
+    SessionInfo session = hasConsole ? state.session(sessionOf(command)) : null;
     clientName = session == null ? "" : session.clientName();
   }
 
@@ -139,6 +145,9 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
       return; // the server rebuilds its state
     }
     lastRecorded = position;
+    if (!hasConsole && file == null) {
+      return;
+    }
     List<Identity> identities =
         command instanceof Command.Write write ? write.identities() : List.of();
     Source source =
@@ -151,7 +160,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
     }
     if (command instanceof Command.Write write) {
       if (result.answerZxid() == zxid) { // otherwise the client has repeated it
-        recordWrite(source, operationsOf(write), result);
+        recordWrite(source, write.op().ops(), result);
       }
     } else if (command instanceof Command.RefusedWrite refused) {
       record(source, "write", "", List.of(), name(refused.code()), "refused before the log", null);
@@ -175,59 +184,69 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
     return command instanceof Command.ExpireSession expire ? expire.sessionId() : 0;
   }
 
-  private static List<WriteOp> operationsOf(Command.Write write) {
-    return write.op() instanceof WriteOp.Multi multi ? multi.ops() : List.of(write.op());
-  }
-
-  private static boolean reads(WriteOp op) {
-    return op instanceof WriteOp.Read || op.kind().permission() == Acl.READ;
-  }
-
-  private static boolean changesData(WriteOp op) {
-    return op instanceof WriteOp.Create
-        || op instanceof WriteOp.SetData
-        || op instanceof WriteOp.Delete;
-  }
-
-  private void recordWrite(Source source, List<WriteOp> ops, ApplyResult applied) {
-    Iterator<OldZnode> oldZnodes = applied.oldZnodes().iterator();
+  private void recordWrite(Source source, List<WriteOp> ops, ApplyResult result) {
+    if (result.answer() instanceof OpResult.Failure failure) {
+      for (int i = 0; i < ops.size(); i++) {
+        boolean isAborted = ops.size() > 1 && failure.opIndex() != i;
+        recordUnchanged(
+            source, ops.get(i), name(isAborted ? ErrorCode.MULTI_ABORTED : failure.code()));
+      }
+      return;
+    }
     // Nobody could read the data under an access control list from the middle of a transaction.
     boolean setsAcl = ops.size() > 1 && ops.stream().anyMatch(WriteOp.SetAcl.class::isInstance);
     IdentityHashMap<List<Acl>, List<Acl>> readersByAcl = new IdentityHashMap<>(1);
-    for (int i = 0; i < ops.size(); i++) {
-      WriteOp op = ops.get(i);
-      OpResult result =
-          applied.answer() instanceof OpResult.MultiDone done
-              ? done.results().get(i)
-              : applied.answer();
-      if (reads(op) && !config.reads()) {
+    Iterator<WriteOp> rest = ops.iterator();
+    for (AppliedChange applied : result.changes()) {
+      WriteOp op = applied.op();
+      if (op == null) {
         continue;
       }
-      boolean aborted =
-          result instanceof OpResult.Failure failure && ops.size() > 1 && failure.opIndex() != i;
-      String path = result instanceof OpResult.Created created ? created.path() : op.path();
+      recordReadsBefore(op, rest, source);
       JournalEntry.Change change = null;
-      if (!(result instanceof OpResult.Failure) && !reads(op)) {
-        OldZnode old = oldZnodes.next();
-        List<Acl> readers = readersByAcl.computeIfAbsent(old.acl(), JournalEntry.Change::readersIn);
+      if (hasConsole) {
+        List<Acl> readers =
+            readersByAcl.computeIfAbsent(applied.acl(), JournalEntry.Change::readersIn);
         change =
-            changesData(op) && !setsAcl
-                ? new JournalEntry.Change(readers, old.data(), kept(op.data()))
-                : new JournalEntry.Change(readers, null, null);
+            applied.type() == null || setsAcl
+                ? new JournalEntry.Change(applied.type(), readers, null, null)
+                : new JournalEntry.Change(
+                    applied.type(), readers, copyOf(applied.oldData()), kept(op.data()));
       }
-      record(
-          source,
-          op.title(),
-          path,
-          op.acl(),
-          aborted ? name(ErrorCode.MULTI_ABORTED) : name(result),
-          "",
-          change);
+      record(source, op.title(), applied.path(), op.acl(), OK, "", change);
+    }
+    recordReadsBefore(null, rest, source);
+  }
+
+  /** The reads and checks of a transaction have no changes, but keep their places in the log. */
+  private void recordReadsBefore(@Nullable WriteOp end, Iterator<WriteOp> rest, Source source) {
+    while (rest.hasNext()) {
+      WriteOp op = rest.next();
+      if (op == end) {
+        return;
+      }
+      recordUnchanged(source, op, OK);
     }
   }
 
+  private void recordUnchanged(Source source, WriteOp op, String result) {
+    boolean reads = op instanceof WriteOp.Read || op.kind().permission() == Acl.READ;
+    if (!reads || config.reads()) {
+      record(source, op.title(), op.path(), op.acl(), result, "", null);
+    }
+  }
+
+  private static byte @Nullable [] copyOf(@Nullable ByteBuffer data) {
+    if (data == null) {
+      return null;
+    }
+    byte[] copy = new byte[data.remaining()];
+    data.get(data.position(), copy);
+    return copy;
+  }
+
   private static byte @Nullable [] kept(byte @Nullable [] data) {
-    return data == null ? NO_DATA : data.length <= OldZnode.DATA_BYTES_MAX ? data : null;
+    return data == null ? NO_DATA : data.length <= AppliedChange.DATA_BYTES_MAX ? data : null;
   }
 
   private void recordSessionEnd(Source source, String operation, ApplyResult result) {
@@ -238,9 +257,10 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
   }
 
   private void recordDeletions(Source source, ApplyResult result, String why) {
-    for (ZnodeChange change : result.changes()) {
+    for (AppliedChange change : result.changes()) {
       if (change.type() == WatchEvent.Type.NODE_DELETED) {
-        JournalEntry.Change deletion = new JournalEntry.Change(change.acl(), null, NO_DATA);
+        JournalEntry.Change deletion =
+            hasConsole ? new JournalEntry.Change(change.type(), change.acl(), null, NO_DATA) : null;
         record(source, "delete", change.path(), List.of(), OK, why, deletion);
       }
     }
@@ -367,7 +387,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
   /** What the entries of one command have in common. */
   private record Source(Actor actor, Position position, boolean isAudited) {}
 
-  /** Adds an entry if it changes a znode, or if the audit log needs it. */
+  /** Adds an entry if it has a change for the console, or if the audit log needs it. */
   private void record(
       Source source,
       String operation,

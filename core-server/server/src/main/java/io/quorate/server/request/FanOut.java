@@ -3,7 +3,7 @@ package io.quorate.server.request;
 import io.quorate.data.ErrorCode;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.status.Observers;
-import io.quorate.server.tree.ZnodeChange;
+import io.quorate.server.tree.AppliedChange;
 import io.quorate.server.watch.WatchRegistry;
 import java.util.List;
 
@@ -29,7 +29,7 @@ final class FanOut {
   }
 
   /** Begins to send the events of an entry. */
-  void begin(long entryZxid, List<ZnodeChange> changes) {
+  void begin(long entryZxid, List<AppliedChange> changes) {
     zxid = entryZxid;
     open = watches.begin(changes);
   }

@@ -12,13 +12,14 @@ import io.quorate.server.access.Access;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.session.Refusal;
 import io.quorate.server.session.SessionTable;
+import io.quorate.server.tree.AppliedChange;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.PackedAcl;
 import io.quorate.server.tree.TreeLimits;
 import io.quorate.server.tree.TreeView;
-import io.quorate.server.tree.ZnodeChange;
 import io.quorate.server.tree.ZnodeTerms;
 import io.quorate.server.tree.ZnodeTree;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +33,10 @@ import org.jspecify.annotations.Nullable;
  * undone step by step.
  */
 final class ApplyContext {
-  private static final byte[] NO_DATA = {};
+  private static final ByteBuffer NO_DATA = ByteBuffer.allocate(0).asReadOnlyBuffer();
+
+  /** The old data in the changes of one transaction keeps at most so many bytes alive. */
+  private static final int OLD_BYTES_MAX = 1 << 20;
 
   /** Comparing so many bytes takes as long as copying one byte of a znode. */
   private static final int COMPARED_PER_COPIED = 16;
@@ -45,12 +49,8 @@ final class ApplyContext {
   private final long zxid;
   private final long timeMillis;
   private final Caller caller;
-  private final List<ZnodeChange> changes = new ArrayList<>(2);
-
-  /** One for each operation that changed a znode. The journal pairs them by their order. */
-  private final List<OldZnode> oldZnodes = new ArrayList<>(1);
-
-  private int oldBytesLeft = OldZnode.TRANSACTION_BYTES_MAX;
+  private final List<AppliedChange> changes = new ArrayList<>(2);
+  private int oldBytesLeft = OLD_BYTES_MAX;
 
   /** The access control lists that a multi has met, each held and checked once. */
   private final Map<PackedAcl, KnownAcl> lists = new TreeMap<>(PackedAcl::compare);
@@ -109,12 +109,8 @@ final class ApplyContext {
     return timeMillis;
   }
 
-  List<ZnodeChange> changes() {
+  List<AppliedChange> changes() {
     return changes;
-  }
-
-  List<OldZnode> oldZnodes() {
-    return oldZnodes;
   }
 
   /** The soft limits that the entry exceeded, one line of text each. */
@@ -226,18 +222,14 @@ final class ApplyContext {
 
   /** Returns the stat of the new znode. */
   ZnodeStat create(
-      String path,
-      String parent,
-      FoundZnode parentFound,
-      byte @Nullable [] data,
-      boolean ephemeral,
-      ZnodeTerms terms) {
+      WriteOp.Create op, String path, String parent, FoundZnode parentFound, ZnodeTerms terms) {
+    boolean ephemeral = op.mode().isEphemeral();
     List<Acl> parentAcl = list(parentFound.acl());
     leaveLifetimes(parent, parentFound);
     long owner = ephemeral ? caller.sessionId() : 0;
     ZnodeTerms packed = packed(terms);
     List<Acl> acl = list(packed.acl());
-    ZnodeStat stat = tree.create(path, data, owner, packed, zxid, timeMillis);
+    ZnodeStat stat = tree.create(path, op.data(), owner, packed, zxid, timeMillis);
     if (ephemeral) {
       sessions.ephemerals().add(owner, path);
       undoWith(() -> sessions.ephemerals().remove(owner, path));
@@ -246,27 +238,26 @@ final class ApplyContext {
       enterLifetimes(path, existing(path));
     }
     updateQuota(path);
-    oldZnodes.add(new OldZnode(acl, NO_DATA));
-    changes.add(new ZnodeChange(WatchEvent.Type.NODE_CREATED, path, zxid, acl));
-    changes.add(new ZnodeChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, parent, zxid, parentAcl));
+    changes.add(new AppliedChange(WatchEvent.Type.NODE_CREATED, path, zxid, acl, op, NO_DATA));
+    changes.add(new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, parent, zxid, parentAcl));
     return stat;
   }
 
   /** Deletes a znode whose lifetime or session has ended. It must exist and have no children. */
   void deleteExpired(String path) {
-    remove(path, existing(path));
+    delete(null, path, existing(path));
   }
 
-  /** Deletes a znode for a client's operation, and keeps its old data for the journal. */
-  void delete(String path, FoundZnode found) {
-    oldZnodes.add(new OldZnode(found.acl(), oldData(found)));
-    remove(path, found);
-  }
-
-  private void remove(String path, FoundZnode found) {
+  /**
+   * Deletes a znode.
+   *
+   * @param op null unless a client deletes it
+   */
+  void delete(@Nullable WriteOp op, String path, FoundZnode found) {
     Invariant.check(!TreeLimits.isBuiltIn(path), "a built-in znode can't be deleted");
     String parent = ZnodePath.parent(path);
     List<Acl> acl = found.acl(); // keeps the record alive, but needs no new memory
+    ByteBuffer oldData = op == null ? null : oldData(found);
     long owner = found.owner();
     leaveLifetimes(path, found);
     FoundZnode parentFound = tree.delete(found, zxid);
@@ -277,30 +268,32 @@ final class ApplyContext {
     updateQuota(path);
     enterLifetimes(parent, parentFound);
     List<Acl> parentAcl = list(parentFound.acl());
-    changes.add(new ZnodeChange(WatchEvent.Type.NODE_DELETED, path, zxid, acl));
-    changes.add(new ZnodeChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, parent, zxid, parentAcl));
+    changes.add(new AppliedChange(WatchEvent.Type.NODE_DELETED, path, zxid, acl, op, oldData));
+    changes.add(new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, parent, zxid, parentAcl));
   }
 
   /** Returns the stat after the change. */
-  ZnodeStat setData(String path, byte @Nullable [] data, int dataVersion, FoundZnode found) {
+  ZnodeStat setData(WriteOp.SetData op, int dataVersion, FoundZnode found) {
+    String path = op.path();
     List<Acl> acl = list(found.acl());
-    oldZnodes.add(new OldZnode(acl, oldData(found)));
+    ByteBuffer oldData = oldData(found);
     work += bytes(acl);
     boolean hasLifetime = found.hasLifetime();
     leaveLifetimes(path, found);
-    ZnodeStat stat = tree.setData(found, data, dataVersion, zxid, timeMillis);
+    ZnodeStat stat = tree.setData(found, op.data(), dataVersion, zxid, timeMillis);
     if (hasLifetime) {
       enterLifetimes(path, existing(path));
     }
     updateQuota(path);
-    changes.add(new ZnodeChange(WatchEvent.Type.NODE_DATA_CHANGED, path, zxid, acl));
+    changes.add(new AppliedChange(WatchEvent.Type.NODE_DATA_CHANGED, path, zxid, acl, op, oldData));
     return stat;
   }
 
   /** Returns the stat after the change. Fires no watch. */
-  ZnodeStat setTerms(String path, ZnodeTerms terms) {
+  ZnodeStat setTerms(WriteOp op, ZnodeTerms terms) {
+    String path = op.path();
     FoundZnode found = existing(path);
-    oldZnodes.add(new OldZnode(list(found.acl()), null));
+    changes.add(new AppliedChange(null, path, zxid, list(found.acl()), op, null));
     leaveLifetimes(path, found);
     work += found.stat().dataLength();
     ZnodeStat stat = tree.setTerms(found, packed(terms));
@@ -310,13 +303,17 @@ final class ApplyContext {
     return stat;
   }
 
-  private byte @Nullable [] oldData(FoundZnode znode) {
+  /** Records are immutable, so a change can refer to the old data. Its reader makes the copy. */
+  private @Nullable ByteBuffer oldData(FoundZnode znode) {
     int length = znode.stat().dataLength();
-    if (length > Math.min(OldZnode.DATA_BYTES_MAX, oldBytesLeft)) {
+    if (length == 0) {
+      return NO_DATA;
+    }
+    if (length > AppliedChange.DATA_BYTES_MAX || znode.recordBytes() > oldBytesLeft) {
       return null;
     }
-    oldBytesLeft -= length;
-    return length == 0 ? NO_DATA : znode.data().data();
+    oldBytesLeft -= znode.recordBytes();
+    return znode.dataView();
   }
 
   /** Packs the list of terms that are about to be stored, and counts the work. */
@@ -416,7 +413,6 @@ final class ApplyContext {
     }
     undo.clear();
     changes.clear();
-    oldZnodes.clear();
     warnings.clear();
   }
 

@@ -1,7 +1,7 @@
 package io.quorate.server.statemachine;
 
 import io.quorate.data.OpResult;
-import io.quorate.server.tree.ZnodeChange;
+import io.quorate.server.tree.AppliedChange;
 import java.util.List;
 
 /**
@@ -11,17 +11,10 @@ import java.util.List;
  *     writes. A repeated write has its first answer
  * @param answerZxid zxid of this entry or, for a repeated write, of the entry that was answered
  *     first
- * @param changes of the tree, in their order, for watches
- * @param oldZnodes for the journal: one for each operation of a write that changed a znode
+ * @param changes of the tree, in their order
  */
-public record ApplyResult(
-    OpResult answer, long answerZxid, List<ZnodeChange> changes, List<OldZnode> oldZnodes) {
+public record ApplyResult(OpResult answer, long answerZxid, List<AppliedChange> changes) {
   public ApplyResult {
     changes = List.copyOf(changes);
-    oldZnodes = List.copyOf(oldZnodes);
-  }
-
-  ApplyResult(OpResult answer, long answerZxid, List<ZnodeChange> changes) {
-    this(answer, answerZxid, changes, List.of());
   }
 }

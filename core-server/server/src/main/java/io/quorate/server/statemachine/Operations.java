@@ -152,14 +152,7 @@ final class Operations {
     List<Acl> acl = own == null ? parentFound.acl() : own;
     context.requireQuota(path, 1, length(op.data()) + context.excessBytes(path, acl));
     return new OpResult.Created(
-        path,
-        context.create(
-            path,
-            parent,
-            parentFound,
-            op.data(),
-            op.mode().isEphemeral(),
-            terms(context, op, acl)));
+        path, context.create(op, path, parent, parentFound, terms(context, op, acl)));
   }
 
   /**
@@ -212,7 +205,7 @@ final class Operations {
     unless(context.mayLimit(path, null), ErrorCode.NO_AUTH);
     requireVersion(op.expectedVersion(), found.stat().version());
     unless(found.childCount() == 0, ErrorCode.NOT_EMPTY);
-    context.delete(path, found);
+    context.delete(op, path, found);
     return new OpResult.Deleted();
   }
 
@@ -224,7 +217,7 @@ final class Operations {
     context.requireQuota(op.path(), 0, length(op.data()) - stat.dataLength());
     requireVersion(op.expectedVersion(), stat.version());
     int version = nextVersion(stat.version());
-    return new OpResult.DataSet(context.setData(op.path(), op.data(), version, found));
+    return new OpResult.DataSet(context.setData(op, version, found));
   }
 
   private static OpResult checkVersion(ApplyContext context, WriteOp.CheckVersion op) {
@@ -248,7 +241,7 @@ final class Operations {
     long more = context.excessBytes(op.path(), acl) - context.excessBytes(op.path(), terms.acl());
     context.requireQuota(op.path(), 0, more);
     return new OpResult.AclSet(
-        context.setTerms(op.path(), terms.withAcl(acl, nextVersion(terms.aversion()))));
+        context.setTerms(op, terms.withAcl(acl, nextVersion(terms.aversion()))));
   }
 
   private static OpResult setExpiry(ApplyContext context, WriteOp.SetExpiry op) {
@@ -266,7 +259,7 @@ final class Operations {
       context.require(
           ZnodePath.parent(op.path()), new WriteOp.Delete(op.path(), WriteOp.ANY_VERSION));
     }
-    return new OpResult.ExpirySet(context.setTerms(op.path(), terms.withExpiry(expiresAt)));
+    return new OpResult.ExpirySet(context.setTerms(op, terms.withExpiry(expiresAt)));
   }
 
   /**

@@ -11,8 +11,8 @@ import io.quorate.server.session.Refusal;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.session.SessionLimits;
 import io.quorate.server.session.SessionTable;
+import io.quorate.server.tree.AppliedChange;
 import io.quorate.server.tree.TreeView;
-import io.quorate.server.tree.ZnodeChange;
 import io.quorate.server.tree.ZnodeTree;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +51,7 @@ public final class StateMachine {
   private final List<String> quotaWarnings = new ArrayList<>();
 
   /** The changes that {@link #prepare} has made for the next entry. */
-  private final ArrayList<ZnodeChange> prepared = new ArrayList<>();
+  private final ArrayList<AppliedChange> prepared = new ArrayList<>();
 
   private long appliedZxid;
   private long logTimeMillis;
@@ -390,7 +390,7 @@ public final class StateMachine {
       context.deleteExpired(path);
     }
     sessions.remove(sessionId);
-    List<ZnodeChange> changes = new ArrayList<>(prepared);
+    List<AppliedChange> changes = new ArrayList<>(prepared);
     changes.addAll(context.changes());
     prepared.clear();
     prepared.trimToSize();
@@ -419,7 +419,7 @@ public final class StateMachine {
       quotaWarnings.addAll(context.warnings());
     }
     sessions.settle(OperationFormat.encodeAnswer(zxid, result));
-    return new ApplyResult(result, zxid, context.changes(), context.oldZnodes());
+    return new ApplyResult(result, zxid, context.changes());
   }
 
   private ApplyResult refusedWrite(long zxid, Command.RefusedWrite write) {
@@ -465,7 +465,7 @@ public final class StateMachine {
     return new ApplyContext(tree, sessions, lifetimes, quotas, version, zxid, timeMillis, caller);
   }
 
-  private static ApplyResult done(long zxid, List<ZnodeChange> changes) {
+  private static ApplyResult done(long zxid, List<AppliedChange> changes) {
     return new ApplyResult(new OpResult.Done(), zxid, changes);
   }
 }

@@ -6,6 +6,7 @@ import io.quorate.data.Acl;
 import io.quorate.data.OpResult;
 import io.quorate.data.ZnodeStat;
 import io.quorate.server.base.OrderedPages;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,12 @@ public final class FoundZnode {
 
   public OpResult.Data data() {
     return new OpResult.Data(ZnodeRecord.data(record, stat().dataLength()), stat());
+  }
+
+  /** Returns the data without a copy. The view stays valid, and keeps the whole record alive. */
+  public ByteBuffer dataView() {
+    int length = stat().dataLength();
+    return ByteBuffer.wrap(record, record.length - length, length).asReadOnlyBuffer();
   }
 
   /** Whether this znode has a child with the given name, which must be valid. */

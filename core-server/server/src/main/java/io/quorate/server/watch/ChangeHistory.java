@@ -4,8 +4,8 @@ import io.quorate.data.WatchEvent;
 import io.quorate.server.base.ByteReader;
 import io.quorate.server.base.ByteWriter;
 import io.quorate.server.base.Invariant;
+import io.quorate.server.tree.AppliedChange;
 import io.quorate.server.tree.PackedAcl;
-import io.quorate.server.tree.ZnodeChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -61,12 +61,13 @@ public final class ChangeHistory {
   }
 
   /**
-   * Adds the changes of a command. Call this for each applied command, in order. Empties the
-   * history if the packed changes exceed 8 MiB or its own size.
+   * Adds those changes of a command that have events. Call this for each applied command, in order.
+   * Empties the history if the packed changes exceed 8 MiB or its own size.
    */
-  public void add(long zxid, List<ZnodeChange> changes) {
+  public void add(long zxid, List<AppliedChange> applied) {
     Invariant.check(zxid > newest, "a command after 0x%x expected, found 0x%x", newest, zxid);
     newest = zxid;
+    List<AppliedChange> changes = AppliedChange.withEvents(applied);
     if (changes.isEmpty()) {
       return;
     }
@@ -91,9 +92,9 @@ public final class ChangeHistory {
   }
 
   /** Packs the changes of a command. Returns null if they are too large to keep. */
-  private byte @Nullable [] pack(long zxid, List<ZnodeChange> changes) {
+  private byte @Nullable [] pack(long zxid, List<AppliedChange> changes) {
     ByteWriter out = new ByteWriter(USUAL_BYTES).putLong(zxid).putInt(changes.size());
-    for (ZnodeChange change : changes) {
+    for (AppliedChange change : changes) {
       out.putByte(TYPES.indexOf(change.type())).putString(change.path());
       PackedAcl.write(change.acl(), out);
       if (out.length() > Math.min(bytesMax, PACKED_BYTES_MAX)) {
@@ -103,13 +104,13 @@ public final class ChangeHistory {
     return out.toBytes();
   }
 
-  private static List<ZnodeChange> unpack(byte[] packed) {
+  private static List<AppliedChange> unpack(byte[] packed) {
     ByteReader in = new ByteReader(packed);
     long zxid = in.readLong();
     return in.readList(
         1,
         change ->
-            new ZnodeChange(
+            new AppliedChange(
                 TYPES.get(change.readByte()), change.readString(), zxid, PackedAcl.read(change)));
   }
 
@@ -134,7 +135,7 @@ public final class ChangeHistory {
   }
 
   /** The changes of each command after a zxid, in order. Valid until the next change. */
-  Stream<List<ZnodeChange>> after(long zxid) {
+  Stream<List<AppliedChange>> after(long zxid) {
     int low = first;
     int high = commands.size();
     while (low < high) {

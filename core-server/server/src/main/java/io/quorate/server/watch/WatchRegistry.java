@@ -6,10 +6,10 @@ import io.quorate.data.WatchKind;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.Invariant;
+import io.quorate.server.tree.AppliedChange;
 import io.quorate.server.tree.PackedAcl;
 import io.quorate.server.tree.PathTrie;
 import io.quorate.server.tree.TreeLimits;
-import io.quorate.server.tree.ZnodeChange;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -295,12 +295,13 @@ public final class WatchRegistry {
    * it returns false, then {@link #takeFiring}. Watches that are added meanwhile do not hear of
    * these changes, and watches that are removed meanwhile do not fire.
    *
-   * @return false if there are no watches at all
+   * @return false if there are no watches at all, or no events
    */
-  public boolean begin(List<ZnodeChange> changes) {
+  public boolean begin(List<AppliedChange> applied) {
     Invariant.check(
         firing == null && told.isEmpty(), "the events of an earlier entry were not taken");
-    if (!changes.isEmpty() && pathCount() > 0) {
+    List<AppliedChange> changes = pathCount() == 0 ? List.of() : AppliedChange.withEvents(applied);
+    if (!changes.isEmpty()) {
       overheadMax = overhead + OVERHEAD_MAX + (long) OVERHEAD_PER_CHANGE * changes.size();
       firing = new Cursor(changes, lastOrder);
     }
@@ -377,9 +378,10 @@ public final class WatchRegistry {
    */
   private void meet(Watch watch, Cursor cursor) {
     Holder holder = watch.holder;
-    ZnodeChange change = cursor.change();
+    AppliedChange change = cursor.change();
+    WatchEvent.Type type = Invariant.present(change.type(), "a change has no event");
     long overheadBefore = overhead;
-    boolean fires = !holder.cut && fires(watch.kind, change.type()) && cursor.mayRead(holder);
+    boolean fires = !holder.cut && fires(watch.kind, type) && cursor.mayRead(holder);
     overhead += fires ? 0 : 1;
     boolean isTooMuch =
         (fires && kept >= firingsMax) || (overhead > overheadBefore && overhead > overheadMax);
@@ -395,7 +397,7 @@ public final class WatchRegistry {
       holder.heard = new ArrayList<>(0);
       holder.cut = true;
     } else if (fires) {
-      ServerMessage.Fired fired = new ServerMessage.Fired(watch.id, change.type(), change.path());
+      ServerMessage.Fired fired = new ServerMessage.Fired(watch.id, type, change.path());
       holder.heard.add(fired);
       kept += weight(fired);
     }
@@ -436,7 +438,7 @@ public final class WatchRegistry {
 
   /** The next watch to look at, for the changes of an entry. */
   private final class Cursor {
-    private final List<ZnodeChange> changes;
+    private final List<AppliedChange> changes;
 
     /** Later registrations do not hear of these changes. */
     private final long lastOrder;
@@ -455,7 +457,7 @@ public final class WatchRegistry {
     private List<Acl> checkedAcl = List.of();
     private boolean mayRead;
 
-    Cursor(List<ZnodeChange> changes, long lastOrder) {
+    Cursor(List<AppliedChange> changes, long lastOrder) {
       this.changes = changes;
       this.lastOrder = lastOrder;
       beginChange();
@@ -486,7 +488,7 @@ public final class WatchRegistry {
       return mayRead;
     }
 
-    ZnodeChange change() {
+    AppliedChange change() {
       return changes.get(change);
     }
 

@@ -2,7 +2,7 @@ package io.quorate.server.watch;
 
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
-import io.quorate.server.tree.ZnodeChange;
+import io.quorate.server.tree.AppliedChange;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -24,7 +24,7 @@ public final class WatchReplay {
   private final long connectionId;
   private final List<ClientMessage.Registration> watches;
   private final WatchRegistry registry;
-  private final Iterator<List<ZnodeChange>> entries;
+  private final Iterator<List<AppliedChange>> entries;
   private final List<ServerMessage.Events> missed = new ArrayList<>();
   private boolean known;
   private int registered;
@@ -66,7 +66,7 @@ public final class WatchReplay {
         fire(left);
         return true; // this may have used up all of the work
       } else if (entries.hasNext()) {
-        List<ZnodeChange> changes = entries.next();
+        List<AppliedChange> changes = entries.next();
         zxid = changes.get(0).zxid();
         registry.begin(changes);
         fire(left);

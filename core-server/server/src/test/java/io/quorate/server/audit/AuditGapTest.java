@@ -2,7 +2,9 @@ package io.quorate.server.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.data.Acl;
 import io.quorate.data.OpResult;
+import io.quorate.data.WatchEvent;
 import io.quorate.data.WriteOp;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.node.GuardedObservers;
@@ -10,9 +12,11 @@ import io.quorate.server.node.RealClock;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.status.Observers;
+import io.quorate.server.tree.AppliedChange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,15 +28,18 @@ class AuditGapTest {
   @Test
   void writeThatCannotBeRecorded_leavesAGap() throws IOException {
     Path file = directory.resolve("audit.log");
-    Command write = new Command.Write(7, 7, 1, 0, List.of(), new WriteOp.Delete("/a", -1));
-    // The recorder expects the old znode of each successful write.
-    ApplyResult incomplete = new ApplyResult(new OpResult.Done(), 8, List.of(), List.of());
-    ApplyResult closed = new ApplyResult(new OpResult.Done(), 9, List.of(), List.of());
+    WriteOp op = new WriteOp.Delete("/a", -1);
+    Command write = new Command.Write(7, 7, 1, 0, List.of(), op);
+    List<Acl> damaged = Collections.singletonList(null); // makes the recorder throw
+    AppliedChange change =
+        new AppliedChange(WatchEvent.Type.NODE_DELETED, "/a", 8, damaged, op, null);
+    ApplyResult broken = new ApplyResult(new OpResult.Deleted(), 8, List.of(change));
+    ApplyResult closed = new ApplyResult(new OpResult.Done(), 9, List.of());
     try (JournalRecorder recorder =
         new JournalRecorder(ServerConfig.of("audit.file", file), new RealClock())) {
       Observers observers = new GuardedObservers(1, List.of(recorder));
 
-      observers.forEach(each -> each.commandApplied(8, 1, write, incomplete));
+      observers.forEach(each -> each.commandApplied(8, 1, write, broken));
       observers.forEach(each -> each.commandApplied(9, 1, new Command.CloseSession(7, 7), closed));
 
       assertThat(recorder.lostLines()).isEqualTo(1);

@@ -3,6 +3,7 @@ package io.quorate.server.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.Acl;
+import io.quorate.data.WatchEvent;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -23,7 +24,8 @@ class JournalTest {
         List.of(),
         "ok",
         "",
-        new JournalEntry.Change(Acl.OPEN, null, new byte[bytes]));
+        new JournalEntry.Change(
+            WatchEvent.Type.NODE_DATA_CHANGED, Acl.OPEN, null, new byte[bytes]));
   }
 
   @ParameterizedTest

@@ -13,7 +13,7 @@ import io.quorate.data.ReadOp;
 import io.quorate.data.WatchEvent;
 import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodeStat;
-import io.quorate.server.tree.ZnodeChange;
+import io.quorate.server.tree.AppliedChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -113,7 +113,7 @@ class AccessAndQuotaTest {
     create("/a", Acl.OPEN);
     ZnodeStat before = subject.stat("/a");
     OpResult set = subject.write(List.of(ANN), new WriteOp.SetAcl("/a", Acl.CREATOR_ALL, 0));
-    assertThat(subject.last.changes()).isEmpty();
+    assertThat(subject.events()).isEmpty();
     assertThat(set)
         .isEqualTo(
             new OpResult.AclSet(
@@ -148,21 +148,21 @@ class AccessAndQuotaTest {
     create("/p", parent, ANN);
     create("/p/k", ANN_ALL_WORLD_READ, ANN);
     long made = subject.zxid();
-    assertThat(subject.last.changes())
+    assertThat(subject.events())
         .containsExactly(
-            new ZnodeChange(WatchEvent.Type.NODE_CREATED, "/p/k", made, ANN_ALL_WORLD_READ),
-            new ZnodeChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/p", made, parent));
+            new AppliedChange(WatchEvent.Type.NODE_CREATED, "/p/k", made, ANN_ALL_WORLD_READ),
+            new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/p", made, parent));
     subject.write(List.of(ANN), new WriteOp.SetData("/p/k", null, -1));
-    assertThat(subject.last.changes())
+    assertThat(subject.events())
         .containsExactly(
-            new ZnodeChange(
+            new AppliedChange(
                 WatchEvent.Type.NODE_DATA_CHANGED, "/p/k", subject.zxid(), ANN_ALL_WORLD_READ));
     subject.write(List.of(ANN), new WriteOp.Delete("/p/k", -1));
-    assertThat(subject.last.changes())
+    assertThat(subject.events())
         .containsExactly(
-            new ZnodeChange(
+            new AppliedChange(
                 WatchEvent.Type.NODE_DELETED, "/p/k", subject.zxid(), ANN_ALL_WORLD_READ),
-            new ZnodeChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/p", subject.zxid(), parent));
+            new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/p", subject.zxid(), parent));
   }
 
   @Test

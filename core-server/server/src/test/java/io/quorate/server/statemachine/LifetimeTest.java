@@ -8,7 +8,7 @@ import io.quorate.data.OpResult;
 import io.quorate.data.WatchEvent;
 import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodeStat;
-import io.quorate.server.tree.ZnodeChange;
+import io.quorate.server.tree.AppliedChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -35,11 +35,11 @@ class LifetimeTest {
   }
 
   /** Applies a sweep entry with the given log time. */
-  private List<ZnodeChange> sweep(long time, Command.Sweep.Target... targets) {
+  private List<AppliedChange> sweep(long time, Command.Sweep.Target... targets) {
     ApplyResult swept =
         subject.machine.apply(subject.zxid() + 1, time, new Command.Sweep(List.of(targets)));
     assertThat(subject.machine.digest()).isEqualTo(subject.machine.digestAnew());
-    return swept.changes();
+    return Subject.eventsOf(swept);
   }
 
   @Test
@@ -50,7 +50,7 @@ class LifetimeTest {
     assertThat(due(start + 100)).containsExactly("/x");
     ZnodeStat before = subject.stat("/x");
     OpResult renewed = subject.write(new WriteOp.SetExpiry("/x", 100));
-    assertThat(subject.last.changes()).isEmpty();
+    assertThat(subject.events()).isEmpty();
     assertThat(((OpResult.ExpirySet) renewed).stat().expiresAtMillis()).isEqualTo(start + 101);
     assertThat(subject.stat("/x").version()).isEqualTo(before.version());
     assertThat(subject.stat("/x").mzxid()).isEqualTo(before.mzxid());
@@ -91,12 +91,12 @@ class LifetimeTest {
   void sweep_deletesLikeADelete() {
     subject.create("/p");
     long start = create("/p/x", CreateMode.EPHEMERAL, 0, 100).ctimeMillis();
-    List<ZnodeChange> changes = sweep(start + 100, target("/p/x"));
+    List<AppliedChange> changes = sweep(start + 100, target("/p/x"));
     long zxid = subject.zxid();
     assertThat(changes)
         .containsExactly(
-            new ZnodeChange(WatchEvent.Type.NODE_DELETED, "/p/x", zxid),
-            new ZnodeChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/p", zxid));
+            new AppliedChange(WatchEvent.Type.NODE_DELETED, "/p/x", zxid),
+            new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/p", zxid));
     assertThat(subject.stat("/p").cversion()).isEqualTo(2);
     assertThat(subject.stat("/p").pzxid()).isEqualTo(zxid);
     assertThat(subject.machine.ephemerals(subject.session)).isEmpty();

@@ -10,7 +10,7 @@ import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.data.WatchEvent;
 import io.quorate.data.WriteOp;
-import io.quorate.server.tree.ZnodeChange;
+import io.quorate.server.tree.AppliedChange;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -42,9 +42,9 @@ class MultiTest {
     assertThat(results.subList(4, 7))
         .containsExactly(new OpResult.Checked(), new OpResult.Checked(), new OpResult.Deleted());
     assertThat(subject.stat("/a").cversion()).isEqualTo(3);
-    assertThat(subject.last.changes()).hasSize(9).allMatch(change -> change.zxid() == zxid);
-    assertThat(subject.last.changes().get(6))
-        .isEqualTo(new ZnodeChange(WatchEvent.Type.NODE_DATA_CHANGED, "/a", zxid));
+    assertThat(subject.events()).hasSize(9).allMatch(change -> change.zxid() == zxid);
+    assertThat(subject.events().get(6))
+        .isEqualTo(new AppliedChange(WatchEvent.Type.NODE_DATA_CHANGED, "/a", zxid));
   }
 
   /**

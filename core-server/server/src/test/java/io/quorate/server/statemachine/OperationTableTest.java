@@ -22,8 +22,8 @@ import io.quorate.data.ReadOp;
 import io.quorate.data.WatchEvent;
 import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodeStat;
+import io.quorate.server.tree.AppliedChange;
 import io.quorate.server.tree.TreeLimits;
-import io.quorate.server.tree.ZnodeChange;
 import io.quorate.server.tree.ZnodeCursor;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -183,10 +183,10 @@ class OperationTableTest {
                 0,
                 2,
                 2));
-    assertThat(subject.last.changes())
+    assertThat(subject.events())
         .containsExactly(
-            new ZnodeChange(WatchEvent.Type.NODE_CREATED, "/p/new", zxid),
-            new ZnodeChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/p", zxid));
+            new AppliedChange(WatchEvent.Type.NODE_CREATED, "/p/new", zxid),
+            new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/p", zxid));
   }
 
   @Test
@@ -198,10 +198,10 @@ class OperationTableTest {
     assertThat(subject.stat("/p").cversion()).isEqualTo(2);
     assertThat(subject.stat("/p").numChildren()).isZero();
     assertThat(subject.stat("/p").mzxid()).isLessThan(zxid);
-    assertThat(subject.last.changes())
+    assertThat(subject.events())
         .containsExactly(
-            new ZnodeChange(WatchEvent.Type.NODE_DELETED, "/p/kid", zxid),
-            new ZnodeChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/p", zxid));
+            new AppliedChange(WatchEvent.Type.NODE_DELETED, "/p/kid", zxid),
+            new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/p", zxid));
   }
 
   @Test
@@ -226,8 +226,8 @@ class OperationTableTest {
     assertThat(set).isEqualTo(new OpResult.DataSet(wanted));
     assertThat(subject.stat("/leaf")).isEqualTo(wanted);
     assertThat(subject.stat("/")).isEqualTo(root);
-    assertThat(subject.last.changes())
-        .containsExactly(new ZnodeChange(WatchEvent.Type.NODE_DATA_CHANGED, "/leaf", zxid));
+    assertThat(subject.events())
+        .containsExactly(new AppliedChange(WatchEvent.Type.NODE_DATA_CHANGED, "/leaf", zxid));
   }
 
   @Test

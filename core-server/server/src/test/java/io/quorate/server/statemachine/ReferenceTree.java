@@ -10,7 +10,7 @@ import io.quorate.data.WatchEvent;
 import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
-import io.quorate.server.tree.ZnodeChange;
+import io.quorate.server.tree.AppliedChange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -70,7 +70,7 @@ final class ReferenceTree {
   }
 
   TreeMap<String, Node> nodes = new TreeMap<>();
-  List<ZnodeChange> events = new ArrayList<>();
+  List<AppliedChange> events = new ArrayList<>();
 
   ReferenceTree() {
     for (String path : List.of("/", "/zookeeper", "/zookeeper/config", "/zookeeper/quota")) {
@@ -675,7 +675,7 @@ final class ReferenceTree {
   }
 
   private void event(WatchEvent.Type type, String path, long zxid, List<Acl> acl) {
-    events.add(new ZnodeChange(type, path, zxid, acl));
+    events.add(new AppliedChange(type, path, zxid, acl));
   }
 
   private static OpResult fail(ErrorCode code) {

@@ -7,7 +7,7 @@ import io.quorate.data.ErrorCode;
 import io.quorate.data.OpResult;
 import io.quorate.data.WatchEvent;
 import io.quorate.data.WriteOp;
-import io.quorate.server.tree.ZnodeChange;
+import io.quorate.server.tree.AppliedChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,14 +36,14 @@ class SessionEndTest {
             : new Command.CloseSession(session, session));
     long zxid = subject.zxid();
     assertThat(subject.last.answer()).isEqualTo(new OpResult.Done());
-    assertThat(subject.last.changes())
+    assertThat(subject.events())
         .containsExactly(
-            new ZnodeChange(WatchEvent.Type.NODE_DELETED, "/dir/a", zxid),
-            new ZnodeChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/dir", zxid),
-            new ZnodeChange(WatchEvent.Type.NODE_DELETED, "/dir/b", zxid),
-            new ZnodeChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/dir", zxid),
-            new ZnodeChange(WatchEvent.Type.NODE_DELETED, "/z", zxid),
-            new ZnodeChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/", zxid));
+            new AppliedChange(WatchEvent.Type.NODE_DELETED, "/dir/a", zxid),
+            new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/dir", zxid),
+            new AppliedChange(WatchEvent.Type.NODE_DELETED, "/dir/b", zxid),
+            new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/dir", zxid),
+            new AppliedChange(WatchEvent.Type.NODE_DELETED, "/z", zxid),
+            new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/", zxid));
     assertThat(subject.children("/dir")).containsExactly("theirs");
     assertThat(subject.stat("/dir").cversion()).isEqualTo(5);
     assertThat(subject.stat("/dir").pzxid()).isEqualTo(zxid);

@@ -10,6 +10,7 @@ import io.quorate.data.ReadOp;
 import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodeStat;
 import io.quorate.server.session.SessionLimits;
+import io.quorate.server.tree.AppliedChange;
 import java.util.Arrays;
 import java.util.List;
 
@@ -53,6 +54,17 @@ final class Subject {
     long zxid = machine.appliedZxid() + 1;
     last = machine.apply(zxid, time(zxid), command);
     return last;
+  }
+
+  /** The changes of the newest entry, as watches see them. */
+  List<AppliedChange> events() {
+    return eventsOf(last);
+  }
+
+  static List<AppliedChange> eventsOf(ApplyResult result) {
+    return AppliedChange.withEvents(result.changes()).stream()
+        .map(each -> new AppliedChange(each.type(), each.path(), each.zxid(), each.acl()))
+        .toList();
   }
 
   long zxid() {

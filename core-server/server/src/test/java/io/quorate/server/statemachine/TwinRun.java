@@ -57,7 +57,7 @@ final class TwinRun {
       twin.endSession(session, zxid);
       sessions.remove(session);
       assertThat(ended.answer()).isEqualTo(new OpResult.Done());
-      assertThat(ended.changes()).isEqualTo(twin.events);
+      assertThat(Subject.eventsOf(ended)).isEqualTo(twin.events);
       return;
     }
     long number = numbers.merge(session, 1L, Long::sum);
@@ -77,7 +77,7 @@ final class TwinRun {
           .isEqualTo(ReferenceTree.text(twin.read(read, who, session)));
     }
     assertThat(applied.answerZxid()).isEqualTo(zxid);
-    assertThat(applied.changes()).as("%s", op).isEqualTo(twin.events);
+    assertThat(Subject.eventsOf(applied)).as("%s", op).isEqualTo(twin.events);
   }
 
   /**
@@ -96,7 +96,7 @@ final class TwinRun {
     lastSweep = List.copyOf(targets.subList(0, Math.min(2, targets.size())));
     ApplyResult swept = machine.apply(zxid, time, new Command.Sweep(targets));
     twin.sweep(targets, zxid, time);
-    assertThat(swept.changes()).isEqualTo(twin.events);
+    assertThat(Subject.eventsOf(swept)).isEqualTo(twin.events);
   }
 
   private void compareLifetimes() {

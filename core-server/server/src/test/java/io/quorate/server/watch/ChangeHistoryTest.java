@@ -4,17 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.Acl;
 import io.quorate.data.WatchEvent;
-import io.quorate.server.tree.ZnodeChange;
+import io.quorate.server.tree.AppliedChange;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The history keeps the right changes and reports exactly how far back it reaches. */
 class ChangeHistoryTest {
-  private static List<ZnodeChange> changes(long zxid, int count) {
-    List<ZnodeChange> changes = new ArrayList<>();
+  private static List<AppliedChange> changes(long zxid, int count) {
+    List<AppliedChange> changes = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      changes.add(new ZnodeChange(WatchEvent.Type.NODE_DATA_CHANGED, "/a" + i, zxid));
+      changes.add(new AppliedChange(WatchEvent.Type.NODE_DATA_CHANGED, "/a" + i, zxid));
     }
     return changes;
   }
@@ -67,10 +67,10 @@ class ChangeHistoryTest {
   @Test
   void changes_comeBackWithTheirTypesPathsAndAcls() {
     ChangeHistory history = new ChangeHistory(5, 1 << 20);
-    List<ZnodeChange> changes =
+    List<AppliedChange> changes =
         List.of(
-            new ZnodeChange(WatchEvent.Type.NODE_DELETED, "/größe", 10, Acl.READ_ONLY),
-            new ZnodeChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/", 10));
+            new AppliedChange(WatchEvent.Type.NODE_DELETED, "/größe", 10, Acl.READ_ONLY),
+            new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, "/", 10));
 
     history.add(10, changes);
 

@@ -1,6 +1,6 @@
 package io.quorate.server.watch;
 
-import io.quorate.server.tree.ZnodeChange;
+import io.quorate.server.tree.AppliedChange;
 import io.quorate.server.watch.WatchRegistry.Firing;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,7 +15,7 @@ final class Firings {
    *     the order of the changes. For each change, the watches on the path come first, then the
    *     recursive ones from the path upwards, each in the order of registration.
    */
-  static List<Firing> of(WatchRegistry registry, List<ZnodeChange> changes) {
+  static List<Firing> of(WatchRegistry registry, List<AppliedChange> changes) {
     registry.begin(changes);
     registry.fireSome(Integer.MAX_VALUE);
     List<Firing> firings = new ArrayList<>();

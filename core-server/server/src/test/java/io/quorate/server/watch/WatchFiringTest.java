@@ -9,7 +9,7 @@ import io.quorate.data.WatchKind;
 import io.quorate.protocol.message.ClientMessage.Registration;
 import io.quorate.protocol.message.ServerMessage.Events;
 import io.quorate.seeds.SeededTest;
-import io.quorate.server.tree.ZnodeChange;
+import io.quorate.server.tree.AppliedChange;
 import io.quorate.server.watch.WatchRegistry.Firing;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -62,10 +62,10 @@ class WatchFiringTest {
       twin.add(connection, id, path, kind);
       held.computeIfAbsent(connection, key -> new LinkedHashSet<>()).add(id);
     }
-    List<ZnodeChange> changes = new ArrayList<>();
+    List<AppliedChange> changes = new ArrayList<>();
     for (int i = 1 + random.nextInt(6); i > 0; i--) {
       changes.add(
-          new ZnodeChange(
+          new AppliedChange(
               List.of(NODE_CREATED, NODE_DATA_CHANGED, NODE_DELETED).get(random.nextInt(3)),
               PATHS.get(random.nextInt(PATHS.size())),
               9));
@@ -123,7 +123,7 @@ class WatchFiringTest {
     WatchRegistry registry = registry();
     registry.add(1, 1, "/a", WatchKind.DATA);
     registry.add(2, 1, "/a", WatchKind.DATA);
-    registry.begin(List.of(new ZnodeChange(NODE_DELETED, "/a", 9)));
+    registry.begin(List.of(new AppliedChange(NODE_DELETED, "/a", 9)));
     assertThat(registry.fireSome(100)).isFalse();
     registry.dropConnection(1);
     assertThat(taken(registry)).containsOnlyKeys(2L);
@@ -138,16 +138,16 @@ class WatchFiringTest {
       for (long connection = 1; connection <= 3; connection++) { // a cut removes the watch
         registry.add(connection, 7, "/a", WatchKind.PERSISTENT_RECURSIVE);
       }
-      List<ZnodeChange> changes = new ArrayList<>();
+      List<AppliedChange> changes = new ArrayList<>();
       for (int change = 0; change < 4; change++) {
-        changes.add(new ZnodeChange(NODE_CREATED, "/a/" + change, 9));
+        changes.add(new AppliedChange(NODE_CREATED, "/a/" + change, 9));
       }
       List<Firing> firings = Firings.of(registry, changes);
       assertThat(firings).extracting(Firing::cut).containsExactly(false, false, true);
       assertThat(firings).extracting(each -> each.fired().size()).containsExactly(4, 4, 0);
     }
     registry.dropConnection(3);
-    List<Firing> fit = Firings.of(registry, List.of(new ZnodeChange(NODE_CREATED, "/a/b", 10)));
+    List<Firing> fit = Firings.of(registry, List.of(new AppliedChange(NODE_CREATED, "/a/b", 10)));
     assertThat(fit).extracting(Firing::cut).containsExactly(false, false);
   }
 
@@ -161,7 +161,7 @@ class WatchFiringTest {
 
     List<Firing> firings =
         Firings.of(
-            registry, Collections.nCopies(1_000, new ZnodeChange(NODE_DATA_CHANGED, "/a", 9)));
+            registry, Collections.nCopies(1_000, new AppliedChange(NODE_DATA_CHANGED, "/a", 9)));
 
     assertThat(registry.overhead()).isLessThan(2 * WatchRegistry.OVERHEAD_MAX);
     assertThat(firings).extracting(Firing::cut).containsExactly(true, false);
@@ -173,7 +173,7 @@ class WatchFiringTest {
   void connectionThatHearsMoreThanIsKeptAlone_isCutAndHeldToNothing() {
     WatchRegistry registry = new WatchRegistry(3, (connection, acl) -> true);
     registry.add(1, 7, "/", WatchKind.PERSISTENT_RECURSIVE);
-    List<ZnodeChange> four = Collections.nCopies(4, new ZnodeChange(NODE_CREATED, "/a", 9));
+    List<AppliedChange> four = Collections.nCopies(4, new AppliedChange(NODE_CREATED, "/a", 9));
     registry.begin(four);
     assertThat(registry.fireSome(100)).isFalse();
     registry.remove(1, 7);
@@ -189,7 +189,7 @@ class WatchFiringTest {
     }
     registry.dropConnection(1);
     assertThat(registry.count()).isZero();
-    assertThat(Firings.of(registry, List.of(new ZnodeChange(NODE_DATA_CHANGED, "/a", 9))))
+    assertThat(Firings.of(registry, List.of(new AppliedChange(NODE_DATA_CHANGED, "/a", 9))))
         .isEmpty();
     registry.add(1, 5, "/a", WatchKind.PERSISTENT); // of another incarnation
     int slices = 1;
@@ -197,7 +197,7 @@ class WatchFiringTest {
       slices++;
     }
     assertThat(slices).isEqualTo(10);
-    assertThat(Firings.of(registry, List.of(new ZnodeChange(NODE_DATA_CHANGED, "/a", 10))))
+    assertThat(Firings.of(registry, List.of(new AppliedChange(NODE_DATA_CHANGED, "/a", 10))))
         .hasSize(1);
     registry.dropConnection(1);
     assertThat(registry.count() + registry.indexSize()).isZero();
@@ -209,7 +209,7 @@ class WatchFiringTest {
   void replayOfTooManyFirings_isAResync(int changes, boolean known) {
     ChangeHistory history = new ChangeHistory(100_000, 1 << 30);
     for (int zxid = 1; zxid <= changes; zxid++) {
-      history.add(zxid, List.of(new ZnodeChange(NODE_DATA_CHANGED, "/a", zxid)));
+      history.add(zxid, List.of(new AppliedChange(NODE_DATA_CHANGED, "/a", zxid)));
     }
     WatchReplay replay =
         new WatchReplay(
@@ -235,7 +235,7 @@ class WatchFiringTest {
     ChangeHistory history = new ChangeHistory(100_000, 1 << 30);
     for (int zxid = 1; zxid <= 5; zxid++) {
       history.add(
-          zxid, Collections.nCopies(4_096, new ZnodeChange(NODE_DATA_CHANGED, "/a/b", zxid)));
+          zxid, Collections.nCopies(4_096, new AppliedChange(NODE_DATA_CHANGED, "/a/b", zxid)));
     }
     WatchReplay all = replayOfRoot(history, 0);
     assertThat(all.isKnown()).isFalse();

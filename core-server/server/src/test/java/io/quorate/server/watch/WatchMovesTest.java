@@ -9,7 +9,7 @@ import io.quorate.data.WatchKind;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.seeds.SeededTest;
-import io.quorate.server.tree.ZnodeChange;
+import io.quorate.server.tree.AppliedChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -49,7 +49,7 @@ class WatchMovesTest {
     }
   }
 
-  private final List<List<ZnodeChange>> log = new ArrayList<>();
+  private final List<List<AppliedChange>> log = new ArrayList<>();
   private final TreeMap<Long, Held> held = new TreeMap<>();
   private final Server[] servers = new Server[2];
   private final int[] bounds = new int[2];
@@ -101,12 +101,12 @@ class WatchMovesTest {
     return privileged || acl.equals(Acl.OPEN);
   }
 
-  private List<ZnodeChange> randomChanges(long zxid) {
-    List<ZnodeChange> changes = new ArrayList<>();
+  private List<AppliedChange> randomChanges(long zxid) {
+    List<AppliedChange> changes = new ArrayList<>();
     for (int i = random.nextInt(4); i > 0; i--) {
       WatchEvent.Type type = WatchEvent.Type.values()[random.nextInt(4)];
       changes.add(
-          new ZnodeChange(type, randomPath(), zxid, random.nextInt(4) == 0 ? SECRET : Acl.OPEN));
+          new AppliedChange(type, randomPath(), zxid, random.nextInt(4) == 0 ? SECRET : Acl.OPEN));
     }
     return changes;
   }
@@ -119,7 +119,7 @@ class WatchMovesTest {
     if (server.applied == log.size()) {
       return;
     }
-    List<ZnodeChange> changes = log.get(server.applied++);
+    List<AppliedChange> changes = log.get(server.applied++);
     server.history.add(server.applied, changes);
     List<WatchRegistry.Firing> firings = Firings.of(server.registry, changes);
     assertThat(firings.size()).isLessThanOrEqualTo(1);
@@ -208,7 +208,7 @@ class WatchMovesTest {
       if (watch.gaps.stream().anyMatch(gap -> gap[0] < current && current <= gap[1])) {
         continue;
       }
-      for (ZnodeChange change : log.get((int) zxid - 1)) {
+      for (AppliedChange change : log.get((int) zxid - 1)) {
         if (concerns(watch.watch, change)
             && (privileged || change.acl().equals(Acl.OPEN))
             && !(met && watch.watch.kind().isOneShot())) {
@@ -227,7 +227,7 @@ class WatchMovesTest {
     return at.registry.watchesOf(lastConnection).contains(watch.watch);
   }
 
-  private static boolean concerns(ClientMessage.Registration watch, ZnodeChange change) {
+  private static boolean concerns(ClientMessage.Registration watch, AppliedChange change) {
     boolean same = change.path().equals(watch.path());
     boolean below = change.path().startsWith(watch.path().equals("/") ? "/" : watch.path() + "/");
     return switch (watch.kind()) {

@@ -14,7 +14,7 @@ import io.quorate.data.WatchEvent;
 import io.quorate.data.WatchKind;
 import io.quorate.protocol.message.ServerMessage.Fired;
 import io.quorate.seeds.SeededTest;
-import io.quorate.server.tree.ZnodeChange;
+import io.quorate.server.tree.AppliedChange;
 import io.quorate.server.watch.WatchRegistry.Firing;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,7 @@ class WatchRegistryTest {
   private final WatchRegistry registry = new WatchRegistry(1_000, (connection, acl) -> true);
 
   private List<Firing> fire(WatchEvent.Type type, String path) {
-    return Firings.of(registry, List.of(new ZnodeChange(type, path, 9)));
+    return Firings.of(registry, List.of(new AppliedChange(type, path, 9)));
   }
 
   @ParameterizedTest
@@ -81,10 +81,10 @@ class WatchRegistryTest {
             Firings.of(
                 registry,
                 List.of(
-                    new ZnodeChange(NODE_CHILDREN_CHANGED, "/", 9),
-                    new ZnodeChange(NODE_DATA_CHANGED, "/a", 9),
-                    new ZnodeChange(NODE_DELETED, "/a", 9),
-                    new ZnodeChange(NODE_CHILDREN_CHANGED, "/", 9))))
+                    new AppliedChange(NODE_CHILDREN_CHANGED, "/", 9),
+                    new AppliedChange(NODE_DATA_CHANGED, "/a", 9),
+                    new AppliedChange(NODE_DELETED, "/a", 9),
+                    new AppliedChange(NODE_CHILDREN_CHANGED, "/", 9))))
         .containsExactly(
             new Firing(
                 2,
@@ -137,8 +137,8 @@ class WatchRegistryTest {
             Firings.of(
                 filtered,
                 List.of(
-                    new ZnodeChange(NODE_DATA_CHANGED, "/a", 9, SECRET),
-                    new ZnodeChange(NODE_CHILDREN_CHANGED, "/a", 9, Acl.OPEN))))
+                    new AppliedChange(NODE_DATA_CHANGED, "/a", 9, SECRET),
+                    new AppliedChange(NODE_CHILDREN_CHANGED, "/a", 9, Acl.OPEN))))
         .containsExactly(
             new Firing(
                 1,
@@ -157,7 +157,8 @@ class WatchRegistryTest {
     assertThat(filtered.watchesOf(2)).hasSize(2);
     // The watch fires for the first change that the client may read.
     assertThat(
-            Firings.of(filtered, List.of(new ZnodeChange(NODE_DELETED, "/a", 10, Acl.OPEN))).get(0))
+            Firings.of(filtered, List.of(new AppliedChange(NODE_DELETED, "/a", 10, Acl.OPEN)))
+                .get(0))
         .isEqualTo(
             new Firing(
                 1,
@@ -193,7 +194,7 @@ class WatchRegistryTest {
         for (int id = 0; id < watches; id++) {
           registry.add(1, id, "/a", WatchKind.PERSISTENT);
         }
-        registry.begin(List.of(new ZnodeChange(NODE_DATA_CHANGED, "/a", 9)));
+        registry.begin(List.of(new AppliedChange(NODE_DATA_CHANGED, "/a", 9)));
         registry.fireSome(done);
         List<Long> kept = new ArrayList<>();
         for (long id = 0; id < watches; id++) {
@@ -280,7 +281,7 @@ class WatchRegistryTest {
           }
           List<Firing> firings = new ArrayList<>();
           wanted.forEach((key, fired) -> firings.add(new Firing(key, fired)));
-          assertThat(Firings.of(subject, List.of(new ZnodeChange(NODE_DELETED, path, i))))
+          assertThat(Firings.of(subject, List.of(new AppliedChange(NODE_DELETED, path, i))))
               .isEqualTo(firings);
         }
       }

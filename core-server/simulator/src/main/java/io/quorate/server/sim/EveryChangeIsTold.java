@@ -2,7 +2,7 @@ package io.quorate.server.sim;
 
 import io.quorate.data.Acl;
 import io.quorate.data.WatchEvent;
-import io.quorate.server.tree.ZnodeChange;
+import io.quorate.server.tree.AppliedChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -46,7 +46,7 @@ final class EveryChangeIsTold extends Checker {
         watch,
         zxid,
         watch.lastZxid);
-    List<ZnodeChange> due = due(client, watch, zxid - 1, zxid);
+    List<AppliedChange> due = due(client, watch, zxid - 1, zxid);
     if (zxid > watch.lastZxid) {
       if (watch.held) {
         requireAllTold(client, watch, zxid - 1, () -> "before 0x" + Long.toHexString(zxid));
@@ -81,7 +81,7 @@ final class EveryChangeIsTold extends Checker {
 
   private void requireAllTold(
       SimClient client, LastingWatch watch, long upTo, Supplier<String> when) {
-    List<ZnodeChange> missed = new ArrayList<>(due(client, watch, watch.toldZxid, upTo));
+    List<AppliedChange> missed = new ArrayList<>(due(client, watch, watch.toldZxid, upTo));
     if (!missed.isEmpty() && missed.get(0).zxid() == watch.lastZxid) {
       missed.subList(0, Math.min(missed.size(), watch.lastTold.size())).clear();
     }
@@ -95,9 +95,9 @@ final class EveryChangeIsTold extends Checker {
         missed.isEmpty() ? "" : when.get());
   }
 
-  private List<ZnodeChange> due(SimClient client, LastingWatch watch, long after, long upTo) {
-    List<ZnodeChange> due = new ArrayList<>();
-    for (ZnodeChange change : ghost.model().changes(after, upTo)) {
+  private List<AppliedChange> due(SimClient client, LastingWatch watch, long after, long upTo) {
+    List<AppliedChange> due = new ArrayList<>();
+    for (AppliedChange change : ghost.model().changes(after, upTo)) {
       if (watch.covers(change)) {
         if (ReferenceModel.may(client.workload().identities(), Acl.READ, change.acl())) {
           due.add(change);

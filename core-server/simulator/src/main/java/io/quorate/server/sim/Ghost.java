@@ -422,7 +422,7 @@ final class Ghost {
       ApplyResult found) {
     if (!ReferenceModel.same(expected.result(), found.answer())
         || expected.zxid() != found.answerZxid()
-        || !model.lastChanges().equals(found.changes())) {
+        || !model.hasSameEvents(found.changes())) {
       throw new Violation(
           "S5 StateEqualsFold",
           leader.id(),

@@ -9,7 +9,7 @@ import io.quorate.server.replication.LogEntry;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.statemachine.StateMachine;
-import io.quorate.server.tree.ZnodeChange;
+import io.quorate.server.tree.AppliedChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class HistoryModel {
   private final ReferenceModel model = new ReferenceModel();
   private final StateMachine state = new StateMachine();
-  private final TreeMap<Long, List<ZnodeChange>> changes = new TreeMap<>();
+  private final TreeMap<Long, List<AppliedChange>> changes = new TreeMap<>();
   private @Nullable Command command;
   private @Nullable OpResult answer;
   private boolean repeated;
@@ -75,7 +75,7 @@ public final class HistoryModel {
     boolean same =
         ReferenceModel.same(expected.result(), found.answer())
             && expected.zxid() == found.answerZxid()
-            && model.lastChanges().equals(found.changes());
+            && model.hasSameEvents(found.changes());
     return same
         ? null
         : "%s: %s expected, found %s".formatted(next, expected.result(), found.answer());
@@ -115,8 +115,8 @@ public final class HistoryModel {
   }
 
   /** Every change after {@code after} and up to {@code upTo}, in order. */
-  public List<ZnodeChange> changes(long after, long upTo) {
-    List<ZnodeChange> found = new ArrayList<>();
+  public List<AppliedChange> changes(long after, long upTo) {
+    List<AppliedChange> found = new ArrayList<>();
     if (upTo > after) {
       changes.subMap(after, false, upTo, true).values().forEach(found::addAll);
     }

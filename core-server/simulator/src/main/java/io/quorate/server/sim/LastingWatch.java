@@ -2,7 +2,7 @@ package io.quorate.server.sim;
 
 import io.quorate.data.WatchEvent;
 import io.quorate.data.WatchKind;
-import io.quorate.server.tree.ZnodeChange;
+import io.quorate.server.tree.AppliedChange;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -33,7 +33,7 @@ final class LastingWatch {
   }
 
   /** Whether the watch matches this change, regardless of permissions. */
-  boolean covers(ZnodeChange change) {
+  boolean covers(AppliedChange change) {
     if (kind == WatchKind.PERSISTENT) {
       return change.path().equals(path);
     }

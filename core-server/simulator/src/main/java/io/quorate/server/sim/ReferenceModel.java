@@ -12,7 +12,7 @@ import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.statemachine.WriteCost;
-import io.quorate.server.tree.ZnodeChange;
+import io.quorate.server.tree.AppliedChange;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -147,10 +147,10 @@ final class ReferenceModel {
   private int version = 1;
   private TreeMap<String, Znode> tree = new TreeMap<>();
   private final Map<String, List<Version>> history = new TreeMap<>();
-  private final Map<String, List<ZnodeChange>> eventsByPath = new TreeMap<>();
+  private final Map<String, List<AppliedChange>> eventsByPath = new TreeMap<>();
   private final Map<Long, Session> sessions = new TreeMap<>();
-  private final TreeMap<Long, List<ZnodeChange>> allChanges = new TreeMap<>();
-  private List<ZnodeChange> changes = new ArrayList<>();
+  private final TreeMap<Long, List<AppliedChange>> allChanges = new TreeMap<>();
+  private List<AppliedChange> changes = new ArrayList<>();
   private OpResult withheld = new OpResult.Done();
   private long zxid;
   private long time;
@@ -183,7 +183,7 @@ final class ReferenceModel {
     TreeMap<String, Znode> before = new TreeMap<>(tree);
     Answer answer = dispatch(command, lacksMemory);
     remember(before);
-    for (ZnodeChange event : changes) {
+    for (AppliedChange event : changes) {
       allChanges.computeIfAbsent(zxid, key -> new ArrayList<>()).add(event);
       eventsByPath.computeIfAbsent(event.path(), path -> new ArrayList<>()).add(event);
     }
@@ -191,8 +191,16 @@ final class ReferenceModel {
   }
 
   /** What the last command changed, in the order made. */
-  List<ZnodeChange> lastChanges() {
+  List<AppliedChange> lastChanges() {
     return changes;
+  }
+
+  /** Whether watches would see the same in these changes as in {@link #lastChanges}. */
+  boolean hasSameEvents(List<AppliedChange> found) {
+    return AppliedChange.withEvents(found).stream()
+        .map(each -> new AppliedChange(each.type(), each.path(), each.zxid(), each.acl()))
+        .toList()
+        .equals(changes);
   }
 
   private Answer dispatch(Command command, boolean lacksMemory) {
@@ -554,7 +562,7 @@ final class ReferenceModel {
   }
 
   private void changed(WatchEvent.Type type, String path, Znode znode) {
-    changes.add(new ZnodeChange(type, path, zxid, znode.terms().acl()));
+    changes.add(new AppliedChange(type, path, zxid, znode.terms().acl()));
   }
 
   private static int length(byte @Nullable [] data) {
@@ -763,8 +771,8 @@ final class ReferenceModel {
   }
 
   /** Every change after {@code afterZxid} and up to {@code upTo}, in order. */
-  List<ZnodeChange> changes(long afterZxid, long upTo) {
-    List<ZnodeChange> found = new ArrayList<>();
+  List<AppliedChange> changes(long afterZxid, long upTo) {
+    List<AppliedChange> found = new ArrayList<>();
     if (upTo > afterZxid) {
       allChanges.subMap(afterZxid, false, upTo, true).values().forEach(found::addAll);
     }
@@ -772,9 +780,9 @@ final class ReferenceModel {
   }
 
   /** Every change of exactly this path after {@code afterZxid} and up to {@code upTo}. */
-  List<ZnodeChange> eventsOf(String path, long afterZxid, long upTo) {
-    List<ZnodeChange> found = new ArrayList<>();
-    for (ZnodeChange event : eventsByPath.getOrDefault(path, List.of())) {
+  List<AppliedChange> eventsOf(String path, long afterZxid, long upTo) {
+    List<AppliedChange> found = new ArrayList<>();
+    for (AppliedChange event : eventsByPath.getOrDefault(path, List.of())) {
       if (event.zxid() > afterZxid && event.zxid() <= upTo) {
         found.add(event);
       }

@@ -16,7 +16,7 @@ import io.quorate.data.Zxid;
 import io.quorate.protocol.NativeCodec;
 import io.quorate.protocol.ProtocolException;
 import io.quorate.server.replication.ReplicaStatus;
-import io.quorate.server.tree.ZnodeChange;
+import io.quorate.server.tree.AppliedChange;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ final class SimClient {
     }
 
     /** Whether the watch waits for this kind of change. */
-    boolean isDue(ZnodeChange event) {
+    boolean isDue(AppliedChange event) {
       return switch (kind) {
         case DATA ->
             event.type() == WatchEvent.Type.NODE_DATA_CHANGED

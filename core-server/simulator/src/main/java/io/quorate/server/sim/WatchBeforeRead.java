@@ -2,7 +2,7 @@ package io.quorate.server.sim;
 
 import io.quorate.data.Acl;
 import io.quorate.data.WatchKind;
-import io.quorate.server.tree.ZnodeChange;
+import io.quorate.server.tree.AppliedChange;
 import java.util.List;
 
 /**
@@ -30,7 +30,7 @@ final class WatchBeforeRead extends Checker {
         // resumed watch is compared by stats and checked against the current access control list.
         continue;
       }
-      for (ZnodeChange event : ghost.model().eventsOf(watch.path, watch.sinceZxid, call.zxid)) {
+      for (AppliedChange event : ghost.model().eventsOf(watch.path, watch.sinceZxid, call.zxid)) {
         require(
             !isDue(client, watch, event),
             client.id(),
@@ -51,9 +51,9 @@ final class WatchBeforeRead extends Checker {
     if (!watch.left) {
       return; // the read that sets this watch has no answer yet
     }
-    List<ZnodeChange> events = ghost.model().eventsOf(watch.path, watch.sinceZxid, zxid);
+    List<AppliedChange> events = ghost.model().eventsOf(watch.path, watch.sinceZxid, zxid);
     boolean due = false;
-    for (ZnodeChange event : events) {
+    for (AppliedChange event : events) {
       due |= isDue(client, watch, event);
     }
     due |= watch.resumed && isGuarded(watch);
@@ -67,7 +67,7 @@ final class WatchBeforeRead extends Checker {
         zxid);
   }
 
-  private boolean isDue(SimClient client, SimClient.Watch watch, ZnodeChange event) {
+  private boolean isDue(SimClient client, SimClient.Watch watch, AppliedChange event) {
     if (!watch.isDue(event)) {
       return false;
     }

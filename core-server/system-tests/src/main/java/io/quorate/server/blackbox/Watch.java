@@ -1,7 +1,7 @@
 package io.quorate.server.blackbox;
 
 import io.quorate.data.WatchEvent;
-import io.quorate.server.tree.ZnodeChange;
+import io.quorate.server.tree.AppliedChange;
 
 /**
  * A watch of a client. It is either a persistent watch on a subtree, or a one-shot watch on the
@@ -9,7 +9,7 @@ import io.quorate.server.tree.ZnodeChange;
  */
 record Watch(long id, String path, boolean persistent) {
   /** Whether the watch must receive this change. */
-  boolean covers(ZnodeChange change) {
+  boolean covers(AppliedChange change) {
     if (!persistent) {
       return change.path().equals(path) && change.type() == WatchEvent.Type.NODE_DATA_CHANGED;
     }

@@ -3,7 +3,7 @@ package io.quorate.server.blackbox;
 import io.quorate.data.OpResult;
 import io.quorate.data.WatchEvent;
 import io.quorate.server.sim.HistoryModel;
-import io.quorate.server.tree.ZnodeChange;
+import io.quorate.server.tree.AppliedChange;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -68,9 +68,9 @@ final class WatchJudge {
     problems.add("W4 " + client + ": " + String.format(Locale.ROOT, format, arguments));
   }
 
-  private List<ZnodeChange> due(Watch watch, long after, long upTo) {
-    List<ZnodeChange> due = new ArrayList<>();
-    for (ZnodeChange change : model.changes(after, upTo)) {
+  private List<AppliedChange> due(Watch watch, long after, long upTo) {
+    List<AppliedChange> due = new ArrayList<>();
+    for (AppliedChange change : model.changes(after, upTo)) {
       if (watch.covers(change)) {
         due.add(change);
       }
@@ -97,7 +97,7 @@ final class WatchJudge {
       state.toldZxid = event.zxid() - 1;
       state.partly.clear();
     }
-    List<ZnodeChange> missing = due(watch, state.toldZxid, event.zxid());
+    List<AppliedChange> missing = due(watch, state.toldZxid, event.zxid());
     int index = state.partly.size();
     if (index >= missing.size() || !isOf(missing.get(index), event)) {
       problem("%s is told %s after %s, due are %s", watch, event, state.partly, missing);
@@ -111,7 +111,7 @@ final class WatchJudge {
     }
   }
 
-  private static boolean isOf(ZnodeChange change, WatchEvent event) {
+  private static boolean isOf(AppliedChange change, WatchEvent event) {
     return change.zxid() == event.zxid()
         && change.type() == event.type()
         && change.path().equals(event.path());
@@ -128,7 +128,7 @@ final class WatchJudge {
   private void shown(Heard.Answered answered) {
     held.forEach(
         (watch, state) -> {
-          List<ZnodeChange> missed =
+          List<AppliedChange> missed =
               state.toldZxid < 0 ? List.of() : due(watch, state.toldZxid, answered.zxid());
           if (!missed.isEmpty()) {
             problem(

@@ -1,0 +1,53 @@
+package io.quorate.server.tree;
+
+import io.quorate.data.Acl;
+import io.quorate.data.WatchEvent;
+import io.quorate.data.WriteOp;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One change of a znode. The state machine returns a list of them for each command. Watches, the
+ * console and the audit log all learn about changes from this list.
+ *
+ * @param type the event for watches; null for a new access control list or expiry, which has none
+ * @param path of the changed znode
+ * @param zxid of the entry
+ * @param acl the znode's access control list at that time. Clients that may not READ the znode do
+ *     not see the change
+ * @param op the client's operation on this znode; null for the parent of a created or deleted
+ *     znode, and for a znode that the servers delete
+ * @param oldData a view of the data that the operation replaced or deleted, empty for a create.
+ *     Null if there is no such operation, or if the data exceeds a limit
+ */
+public record AppliedChange(
+    WatchEvent.@Nullable Type type,
+    String path,
+    long zxid,
+    List<Acl> acl,
+    @Nullable WriteOp op,
+    @Nullable ByteBuffer oldData) {
+  /** Longer data is left out. */
+  public static final int DATA_BYTES_MAX = 32 << 10;
+
+  /** Creates a change without an operation. */
+  public AppliedChange(WatchEvent.Type type, String path, long zxid, List<Acl> acl) {
+    this(type, path, zxid, acl, null, null);
+  }
+
+  /** Creates a change without an operation, for a znode with the open access control list. */
+  public AppliedChange(WatchEvent.Type type, String path, long zxid) {
+    this(type, path, zxid, Acl.OPEN);
+  }
+
+  /** Returns the changes that have an event for watches. */
+  public static List<AppliedChange> withEvents(List<AppliedChange> changes) {
+    for (AppliedChange change : changes) {
+      if (change.type == null) {
+        return changes.stream().filter(each -> each.type != null).toList();
+      }
+    }
+    return changes;
+  }
+}

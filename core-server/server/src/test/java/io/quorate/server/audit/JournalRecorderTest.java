@@ -1,0 +1,78 @@
+package io.quorate.server.audit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.quorate.data.CreateMode;
+import io.quorate.data.WatchEvent;
+import io.quorate.data.WriteOp;
+import io.quorate.server.config.ServerConfig;
+import io.quorate.server.node.RealClock;
+import io.quorate.server.statemachine.Command;
+import io.quorate.server.statemachine.StateMachine;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Goal: the journal has each change with its operation, and keeps only what has a reader. */
+class JournalRecorderTest {
+  @TempDir private Path directory;
+
+  /** Applies one transaction with these settings. Returns the journal, oldest entry first. */
+  private static List<JournalEntry> recorded(Object... settings) {
+    WriteOp multi =
+        new WriteOp.Multi(
+            List.of(
+                new WriteOp.Create("/a", new byte[] {1}, CreateMode.PERSISTENT),
+                new WriteOp.CheckVersion("/a", 0),
+                new WriteOp.SetExpiry("/a", 1_000),
+                new WriteOp.SetData("/a", new byte[] {2, 3}, -1),
+                new WriteOp.Delete("/a", -1),
+                new WriteOp.CheckVersion("/", -1)));
+    StateMachine state = new StateMachine();
+    state.apply(1, 1, new Command.OpenSession(1, 1, new byte[32], 5_000, "app"));
+    Command write = new Command.Write(1, 1, 1, 0, multi);
+    try (JournalRecorder recorder =
+        new JournalRecorder(ServerConfig.of(settings), new RealClock())) {
+      recorder.commandApplying(write, state);
+      recorder.commandApplied(2, 2, write, state.apply(2, 2, write));
+      List<JournalEntry> entries =
+          new ArrayList<>(recorder.journal().newestFirst(path -> true).toList());
+      Collections.reverse(entries);
+      return entries;
+    }
+  }
+
+  @Test
+  void console_getsTheDataBeforeAndAfterEachOperation() {
+    assertThat(recorded("admin.port", 0))
+        .extracting(
+            JournalEntry::operation,
+            entry -> entry.change().type(),
+            entry -> entry.change().before(),
+            entry -> entry.change().after())
+        .containsExactly(
+            tuple("create", WatchEvent.Type.NODE_CREATED, new byte[0], new byte[] {1}),
+            tuple("setExpiry", null, null, null),
+            tuple("set", WatchEvent.Type.NODE_DATA_CHANGED, new byte[] {1}, new byte[] {2, 3}),
+            tuple("delete", WatchEvent.Type.NODE_DELETED, new byte[] {2, 3}, new byte[0]));
+  }
+
+  @Test
+  void auditLogAlone_getsAllOperationsInOrder_withoutData() {
+    Path file = directory.resolve("audit.log");
+
+    assertThat(recorded("admin.port", "off", "audit.file", file, "audit.reads", "on"))
+        .allMatch(entry -> entry.change() == null)
+        .extracting(JournalEntry::operation)
+        .containsExactly("create", "check", "setExpiry", "set", "delete", "check");
+  }
+
+  @Test
+  void withoutAReader_nothingIsRecorded() {
+    assertThat(recorded("admin.port", "off")).isEmpty();
+  }
+}
