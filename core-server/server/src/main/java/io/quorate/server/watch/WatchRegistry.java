@@ -8,34 +8,27 @@ import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.tree.AppliedChange;
 import io.quorate.server.tree.PackedAcl;
-import io.quorate.server.tree.PathTrie;
-import io.quorate.server.tree.TreeLimits;
+import io.quorate.server.watch.WatchIndex.Watch;
+import io.quorate.server.watch.WatchIndex.WatchList;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watches of the connections of this server, by path and by connection. The cost of a change
- * depends on the depth of its path and on the watches that fire, not on the number of watches.
- * Confined to the node thread.
+ * Keeps the watches of each connection of this server, and turns changes into their events. {@link
+ * WatchIndex} finds the watches of a path. Confined to the node thread.
  */
 public final class WatchRegistry {
   /** Approximate memory of an event that waits to be sent. */
   public static final int FIRING_BYTES = 64;
 
-  /** Approximate memory of a watch without its path, with its part in the transport. */
-  private static final int WATCH_BYTES = 600;
-
-  /** If a connection has more watches, they are removed from the indexes in slices. */
+  /** If a connection has more watches, they are removed from the index in slices. */
   private static final int DROPPED_AT_ONCE_MAX = 128;
 
   /**
@@ -54,15 +47,8 @@ public final class WatchRegistry {
 
   private final long firingsMax;
   private final ReadFilter filter;
-  private final Map<Long, Holder> holders = new LinkedHashMap<>();
-
-  /** The watches of each path, without the recursive ones. */
-  private final Map<String, WatchList> byPath = new LinkedHashMap<>();
-
-  private final Map<String, WatchList> recursiveByPath = new LinkedHashMap<>();
-
-  /** The values of {@link #recursiveByPath}, except for paths that no znode can have. */
-  private final PathTrie<WatchList> recursive = new PathTrie<>();
+  private final Map<Long, WatchHolder> holders = new LinkedHashMap<>();
+  private final WatchIndex index = new WatchIndex();
 
   /** The steps of all entries so far, and the value at which the newest entry has too many. */
   private long overhead;
@@ -70,7 +56,6 @@ public final class WatchRegistry {
   private long overheadMax;
 
   private int count;
-  private long bytes;
 
   /** Number of registrations so far. */
   private long lastOrder;
@@ -79,102 +64,13 @@ public final class WatchRegistry {
   private @Nullable Cursor firing;
 
   /** Connections with events of this entry, in the order of their first events. */
-  private final ArrayDeque<Holder> told = new ArrayDeque<>();
+  private final ArrayDeque<WatchHolder> told = new ArrayDeque<>();
 
-  /** The {@link #weight} of the events in {@link Holder#heard} of all connections. */
+  /** The {@link #weight} of the events in {@link WatchHolder#heard} of all connections. */
   private long kept;
 
-  /** Watches of closed connections that are still in the indexes. */
+  /** Watches of closed connections that are still in the index. */
   private final ArrayDeque<Iterator<Watch>> dropped = new ArrayDeque<>();
-
-  private static final class Watch {
-    private final Holder holder;
-    private final long id;
-    private final String path;
-    private final WatchKind kind;
-
-    /** Number of the registration. */
-    private final long order;
-
-    private final long bytes;
-
-    /** Its neighbours in a {@link WatchList}. */
-    private @Nullable Watch previous;
-
-    private @Nullable Watch next;
-    private boolean isRemoved;
-
-    private Watch(Holder holder, long id, String path, WatchKind kind, long order) {
-      this.holder = holder;
-      this.id = id;
-      this.path = path;
-      this.kind = kind;
-      this.order = order;
-      bytes = bytesOf(path, kind);
-    }
-  }
-
-  /**
-   * The watches of one path in the order of their registration. A removed watch keeps its
-   * successor, so that a {@link Cursor} can continue from it.
-   */
-  private static final class WatchList {
-    private @Nullable Watch first;
-    private @Nullable Watch last;
-
-    void add(Watch watch) {
-      watch.previous = last;
-      if (last == null) {
-        first = watch;
-      } else {
-        last.next = watch;
-      }
-      last = watch;
-    }
-
-    void remove(Watch watch) {
-      Invariant.check(!watch.isRemoved, "a watch is removed twice");
-      watch.isRemoved = true;
-      if (watch.previous == null) {
-        first = watch.next;
-      } else {
-        watch.previous.next = watch.next;
-      }
-      if (watch.next == null) {
-        last = watch.previous;
-      } else {
-        watch.next.previous = watch.previous;
-      }
-      watch.previous = null;
-    }
-
-    boolean isEmpty() {
-      return first == null;
-    }
-
-    Stream<Watch> stream() {
-      return Stream.iterate(first, Objects::nonNull, watch -> watch.next);
-    }
-  }
-
-  /** A connection that has watches. */
-  private static final class Holder {
-    private final long connectionId;
-    private final LinkedHashMap<Long, Watch> watches = new LinkedHashMap<>();
-    private long bytes;
-
-    /** Its events of the newest entry; null if there are none. */
-    private @Nullable List<ServerMessage.Fired> heard;
-
-    /** Whether its events were dropped because there were too many. */
-    private boolean cut;
-
-    private boolean gone;
-
-    private Holder(long connectionId) {
-      this.connectionId = connectionId;
-    }
-  }
 
   /**
    * The events of one entry for one connection.
@@ -206,39 +102,33 @@ public final class WatchRegistry {
   /** Adds a watch. It replaces a watch of the same connection with the same id. */
   public void add(long connectionId, long watchId, String path, WatchKind kind) {
     remove(connectionId, watchId);
-    Holder holder = holders.computeIfAbsent(connectionId, Holder::new);
+    WatchHolder holder = holders.computeIfAbsent(connectionId, WatchHolder::new);
     Watch watch = new Watch(holder, watchId, path, kind, ++lastOrder);
     holder.watches.put(watchId, watch);
-    WatchList ofPath = index(kind).computeIfAbsent(path, key -> new WatchList());
-    if (ofPath.isEmpty() && isInTrie(watch.path, watch.kind)) {
-      recursive.put(path, ofPath);
-    }
-    ofPath.add(watch);
+    index.add(watch);
     count++;
     holder.bytes += watch.bytes;
-    bytes += watch.bytes;
   }
 
   /** Approximate memory of one watch. */
   public static long bytesOf(String path, WatchKind kind) {
-    long own = WATCH_BYTES + (long) Character.BYTES * path.length();
-    return isInTrie(path, kind) ? own + PathTrie.bytesMax(path) : own;
+    return WatchIndex.bytesOf(path, kind);
   }
 
   /** Approximate memory of the watches of all connections. */
   public long bytes() {
-    return bytes;
+    return index.bytes();
   }
 
   /** Approximate memory of the watches of a connection. */
   public long bytesOf(long connectionId) {
-    Holder holder = holders.get(connectionId);
+    WatchHolder holder = holders.get(connectionId);
     return holder == null ? 0 : holder.bytes;
   }
 
   /** Removes a watch with its waiting events; false if there was none. */
   public boolean remove(long connectionId, long watchId) {
-    Holder holder = holders.get(connectionId);
+    WatchHolder holder = holders.get(connectionId);
     if (holder == null) {
       return false;
     }
@@ -252,16 +142,16 @@ public final class WatchRegistry {
       return false;
     }
     removeFromHolder(watch);
-    removeFromIndex(watch);
+    index.remove(watch);
     return true;
   }
 
   /**
    * Removes all watches of a connection, with its waiting events. If there are many, {@link
-   * #dropSome} removes them from the indexes later.
+   * #dropSome} removes them from the index later.
    */
   public void dropConnection(long connectionId) {
-    Holder holder = holders.remove(connectionId);
+    WatchHolder holder = holders.remove(connectionId);
     if (holder == null) {
       return;
     }
@@ -274,7 +164,7 @@ public final class WatchRegistry {
     }
   }
 
-  /** Removes watches of closed connections from the indexes. Returns whether there are more. */
+  /** Removes watches of closed connections from the index. Returns whether there are more. */
   public boolean dropSome(int work) {
     int left = work;
     while (!dropped.isEmpty()) {
@@ -283,7 +173,7 @@ public final class WatchRegistry {
         if (left-- <= 0) {
           return true;
         }
-        removeFromIndex(watches.next());
+        index.remove(watches.next());
       }
       dropped.remove();
     }
@@ -333,7 +223,7 @@ public final class WatchRegistry {
   public @Nullable Firing takeFiring() {
     Invariant.check(firing == null, "some watches were not matched yet");
     while (true) {
-      Holder holder = told.poll();
+      WatchHolder holder = told.poll();
       if (holder == null) {
         return null;
       }
@@ -377,7 +267,7 @@ public final class WatchRegistry {
    * When its client comes back, it gets the events from the history, or is told to read again.
    */
   private void meet(Watch watch, Cursor cursor) {
-    Holder holder = watch.holder;
+    WatchHolder holder = watch.holder;
     AppliedChange change = cursor.change();
     WatchEvent.Type type = Invariant.present(change.type(), "a change has no event");
     long overheadBefore = overhead;
@@ -403,7 +293,7 @@ public final class WatchRegistry {
     }
     if (holder.cut || watch.kind.isOneShot()) { // later changes need not meet it again
       removeFromHolder(watch);
-      removeFromIndex(watch);
+      index.remove(watch);
     }
   }
 
@@ -425,11 +315,7 @@ public final class WatchRegistry {
     return overhead;
   }
 
-  private static boolean isInTrie(String path, WatchKind kind) {
-    return kind == WatchKind.PERSISTENT_RECURSIVE && TreeLimits.isPathPossible(path);
-  }
-
-  private void forgetHeard(Holder holder) {
+  private void forgetHeard(WatchHolder holder) {
     if (holder.heard != null) {
       kept -= weight(holder.heard);
       holder.heard = null;
@@ -452,7 +338,7 @@ public final class WatchRegistry {
     private @Nullable Watch unseen;
 
     /** The last check of a permission. The watches of a connection often follow each other. */
-    private @Nullable Holder checkedHolder;
+    private @Nullable WatchHolder checkedHolder;
 
     private List<Acl> checkedAcl = List.of();
     private boolean mayRead;
@@ -464,17 +350,17 @@ public final class WatchRegistry {
     }
 
     private void beginChange() {
-      moveTo(byPath.get(change().path()));
-      if (!recursive.isEmpty() && change().type() != WatchEvent.Type.NODE_CHILDREN_CHANGED) {
-        above = recursive.along(change().path());
+      moveTo(index.at(change().path()));
+      if (change().type() != WatchEvent.Type.NODE_CHILDREN_CHANGED) {
+        above = index.recursiveAlong(change().path());
       }
     }
 
     private void moveTo(@Nullable WatchList watches) {
-      unseen = watches == null ? null : watches.first;
+      unseen = watches == null ? null : watches.first();
     }
 
-    boolean mayRead(Holder holder) {
+    boolean mayRead(WatchHolder holder) {
       List<Acl> acl = change().acl();
       if (holder != checkedHolder || acl != checkedAcl) {
         checkedHolder = holder;
@@ -495,8 +381,8 @@ public final class WatchRegistry {
     /** The next watch of the path; null if there is none. */
     @Nullable Watch next() {
       for (Watch watch = unseen; watch != null && watch.order <= lastOrder; watch = unseen) {
-        unseen = watch.next;
-        if (!watch.isRemoved && !watch.holder.gone) {
+        unseen = watch.next();
+        if (!watch.isRemoved() && !watch.holder.gone) {
           return watch;
         }
       }
@@ -521,7 +407,7 @@ public final class WatchRegistry {
   /** Returns the watches of a connection in the order of registration. */
   List<ClientMessage.Registration> watchesOf(long connectionId) {
     List<ClientMessage.Registration> watches = new ArrayList<>();
-    Holder holder = holders.get(connectionId);
+    WatchHolder holder = holders.get(connectionId);
     if (holder != null) {
       for (Watch watch : holder.watches.values()) {
         watches.add(new ClientMessage.Registration(watch.id, watch.path, watch.kind));
@@ -537,12 +423,12 @@ public final class WatchRegistry {
 
   /** Number of watched paths. A path with recursive and other watches counts twice. */
   public int pathCount() {
-    return byPath.size() + recursiveByPath.size();
+    return index.pathCount();
   }
 
   /** Returns the paths of up to {@code max} watches of a connection, the oldest first. */
   public List<String> pathsOf(long connectionId, int max) {
-    Holder holder = holders.get(connectionId);
+    WatchHolder holder = holders.get(connectionId);
     return holder == null
         ? List.of()
         : holder.watches.values().stream().limit(max).map(watch -> watch.path).toList();
@@ -550,23 +436,12 @@ public final class WatchRegistry {
 
   /** Returns up to {@code max} connections that watch a path, directly or from an ancestor. */
   public List<Long> watchersOf(String path, int max) {
-    List<@Nullable WatchList> found = new ArrayList<>();
-    found.add(byPath.get(path));
-    List<@Nullable WatchList> above = recursive.along(path);
-    Collections.reverse(above);
-    found.addAll(above);
-    return found.stream()
-        .filter(Objects::nonNull)
-        .flatMap(WatchList::stream)
-        .limit(max)
-        .map(watch -> watch.holder.connectionId)
-        .distinct()
-        .toList();
+    return index.along(path).limit(max).map(watch -> watch.holder.connectionId).distinct().toList();
   }
 
   /** Returns the number of watches of a connection. */
   public int countOf(long connectionId) {
-    Holder holder = holders.get(connectionId);
+    WatchHolder holder = holders.get(connectionId);
     return holder == null ? 0 : holder.watches.size();
   }
 
@@ -577,8 +452,8 @@ public final class WatchRegistry {
    */
   public Map<String, Set<Long>> watchers(int max) {
     Map<String, Set<Long>> watchers = new LinkedHashMap<>();
-    Stream.concat(byPath.values().stream(), recursiveByPath.values().stream())
-        .flatMap(WatchList::stream)
+    index
+        .all()
         .limit(max)
         .forEach(
             watch ->
@@ -593,17 +468,13 @@ public final class WatchRegistry {
     return count;
   }
 
-  /** Number of paths and connections in the indexes, for tests that look for leaks. */
+  /** Number of paths and connections, for tests that look for leaks. */
   int indexSize() {
-    return byPath.size() + recursiveByPath.size() + holders.size();
-  }
-
-  private Map<String, WatchList> index(WatchKind kind) {
-    return kind == WatchKind.PERSISTENT_RECURSIVE ? recursiveByPath : byPath;
+    return index.pathCount() + holders.size();
   }
 
   private void removeFromHolder(Watch watch) {
-    Holder holder = watch.holder;
+    WatchHolder holder = watch.holder;
     if (holder.watches.remove(watch.id) != null) {
       count--;
       holder.bytes -= watch.bytes;
@@ -611,23 +482,9 @@ public final class WatchRegistry {
     }
   }
 
-  private void forgetIfIdle(Holder holder) {
+  private void forgetIfIdle(WatchHolder holder) {
     if (holder.watches.isEmpty() && holder.heard == null) {
       holders.remove(holder.connectionId, holder);
     }
-  }
-
-  private void removeFromIndex(Watch watch) {
-    bytes -= watch.bytes;
-    index(watch.kind)
-        .computeIfPresent(
-            watch.path,
-            (path, watches) -> {
-              watches.remove(watch);
-              if (watches.isEmpty() && isInTrie(watch.path, watch.kind)) {
-                recursive.put(path, null);
-              }
-              return watches.isEmpty() ? null : watches;
-            });
   }
 }
