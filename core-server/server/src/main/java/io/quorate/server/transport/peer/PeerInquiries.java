@@ -31,8 +31,9 @@ public final class PeerInquiries implements PeerInbox {
   private static final int HEADER_BYTES = 1 + Long.BYTES;
 
   /**
-   * Tells a peer that this server takes questions. We reuse {@code SteppingDown(0)} for this,
-   * because older releases ignore it. They would reset the link after a message of an unknown type.
+   * Tells a peer that this server takes questions. The previous release ignores {@code
+   * SteppingDown(0)}, but resets the link after a message of an unknown type, such as a question.
+   * Delete this when {@code RollingRestartTest} runs against a release that takes questions.
    */
   private static final byte[] GREETING = PeerMessageCodec.encode(new Message.SteppingDown(0));
 
