@@ -79,7 +79,7 @@ final class Api {
     if (method.equals("editing")) {
       return edits.enable(user);
     }
-    Edits.Edit edit = Json.read(request.body(), Edits.Edit.class);
+    Edits.Edit edit = ConsoleJson.read(request.body(), Edits.Edit.class);
     try (ReadableTree tree = node.tree(user, budget)) {
       return switch (method) {
         case "preview" -> edits.preview(edit, tree);

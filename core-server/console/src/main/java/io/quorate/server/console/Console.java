@@ -108,7 +108,9 @@ public final class Console implements WebConsole {
             System.currentTimeMillis(),
             cpuMillis * PAUSE_FACTOR);
     return new Page(
-        problem == null ? 200 : problem.httpStatus(), "application/json", Json.write(response));
+        problem == null ? 200 : problem.httpStatus(),
+        "application/json",
+        ConsoleJson.write(response));
   }
 
   @Override

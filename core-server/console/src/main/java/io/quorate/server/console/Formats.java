@@ -26,7 +26,7 @@ final class Formats {
   private Formats() {}
 
   static Known ofJson(byte[] data) {
-    JsonNode json = Json.read(data, JsonNode.class);
+    JsonNode json = ConsoleJson.read(data, JsonNode.class);
     if (json.has("endpoints") && json.has("jmx_port")) {
       return new Known("Kafka broker", "Listens at " + json.get("endpoints"));
     }

@@ -112,7 +112,7 @@ final class Reports {
   }
 
   private <T> SortedMap<Integer, T> ask(Set<Integer> servers, Question question, Class<T> type) {
-    byte[] bytes = Json.write(question);
+    byte[] bytes = ConsoleJson.write(question);
     Map<Integer, CompletableFuture<byte[]>> asked = new HashMap<>();
     for (int id : servers) {
       if (id != server.id()) {
@@ -127,7 +127,7 @@ final class Reports {
         (id, answer) -> {
           byte[] json = answer.exceptionally(timeout -> null).join();
           if (json != null) {
-            answers.put(id, Json.read(json, type));
+            answers.put(id, ConsoleJson.read(json, type));
           }
         });
     return answers;
@@ -136,7 +136,7 @@ final class Reports {
   // ---- answers
 
   byte[] answer(byte[] question) {
-    return Json.write(answer(Json.read(question, Question.class)));
+    return ConsoleJson.write(answer(ConsoleJson.read(question, Question.class)));
   }
 
   private Object answer(Question question) {

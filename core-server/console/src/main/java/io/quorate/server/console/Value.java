@@ -123,8 +123,9 @@ record Value(
                     .withObjectFieldValueSpacing(Separators.Spacing.AFTER))
             .withArrayIndenter(DefaultIndenter.SYSTEM_LINEFEED_INSTANCE);
     StringWriter out = new StringWriter();
-    try (JsonParser parser = Json.MAPPER.createParser(stripped);
-        JsonGenerator generator = Json.MAPPER.createGenerator(out).setPrettyPrinter(printer)) {
+    try (JsonParser parser = ConsoleJson.MAPPER.createParser(stripped);
+        JsonGenerator generator =
+            ConsoleJson.MAPPER.createGenerator(out).setPrettyPrinter(printer)) {
       do {
         if (parser.nextToken().isNumeric()) {
           generator.writeNumber(parser.getText());

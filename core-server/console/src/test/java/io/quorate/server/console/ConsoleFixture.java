@@ -49,7 +49,7 @@ abstract class ConsoleFixture {
 
   record Reply(int status, String body) {
     JsonNode json() {
-      return Json.read(body.getBytes(UTF_8), JsonNode.class);
+      return ConsoleJson.read(body.getBytes(UTF_8), JsonNode.class);
     }
 
     String problem() {
@@ -151,7 +151,7 @@ abstract class ConsoleFixture {
         : send(
             "POST " + target,
             "Content-Type: application/json\r\n",
-            new String(Json.write(body), UTF_8));
+            new String(ConsoleJson.write(body), UTF_8));
   }
 
   /** Uses a socket, because HTTP clients do not let a test choose the host header. */

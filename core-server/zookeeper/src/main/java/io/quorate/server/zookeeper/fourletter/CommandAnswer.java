@@ -22,7 +22,7 @@ final class CommandAnswer implements Answer {
 
   private final AdminCommand command;
   private final ServerInfo info;
-  private final Json json = new Json();
+  private final PagedJson json = new PagedJson();
   private final Answer members;
   private boolean begun;
 
@@ -36,7 +36,7 @@ final class CommandAnswer implements Answer {
   /** Returns the whole answer to a command that has failed. */
   static String error(String command, String error) {
     StringBuilder text = new StringBuilder();
-    new Json().on(text).object().put("command", command).put("error", error).end();
+    new PagedJson().on(text).object().put("command", command).put("error", error).end();
     return text.toString();
   }
 

@@ -6,12 +6,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /** Reads and writes records. Zxids and session ids are texts, because JavaScript rounds longs. */
-final class Json {
+final class ConsoleJson {
   /** Unknown fields may come from a newer release on another server. */
   static final ObjectMapper MAPPER =
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
-  private Json() {}
+  private ConsoleJson() {}
 
   static byte[] write(Object value) {
     try {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Writes one JSON value over several pages. The layout is that of ZooKeeper's AdminServer, because
  * scripts search it with patterns such as {@code "is_leader" : true}.
  */
-final class Json {
+final class PagedJson {
   /** The closing bracket of each open object or array, the innermost first. */
   private final Deque<Character> open = new ArrayDeque<>();
 
@@ -20,27 +20,27 @@ final class Json {
   private boolean empty;
 
   /** Continues on a page. */
-  Json on(StringBuilder page) {
+  PagedJson on(StringBuilder page) {
     out = page;
     return this;
   }
 
   /** Begins an object, as an element of an array or as the whole value. */
-  Json object() {
+  PagedJson object() {
     separate();
     return begin('{', '}');
   }
 
-  Json object(Object key) {
+  PagedJson object(Object key) {
     return key(key).begin('{', '}');
   }
 
-  Json array(Object key) {
+  PagedJson array(Object key) {
     return key(key).begin('[', ']');
   }
 
   /** Adds a member: null, a number, a boolean, a list of such values, or else its text. */
-  Json put(Object key, @Nullable Object value) {
+  PagedJson put(Object key, @Nullable Object value) {
     if (value instanceof List<?> list) {
       array(key);
       list.forEach(this::add);
@@ -49,19 +49,19 @@ final class Json {
     return key(key).scalar(value);
   }
 
-  Json putAll(Map<String, ?> members) {
+  PagedJson putAll(Map<String, ?> members) {
     members.forEach(this::put);
     return this;
   }
 
   /** Adds an element to the open array. */
-  Json add(Object value) {
+  PagedJson add(Object value) {
     separate();
     return scalar(value);
   }
 
   /** Ends the innermost object or array. */
-  Json end() {
+  PagedJson end() {
     char bracket = open.pop();
     out.append(bracket == ']' || empty ? " " : newLine()).append(bracket);
     empty = false;
@@ -69,7 +69,7 @@ final class Json {
   }
 
   /** Ends objects and arrays until so many are open. */
-  Json endTo(int depth) {
+  PagedJson endTo(int depth) {
     while (open.size() > depth) {
       end();
     }
@@ -86,25 +86,25 @@ final class Json {
 
       @Override
       public void add(Object element, StringBuilder text) {
-        Json.this.add(element);
+        PagedJson.this.add(element);
       }
     };
   }
 
-  private Json begin(char bracket, char closing) {
+  private PagedJson begin(char bracket, char closing) {
     out.append(bracket);
     open.push(closing);
     empty = true;
     return this;
   }
 
-  private Json key(Object key) {
+  private PagedJson key(Object key) {
     separate();
     out.append(JsonText.quote(key.toString())).append(" : ");
     return this;
   }
 
-  private Json scalar(@Nullable Object value) {
+  private PagedJson scalar(@Nullable Object value) {
     boolean plain = value == null || value instanceof Number || value instanceof Boolean;
     out.append(plain ? String.valueOf(value) : JsonText.quote(String.valueOf(value)));
     return this;
