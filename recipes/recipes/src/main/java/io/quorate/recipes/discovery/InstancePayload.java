@@ -1,24 +1,27 @@
 package io.quorate.recipes.discovery;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
-import io.quorate.recipes.Json;
 import io.quorate.recipes.internal.Numbers;
 import java.io.IOException;
-import java.math.BigDecimal;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,13 +39,15 @@ final class InstancePayload {
 
   private static final String HTTPS = "https";
 
-  /** Reads without an object mapper, which takes about 70 ms to start. */
-  private static final JsonFactory PARSERS = new JsonFactory();
+  private static final ObjectMapper JSON =
+      JsonMapper.builder()
+          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+          .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+          .disable(JsonNodeFeature.READ_NULL_PROPERTIES)
+          .build();
 
-  /** Creates the object mapper at the first write, so that readers do not wait for it. */
-  private static final class LazyEncoder {
-    static final Codec<Map<String, Object>> JSON = Json.mapOf(Object.class);
-  }
+  private static final ObjectReader STRICT =
+      JSON.reader(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY);
 
   private InstancePayload() {}
 
@@ -70,7 +75,8 @@ final class InstancePayload {
     fields.put("draining", instance.draining());
     fields.put("attributes", instance.attributes());
     fields.put("registration", registration);
-    byte[] bytes = LazyEncoder.JSON.encode(fields);
+    byte[] bytes =
+        Codec.<Object>of("an instance", JSON::writeValueAsBytes, JSON::readTree).encode(fields);
     if (bytes.length > BYTES_MAX) {
       throw new IllegalArgumentException(
           "expected an instance of at most %d bytes of JSON, found %d: %s"
@@ -91,21 +97,31 @@ final class InstancePayload {
   /** Returns whether {@code registration} wrote these bytes. */
   static boolean isOf(String registration, byte @Nullable [] bytes) {
     try {
-      return bytes != null && registration.equals(fields(bytes).get("registration"));
+      return bytes != null && registration.equals(fields(bytes).path("registration").textValue());
     } catch (IOException | CodecException e) {
       return false;
     }
   }
 
-  private static Map<String, Object> fields(byte[] bytes) throws IOException {
+  /** Returns the JSON object without the fields that are null. */
+  private static JsonNode fields(byte[] bytes) throws IOException {
     String text = Codec.TEXT.decode(bytes);
     // Some editors begin a file with a byte order mark.
-    try (JsonParser parser =
-        PARSERS.createParser(text.substring(text.startsWith("\uFEFF") ? 1 : 0))) {
+    try (JsonParser parser = JSON.createParser(text.substring(text.startsWith("\uFEFF") ? 1 : 0))) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
         throw new IOException("expected a JSON object");
       }
-      Map<String, Object> fields = fields(parser, true);
+      ObjectNode fields = JSON.createObjectNode();
+      Set<String> names = new HashSet<>();
+      for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+        if (!names.add(name)) {
+          throw new IOException("the field " + name + " appears twice");
+        }
+        if (parser.nextToken() != JsonToken.VALUE_NULL) {
+          // Curator can write a name twice in a payload.
+          fields.set(name, (name.equals("payload") ? JSON.reader() : STRICT).readTree(parser));
+        }
+      }
       if (parser.nextToken() != null) {
         throw new IOException("more data follows the JSON object");
       }
@@ -115,57 +131,12 @@ final class InstancePayload {
     }
   }
 
-  /**
-   * Reads the remaining fields of an object, except those that are null.
-   *
-   * @param unique whether to refuse duplicate names. Curator can write them in a payload
-   */
-  private static Map<String, Object> fields(JsonParser parser, boolean unique) throws IOException {
-    Map<String, Object> fields = new TreeMap<>();
-    Set<String> names = new HashSet<>();
-    while (parser.nextToken() == JsonToken.FIELD_NAME) {
-      String name = parser.currentName();
-      if (unique && !names.add(name)) {
-        throw new IOException("the field " + name + " appears twice");
-      }
-      if (parser.nextToken() != JsonToken.VALUE_NULL) {
-        fields.put(name, value(parser, unique && !name.equals("payload")));
-      }
-    }
-    return fields;
-  }
-
-  /** A number as it was written, or null in a list. */
-  private record Literal(String text) {
-    @Override
-    public String toString() {
-      return text;
-    }
-  }
-
-  /** Reads the current value as a map, a list, a string, a boolean or a {@link Literal}. */
-  private static Object value(JsonParser parser, boolean unique) throws IOException {
-    return switch (parser.currentToken()) {
-      case START_OBJECT -> fields(parser, unique);
-      case START_ARRAY -> {
-        List<Object> elements = new ArrayList<>();
-        while (parser.nextToken() != JsonToken.END_ARRAY) {
-          elements.add(value(parser, unique));
-        }
-        yield elements;
-      }
-      case VALUE_STRING -> parser.getText();
-      case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
-      default -> new Literal(parser.getText());
-    };
-  }
-
-  private static Instance instance(String id, Map<String, Object> fields) {
+  private static Instance instance(String id, JsonNode fields) {
     String built = buildUriSpec(id, fields);
     InstanceUri uri = built == null ? null : InstanceUri.parse(built);
     String address = text(fields, "address", "");
     // Curator requires no address and does not check ports. It always writes the time.
-    boolean isChecked = built == null && !fields.containsKey("registrationTimeUTC");
+    boolean isChecked = built == null && !fields.has("registrationTimeUTC");
     if (isChecked && address.isBlank()) {
       throw new IllegalArgumentException("expected an address, found '" + address + "'");
     }
@@ -215,16 +186,16 @@ final class InstancePayload {
   }
 
   /** Returns the same text as Curator's {@code buildUriSpec()}, or null if there is no spec. */
-  private static @Nullable String buildUriSpec(String id, Map<String, Object> fields) {
-    Map<?, ?> spec = field(fields, "uriSpec", Map.class, "an object");
-    List<?> parts = spec == null ? null : field(spec, "parts", List.class, "a list");
-    if (parts == null || parts.isEmpty()) {
+  private static @Nullable String buildUriSpec(String id, JsonNode fields) {
+    JsonNode spec = field(fields, "uriSpec", JsonNode::isObject, "an object");
+    JsonNode parts = field(spec, "parts", JsonNode::isArray, "a list");
+    if (parts.isEmpty()) {
       return null;
     }
     StringBuilder uri = new StringBuilder();
-    for (Object each : parts) {
-      if (!(each instanceof Map<?, ?> part)) {
-        throw new IllegalArgumentException("expected an object in parts, found " + each);
+    for (JsonNode part : parts) {
+      if (!part.isObject()) {
+        throw new IllegalArgumentException("expected an object in parts, found " + part);
       }
       String value = text(part, "value", "");
       uri.append(flag(part, "variable", false) ? variable(value, id, fields) : value);
@@ -232,44 +203,46 @@ final class InstancePayload {
     return uri.toString();
   }
 
-  private static Object variable(String name, String id, Map<String, Object> fields) {
+  private static String variable(String name, String id, JsonNode fields) {
     return switch (name) {
       case "[" -> "{";
       case "]" -> "}";
-      case "scheme" -> fields.containsKey("sslPort") ? HTTPS : "http";
+      case "scheme" -> fields.has("sslPort") ? HTTPS : "http";
       // The znode of a sequential instance has a number after its id.
       case "id" -> text(fields, "id", id);
       case "name", "address" -> text(fields, name, "");
-      case "port" -> fields.getOrDefault("port", "");
-      case "ssl-port" -> fields.getOrDefault("sslPort", "");
-      case "registration-time-utc" -> fields.getOrDefault("registrationTimeUTC", "0");
+      case "port" -> fields.path("port").asText("");
+      case "ssl-port" -> fields.path("sslPort").asText("");
+      case "registration-time-utc" -> fields.path("registrationTimeUTC").asText("0");
       case "service-type" -> text(fields, "serviceType", "DYNAMIC").toLowerCase(Locale.ROOT);
       default -> "";
     };
   }
 
-  private static <T> @Nullable T field(Map<?, ?> fields, String name, Class<T> type, String what) {
-    Object value = fields.get(name);
-    if (value != null && !type.isInstance(value)) {
-      Object found = value instanceof String ? "'" + value + "'" : value;
+  /** Returns a missing node if there is no such field. */
+  private static JsonNode field(
+      JsonNode fields, String name, Predicate<JsonNode> hasType, String what) {
+    JsonNode value = fields.path(name);
+    if (!value.isMissingNode() && !hasType.test(value)) {
+      Object found = value.isTextual() ? "'" + value.textValue() + "'" : value;
       throw new IllegalArgumentException(
           "expected %s in %s, found %s".formatted(what, name, found));
     }
-    return type.cast(value);
+    return value;
   }
 
-  private static String text(Map<?, ?> fields, String name, String otherwise) {
-    return Objects.requireNonNullElse(field(fields, name, String.class, "a text"), otherwise);
+  private static String text(JsonNode fields, String name, String otherwise) {
+    return field(fields, name, JsonNode::isTextual, "a text").asText(otherwise);
   }
 
-  private static boolean flag(Map<?, ?> fields, String name, boolean otherwise) {
-    return Objects.requireNonNullElse(field(fields, name, Boolean.class, "a boolean"), otherwise);
+  private static boolean flag(JsonNode fields, String name, boolean otherwise) {
+    return field(fields, name, JsonNode::isBoolean, "a boolean").asBoolean(otherwise);
   }
 
-  private static int number(Map<?, ?> fields, String name, int otherwise) {
-    Literal number = field(fields, name, Literal.class, "a number");
+  private static int number(JsonNode fields, String name, int otherwise) {
+    JsonNode number = field(fields, name, JsonNode::isNumber, "a number");
     try {
-      return number == null ? otherwise : new BigDecimal(number.text()).intValueExact();
+      return number.isMissingNode() ? otherwise : number.decimalValue().intValueExact();
     } catch (ArithmeticException e) {
       throw new IllegalArgumentException(
           "expected an int in %s, found %s".formatted(name, number), e);
@@ -277,16 +250,14 @@ final class InstancePayload {
   }
 
   /** Those of Spring Cloud are the metadata in its payload. Other payloads can have any shape. */
-  private static Map<String, String> attributes(Map<String, Object> fields) {
-    Map<?, ?> found = field(fields, "attributes", Map.class, "an object");
-    if (found == null
-        && fields.get("payload") instanceof Map<?, ?> payload
-        && payload.get("metadata") instanceof Map<?, ?> metadata) {
-      found = metadata;
-    }
+  private static Map<String, String> attributes(JsonNode fields) {
+    JsonNode own = field(fields, "attributes", JsonNode::isObject, "an object");
     Map<String, String> attributes = new TreeMap<>();
-    if (found != null) {
-      found.forEach((name, value) -> attributes.put(name.toString(), value.toString()));
+    for (Map.Entry<String, JsonNode> each :
+        (own.isObject() ? own : fields.at("/payload/metadata")).properties()) {
+      JsonNode value = each.getValue();
+      Object plain = value.isValueNode() ? value.asText() : JSON.convertValue(value, Object.class);
+      attributes.put(each.getKey(), plain.toString());
     }
     return attributes;
   }
