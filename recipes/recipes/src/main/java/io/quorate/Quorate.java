@@ -1,6 +1,5 @@
 package io.quorate;
 
-import io.quorate.client.Children;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.recipes.Codec;
@@ -24,13 +23,13 @@ import io.quorate.recipes.group.Group;
 import io.quorate.recipes.group.PersistentNode;
 import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.internal.HeldGrants;
-import io.quorate.recipes.internal.Settled;
+import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.lock.DistributedLock;
 import io.quorate.recipes.lock.DistributedReadWriteLock;
 import io.quorate.recipes.lock.DistributedSemaphore;
-import io.quorate.recipes.lock.LockRequests;
+import io.quorate.recipes.lock.LockQueue;
 import io.quorate.recipes.lock.MultiLock;
 import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.recipes.reaper.ParentReaper;
@@ -38,7 +37,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Locks, leader election, configuration, queues and service discovery for the processes that use
@@ -122,15 +120,7 @@ public final class Quorate implements AutoCloseable {
 
   /** As {@link #requests}, with a future. */
   public CompletableFuture<List<LockRequest>> requestsAsync(String path) {
-    return Settled.<List<String>>orIfGone(
-            internal.childrenAsync(path).thenApply(Children::names), List.of())
-        .thenCompose(
-            names ->
-                LockRequests.read(internal, path, names)
-                    .thenCombine(
-                        LeaderLatch.requests(internal, path, names),
-                        (locks, leaders) ->
-                            Stream.concat(locks.stream(), leaders.stream()).toList()));
+    return RemoteTree.read(internal, tree -> LockQueue.describe(tree, path));
   }
 
   /**

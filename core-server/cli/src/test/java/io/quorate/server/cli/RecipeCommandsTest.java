@@ -3,6 +3,7 @@ package io.quorate.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
+import io.quorate.data.CreateMode;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Decision;
@@ -19,6 +20,7 @@ import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -80,6 +82,19 @@ class RecipeCommandsTest {
     enqueue(bob.lock("/delay").lockDelay(Duration.ofHours(1)), "/delay", 2);
     ensemble.expireSession(ann.client());
     ensemble.await("the delay", () -> who("/delay").equals(List.of("waits lock bob")));
+  }
+
+  /** The console's {@code RecipesTest} checks these names against Curator itself. */
+  @Test
+  void who_knowsTheReadWriteLockOfCurator() throws InterruptedException {
+    ann.client().create("/curator", null);
+    for (String label : List.of("__READ__", "__READ__", "__WRIT__")) {
+      String path = "/curator/_c_" + UUID.randomUUID() + "-" + label;
+      ann.client().create(path, Codec.TEXT.encode("host"), CreateMode.EPHEMERAL_SEQUENTIAL);
+    }
+
+    assertThat(who("/curator"))
+        .containsExactly("holds read host", "holds read host", "waits write host");
   }
 
   @Test

@@ -14,7 +14,9 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.config.Config;
+import io.quorate.recipes.config.ConfigZnodes;
 import io.quorate.recipes.internal.Envelope;
+import io.quorate.recipes.queue.QueueZnodes;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.access.AclText;
 import io.quorate.server.tree.FoundZnode;
@@ -181,14 +183,13 @@ final class Edits {
     if (!Zxid.format(stat.mzxid()).equals(edit.mzxid())) {
       throw changedMeanwhile(path);
     }
-    int versions = Recipes.versionNames(tree, path).size();
+    int versions = ConfigZnodes.storedVersions(tree, path).size();
     if (edit.action() == Action.REQUEUE) {
-      if (!path.matches("/.+/dead/[^/]+")) {
+      String queue = QueueZnodes.queueOfDeadLetter(path);
+      if (queue == null) {
         throw new ApiException(path + " is not a dead letter.");
       }
-      quorate
-          .queue(ZnodePath.parent(ZnodePath.parent(path)), Codec.BYTES)
-          .requeue(ZnodePath.name(path));
+      quorate.queue(queue, Codec.BYTES).requeue(ZnodePath.name(path));
     } else if (edit.action() == Action.DELETE) {
       quorate.client().multi(Op.checkCzxid(path, stat.czxid()), Op.delete(path, stat.version()));
     } else if (versions == 0) {

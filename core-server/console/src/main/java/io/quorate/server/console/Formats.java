@@ -41,7 +41,7 @@ final class Formats {
     if (json.path("partitions").isObject() && json.has("version")) {
       return new Known("Kafka topic", "Partitions: " + json.get("partitions").size());
     }
-    Instance instance = json.has("name") ? instanceOf("instance", data) : null;
+    Instance instance = json.has("name") ? instanceOf(data) : null;
     if (instance == null) {
       return Known.JSON;
     }
@@ -78,9 +78,9 @@ final class Formats {
   }
 
   /** Returns null if the data is no instance of a service. */
-  static @Nullable Instance instanceOf(String id, byte[] data) {
+  private static @Nullable Instance instanceOf(byte[] data) {
     try {
-      return data.length > 0 && data[0] == '{' ? Instance.parse(id, data) : null;
+      return Instance.parse("instance", data);
     } catch (CodecException e) {
       return null;
     }

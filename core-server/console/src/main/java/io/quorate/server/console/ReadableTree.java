@@ -1,8 +1,11 @@
 package io.quorate.server.console;
 
+import io.quorate.client.Znode;
 import io.quorate.data.Acl;
 import io.quorate.data.OpResult;
 import io.quorate.data.ZnodePath;
+import io.quorate.data.ZnodeStat;
+import io.quorate.recipes.ZnodeTree;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.StateView;
 import io.quorate.server.tree.FoundZnode;
@@ -13,9 +16,12 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The state at one zxid, without the znodes that a user may not read. */
-record ReadableTree(StateView state, User user, Budget budget) implements AutoCloseable {
+record ReadableTree(StateView state, User user, Budget budget) implements ZnodeTree, AutoCloseable {
   /** Recipes are not sought at longer paths, and their ancestors are not looked up. */
   static final int PATH_CHARS_MAX = 1 << 10;
+
+  /** A recipe with more children appears incomplete. */
+  private static final int CHILDREN_MAX = 100_000;
 
   /** Returns null if the znode does not exist, or if the user may not read it. */
   @Nullable FoundZnode at(String path) {
@@ -59,6 +65,36 @@ record ReadableTree(StateView state, User user, Budget budget) implements AutoCl
       more = page.more();
     }
     return names;
+  }
+
+  @Override
+  public List<String> children(String path) {
+    return children(path, CHILDREN_MAX);
+  }
+
+  /** A search reads many pages and keeps none, so they do not count against the budget. */
+  @Override
+  public List<String> page(String path, String afterName, int max) {
+    FoundZnode parent = at(path);
+    return parent == null ? List.of() : parent.children(afterName, max).names();
+  }
+
+  @Override
+  public @Nullable Znode get(String path) {
+    FoundZnode znode = at(path);
+    return znode == null ? null : new Znode(znode.data().data(), znode.stat(), state.zxid());
+  }
+
+  @Override
+  public @Nullable ZnodeStat stat(String path) {
+    FoundZnode znode = at(path);
+    return znode == null ? null : znode.stat();
+  }
+
+  @Override
+  public long descendants(String path) {
+    FoundZnode znode = at(path);
+    return znode == null ? 0 : znode.descendants();
   }
 
   /**

@@ -3,16 +3,20 @@ package io.quorate.server.console;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
+import io.quorate.recipes.config.ConfigZnodes;
 import io.quorate.recipes.discovery.Instance;
-import io.quorate.recipes.internal.Envelope;
-import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.discovery.ServiceZnodes;
+import io.quorate.recipes.lock.LockQueue;
+import io.quorate.recipes.queue.QueueSizes;
+import io.quorate.recipes.queue.QueueZnodes;
+import io.quorate.recipes.queue.ReadyItem;
 import io.quorate.server.audit.Journal;
 import io.quorate.server.tree.FoundZnode;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -20,26 +24,21 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds locks, elections, services, queues and configurations by the shape of their znodes. */
+/**
+ * Finds locks, elections, services, queues and configurations in the tree. The recipes read their
+ * own znodes.
+ */
 record Recipes(ReadableTree tree, Journal journal) {
   /** The longest list of recipes of one kind, and of the parts of one recipe. */
   private static final int LIST_MAX = 100;
-
-  /** The number of children that we read to recognize a recipe. A queue has nine. */
-  private static final int NAMES_TO_RECOGNIZE = 12;
 
   private static final int INSTANCES_NAMED_MAX = 8;
   private static final int VERSIONS_MAX = 1_001;
   private static final int DIFFERENCES_MAX = 20;
   private static final String CONFIG_ROOT = "/config";
-
-  private static final Pattern QUEUE_FOLDER =
-      Pattern.compile("/(ready|inflight|claims|delayed|timers|room|idle|keepers)/");
 
   private enum Kind {
     LOCK,
@@ -79,9 +78,9 @@ record Recipes(ReadableTree tree, Journal journal) {
   record Queue(
       String path,
       long ready,
-      int inFlight,
-      int delayed,
-      int dead,
+      long inFlight,
+      long delayed,
+      long dead,
       @Nullable Item oldest,
       List<Item> deadLetters) {}
 
@@ -116,7 +115,7 @@ record Recipes(ReadableTree tree, Journal journal) {
     return find(path -> true).getOrDefault(Kind.LOCK, List.of()).stream()
         .filter(
             path -> {
-              LockQueue queue = new LockQueue(tree, path);
+              LockQueue queue = LockQueue.inspect(tree, path);
               return queue.kind() != LockQueue.Kind.ELECTION
                   && queue.size() > queue.holders().size();
             })
@@ -132,9 +131,8 @@ record Recipes(ReadableTree tree, Journal journal) {
   /** Returns the recipe at {@code path}, if there is one, with all details. */
   Listing at(Query query) {
     String path = query.path();
-    FoundZnode znode = tree.at(path);
-    Kind kind = znode == null ? null : kindOf(path, znode);
-    if (znode != null && kind == null && !versionNames(tree, path).isEmpty()) {
+    Kind kind = kindOf(path);
+    if (kind == null && !ConfigZnodes.storedVersions(tree, path).isEmpty()) {
       kind = Kind.CONFIG;
     }
     return listing(
@@ -147,7 +145,7 @@ record Recipes(ReadableTree tree, Journal journal) {
         kind -> found.getOrDefault(kind, List.of()).stream().limit(LIST_MAX);
     List<String> locks =
         found.getOrDefault(Kind.LOCK, List.of()).stream()
-            .map(path -> Map.entry(path, childCount(path)))
+            .map(path -> Map.entry(path, tree.childCount(path)))
             .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())
             .limit(LIST_MAX)
             .map(Map.Entry::getKey)
@@ -180,15 +178,16 @@ record Recipes(ReadableTree tree, Journal journal) {
           if (znode.childCount() == 0 || path.length() > ReadableTree.PATH_CHARS_MAX) {
             return false;
           }
-          boolean isHistory = znode.name().equals(RecipePaths.HISTORY);
+          boolean isHistory = ConfigZnodes.isHistory(path);
           if (configs.size() <= LIST_MAX
               && (isHistory || ZnodePath.isInSubtree(path, CONFIG_ROOT))) {
-            configsNamedIn(path, isHistory ? ZnodePath.parent(path) : path)
+            ConfigZnodes.namedIn(tree, path, VERSIONS_MAX)
+                .filter(config -> config.length() <= ReadableTree.PATH_CHARS_MAX)
                 .filter(wanted)
                 .limit(Math.max(0, LIST_MAX + 1 - configs.size()))
                 .forEach(configs::add);
           }
-          Kind kind = isHistory ? null : kindOf(path, znode);
+          Kind kind = isHistory ? null : kindOf(path);
           if (kind != null && wanted.test(path)) {
             tree.budget().spend(path.length());
             found.computeIfAbsent(kind, any -> new ArrayList<>()).add(path);
@@ -199,60 +198,29 @@ record Recipes(ReadableTree tree, Journal journal) {
     return found;
   }
 
-  /** Returns the children of {@code parent} that have data and a namesake in {@code folder}. */
-  private Stream<String> configsNamedIn(String folder, String parent) {
-    return tree.children(folder, VERSIONS_MAX).stream()
-        .map(name -> ZnodePath.child(parent, name))
-        .filter(path -> path.length() <= ReadableTree.PATH_CHARS_MAX)
-        .filter(
-            path -> {
-              FoundZnode config = tree.at(path);
-              return config != null && config.stat().dataLength() > 0;
-            });
-  }
-
   /** Whether a znode is a request for a lock, a part of a queue, or in a history. */
   static boolean isTraffic(ReadableTree tree, String path) {
-    Matcher inQueue = QUEUE_FOLDER.matcher(path);
-    return LockQueue.Request.parse(path.substring(path.lastIndexOf('/') + 1)) != null
-        || path.contains("/" + RecipePaths.HISTORY + "/")
-        || (inQueue.find()
-            && tree.state().tree().exists(path.substring(0, inQueue.start()) + "/inflight"));
+    int slash = path.lastIndexOf('/');
+    return LockQueue.Request.parse(path.substring(slash + 1)) != null
+        || ConfigZnodes.isHistory(path.substring(0, slash + 1))
+        || QueueZnodes.isTraffic(tree, path);
   }
 
-  private @Nullable Kind kindOf(String path, FoundZnode znode) {
-    List<String> names = znode.children("", NAMES_TO_RECOGNIZE).names();
-    if (names.contains("ready") && names.contains("inflight")) {
+  private @Nullable Kind kindOf(String path) {
+    if (new QueueZnodes(tree, path).exists()) {
       return Kind.QUEUE;
     }
-    // Other children may come before the requests of a lock.
-    Stream<String> firstPerPrefix =
-        LockQueue.REQUEST_PREFIXES.stream()
-            .flatMap(prefix -> znode.children(prefix, 1).names().stream());
-    if (Stream.concat(names.stream(), firstPerPrefix)
-        .anyMatch(name -> LockQueue.Request.parse(name) != null)) {
+    if (LockQueue.isAt(tree, path)) {
       return Kind.LOCK;
     }
-    return names.stream()
-            .filter(name -> !RecipePaths.isInternal(name))
-            .limit(1)
-            .anyMatch(name -> member(ZnodePath.child(path, name)) != null)
-        ? Kind.SERVICE
-        : null;
-  }
-
-  private int childCount(String path) {
-    FoundZnode znode = tree.at(path);
-    return znode == null ? 0 : znode.childCount();
+    return ServiceZnodes.inspect(tree, path, 1).isEmpty() ? null : Kind.SERVICE;
   }
 
   // ---- locks and elections
 
   private Lock lock(String path, Timeline timeline) {
-    LockQueue queue = new LockQueue(tree, path);
+    LockQueue queue = LockQueue.inspect(tree, path);
     List<LockQueue.Request> holders = queue.holders();
-    FoundZnode marker = tree.at(ZnodePath.child(path, LockQueue.DELAY_MARKER));
-    long delayedUntilMillis = marker == null ? 0 : marker.dueMillis();
     List<Request> requests = new ArrayList<>();
     for (LockQueue.Request request : queue.first(LIST_MAX)) {
       boolean holds = holders.contains(request);
@@ -262,9 +230,9 @@ record Recipes(ReadableTree tree, Journal journal) {
     }
     queue.turns().stream()
         .limit(LIST_MAX)
-        .forEach(turn -> requests.add(request(ZnodePath.child(path, turn), "by policy", false, 0)));
+        .forEach(turn -> requests.add(request(turn, "by policy", false, 0)));
     int waiters = queue.size() - holders.size();
-    return new Lock(path, queue.kind(), requests, waiters, delayedUntilMillis);
+    return new Lock(path, queue.kind(), requests, waiters, queue.delayedUntilMillis());
   }
 
   private Request request(String path, String mode, boolean holds, long heldSinceMillis) {
@@ -277,75 +245,36 @@ record Recipes(ReadableTree tree, Journal journal) {
 
   private Service service(String path, int instancesMax) {
     List<Member> members = new ArrayList<>();
-    for (String child : paths(path, instancesMax)) {
-      Member member = member(child);
-      if (member != null) {
-        tree.budget().spend(tree.require(child).stat().dataLength());
-        members.add(member);
-      }
+    for (ServiceZnodes.Entry entry : ServiceZnodes.inspect(tree, path, instancesMax)) {
+      ZnodeStat stat = entry.stat();
+      tree.budget().spend((long) entry.path().length() + stat.dataLength());
+      String session = stat.ephemeralOwner() == 0 ? "" : Zxid.format(stat.ephemeralOwner());
+      members.add(new Member(entry.path(), entry.instance(), session, stat.ctimeMillis()));
     }
-    int children = childCount(path);
+    int children = tree.childCount(path);
     return new Service(path, children > instancesMax ? children : members.size(), members);
-  }
-
-  private @Nullable Member member(String path) {
-    FoundZnode znode = tree.at(path);
-    if (znode == null
-        || znode.stat().dataLength() > Value.SHOWN_BYTES_MAX
-        || (znode.owner() == 0 && !path.startsWith("/services/"))) {
-      return null;
-    }
-    Instance instance = Formats.instanceOf(znode.name(), ReadableTree.dataOf(znode));
-    String session = znode.owner() == 0 ? "" : Zxid.format(znode.owner());
-    return instance == null
-        ? null
-        : new Member(path, instance, session, znode.stat().ctimeMillis());
   }
 
   // ---- queues
 
   private Queue queue(String path, boolean withDeadLetters) {
-    long ready = 0;
-    List<Item> heads = new ArrayList<>();
-    for (String priority : paths(path + "/ready", Envelope.PRIORITY_MAX + 1)) {
-      FoundZnode folders = tree.at(priority);
-      ready += folders == null ? 0 : folders.descendants() - folders.childCount();
-      // The folder "front" and the first segments have the oldest items.
-      paths(priority, NAMES_TO_RECOGNIZE).forEach(folder -> heads.addAll(items(folder, 1)));
-    }
+    QueueZnodes queue = new QueueZnodes(tree, path);
+    QueueSizes sizes = queue.sizes();
     return new Queue(
         path,
-        ready,
-        childCount(path + "/inflight"),
-        childCount(path + "/delayed"),
-        childCount(path + "/dead"),
-        heads.stream().min(Comparator.comparingLong(Item::sinceMillis)).orElse(null),
-        withDeadLetters ? items(path + "/dead", LIST_MAX) : List.of());
+        sizes.ready(),
+        sizes.inFlight(),
+        sizes.delayed(),
+        sizes.dead(),
+        queue.oldest().map(this::item).orElse(null),
+        withDeadLetters ? queue.deadLetters(LIST_MAX).map(this::item).toList() : List.of());
   }
 
-  private List<Item> items(String folder, int max) {
-    List<Item> items = new ArrayList<>();
-    for (String path : paths(folder, max)) {
-      FoundZnode znode = tree.at(path);
-      if (znode != null) {
-        byte[] data = ReadableTree.dataOf(znode);
-        Envelope item =
-            Objects.requireNonNullElse(
-                Formats.itemOf(data), new Envelope("", 0, false, 0, "no valid item", data));
-        items.add(
-            new Item(
-                path,
-                znode.stat().ctimeMillis(),
-                item.attempts(),
-                Envelope.shortened(item.reason()),
-                Value.preview(item.payload())));
-      }
-    }
-    return items;
-  }
-
-  private List<String> paths(String parent, int max) {
-    return tree.children(parent, max).stream().map(name -> ZnodePath.child(parent, name)).toList();
+  private Item item(QueueZnodes.Entry entry) {
+    tree.budget().spend(entry.path().length());
+    ReadyItem item = entry.item();
+    String preview = Value.preview(item.payload());
+    return new Item(entry.path(), item.sinceMillis(), item.attempts(), entry.reason(), preview);
   }
 
   // ---- configurations
@@ -363,14 +292,7 @@ record Recipes(ReadableTree tree, Journal journal) {
 
   /** Returns the newest versions first. */
   private List<Version> versions(String path, FoundZnode present) {
-    TreeMap<Long, FoundZnode> kept = new TreeMap<>();
-    for (String name : versionNames(tree, path)) {
-      FoundZnode znode = tree.at(ZnodePath.child(historyOf(path), name));
-      if (znode != null) {
-        kept.put(Long.valueOf(name.substring(name.indexOf('-') + 1)), znode);
-      }
-    }
-    kept.put((long) present.stat().version(), present);
+    NavigableMap<Long, ConfigZnodes.Version> kept = ConfigZnodes.inspect(tree, path);
     TreeMap<Long, Changes.Row> writes = new TreeMap<>();
     journal
         .newestFirst(path::equals)
@@ -378,25 +300,20 @@ record Recipes(ReadableTree tree, Journal journal) {
         .limit(VERSIONS_MAX)
         .forEach(entry -> writes.putIfAbsent(entry.zxid(), Changes.row(entry)));
     List<Version> versions = new ArrayList<>();
-    for (Map.Entry<Long, FoundZnode> entry :
+    for (Map.Entry<Long, ConfigZnodes.Version> entry :
         kept.descendingMap().entrySet().stream().limit(DIFFERENCES_MAX).toList()) {
-      byte[] data = ReadableTree.dataOf(entry.getValue());
-      FoundZnode previous = kept.get(entry.getKey() - 1);
+      ConfigZnodes.Version version = entry.getValue();
+      byte[] data = dataOf(version);
+      ConfigZnodes.Version previous = kept.get(entry.getKey() - 1);
       byte[] before =
-          previous != null
-              ? ReadableTree.dataOf(previous)
-              : entry.getKey() == 0 ? new byte[0] : null;
-      // A plain set creates no history znode. The recipe's next write saves that version, so both
-      // have the same mzxid. The plain set is the last write before that zxid.
-      ZnodeStat stat = entry.getValue().stat();
-      FoundZnode next = kept.get(entry.getKey() + 1);
-      boolean bypassedRecipe = next != null && next.stat().mzxid() == stat.mzxid();
-      long zxid = entry.getKey() == 0 ? present.stat().czxid() : stat.mzxid();
-      if (bypassedRecipe) {
-        zxid = Objects.requireNonNullElse(writes.lowerKey(stat.mzxid()), 0L);
+          previous != null ? dataOf(previous) : entry.getKey() == 0 ? new byte[0] : null;
+      long zxid = entry.getKey() == 0 ? present.stat().czxid() : version.stat().mzxid();
+      if (version.isPlain()) {
+        // The plain set is the last write before the one that saved its value.
+        zxid = Objects.requireNonNullElse(writes.lowerKey(version.stat().mzxid()), 0L);
       }
       Changes.Row write = writes.get(zxid);
-      long storedMillis = bypassedRecipe ? 0 : stat.mtimeMillis();
+      long storedMillis = version.isPlain() ? 0 : version.stat().mtimeMillis();
       versions.add(
           new Version(
               entry.getKey(),
@@ -408,20 +325,7 @@ record Recipes(ReadableTree tree, Journal journal) {
     return versions;
   }
 
-  /** Returns the names of the versions that the recipe {@code Config} keeps for a znode. */
-  static List<String> versionNames(ReadableTree tree, String path) {
-    FoundZnode znode = tree.at(path);
-    if (znode == null || path.equals(ZnodePath.ROOT)) {
-      return List.of();
-    }
-    String pattern = "%016x-[0-9]{10}".formatted(znode.stat().czxid());
-    return tree.children(historyOf(path), VERSIONS_MAX).stream()
-        .filter(name -> name.matches(pattern))
-        .toList();
-  }
-
-  private static String historyOf(String path) {
-    return ZnodePath.child(
-        ZnodePath.child(ZnodePath.parent(path), RecipePaths.HISTORY), ZnodePath.name(path));
+  private byte[] dataOf(ConfigZnodes.Version version) {
+    return ReadableTree.dataOf(tree.require(version.path()));
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.server.console;
 import io.quorate.data.OpResult;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.Zxid;
+import io.quorate.recipes.lock.LockQueue;
 import io.quorate.server.session.SessionInfo;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -133,7 +134,7 @@ record Sessions(ReadableTree tree, LocalNode node, Reports reports) {
       return "";
     }
     LockQueue queue =
-        queues.computeIfAbsent(ZnodePath.parent(path), parent -> new LockQueue(tree, parent));
+        queues.computeIfAbsent(ZnodePath.parent(path), parent -> LockQueue.inspect(tree, parent));
     boolean holds = queue.holders().stream().anyMatch(holder -> holder.name().equals(name));
     if (queue.kind() == LockQueue.Kind.ELECTION) {
       return holds ? "leads" : "is a candidate in";

@@ -3,6 +3,7 @@ package io.quorate.server.console;
 import io.quorate.data.WatchEvent;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.Zxid;
+import io.quorate.recipes.lock.LockQueue;
 import io.quorate.server.audit.Actor;
 import io.quorate.server.audit.Journal;
 import io.quorate.server.audit.JournalEntry;
@@ -196,7 +197,7 @@ final class Timeline {
 
     History(String path) {
       this.path = path;
-      queue = new LockQueue(tree, path);
+      queue = LockQueue.inspect(tree, path);
       for (LockQueue.Request holder : queue.holders()) {
         spanEnds.put(holder, 0L);
         FoundZnode znode = tree.at(ZnodePath.child(path, holder.name()));

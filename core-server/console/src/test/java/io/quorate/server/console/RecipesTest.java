@@ -5,22 +5,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.Quorate;
+import io.quorate.client.QuorateClient;
+import io.quorate.data.CreateMode;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Decision;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.LockPolicy;
+import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.config.Config;
+import io.quorate.recipes.config.Revision;
+import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.lock.Acquirable;
 import io.quorate.recipes.lock.DistributedReadWriteLock;
+import io.quorate.recipes.queue.QueueSizes;
 import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.server.transport.Await;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.recipes.leader.LeaderLatch;
+import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.framework.recipes.locks.InterProcessReadWriteLock;
+import org.apache.curator.retry.RetryOneTime;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -141,6 +154,121 @@ class RecipesTest extends ConsoleFixture {
     assertThat(each(requests("/s"), "/holds")).containsExactly("true", "true", "false");
   }
 
+  private CuratorFramework curator() {
+    CuratorFramework curator = CuratorFrameworkFactory.newClient(addressOf(1), new RetryOneTime(1));
+    clients.add(curator);
+    curator.start();
+    return curator;
+  }
+
+  /** Checks the console and {@code Quorate.requests}, whose result {@code quorate who} prints. */
+  private void assertRequests(String path, String... expected) throws InterruptedException {
+    Await.until("the requests", () -> requests(path).size() == expected.length);
+    List<LockRequest> who = connect("who").requests(path);
+
+    assertThat(who)
+        .map(request -> (request.granted() ? "holds " : "waits ") + request.kind())
+        .containsExactlyInAnyOrder(expected);
+    assertThat(each(requests(path), "/holds"))
+        .isEqualTo(who.stream().map(request -> String.valueOf(request.granted())).toList());
+    assertThat(each(requests(path), "/owner/token"))
+        .isEqualTo(who.stream().map(each -> Zxid.format(each.client().fencingToken())).toList());
+  }
+
+  @Test
+  void mutexOfCurator_looksTheSameToWho() throws Exception {
+    new InterProcessMutex(curator(), "/l").acquire();
+    CompletableFuture<Grant> ours = enqueue("/l", connect("app").lock("/l"));
+
+    assertRequests("/l", "holds lock", "waits lock");
+    assertThat(each(requests("/l"), "/holds")).containsExactly("true", "false");
+    assertThat(ours).isNotDone();
+  }
+
+  @Test
+  void readWriteLockOfCurator_looksTheSameToWho() throws Exception {
+    InterProcessReadWriteLock lock = new InterProcessReadWriteLock(curator(), "/rw");
+    lock.writeLock().acquire();
+    assertRequests("/rw", "holds write");
+    lock.readLock().acquire();
+    assertRequests("/rw", "holds write", "holds read");
+    lock.writeLock().release();
+    new InterProcessReadWriteLock(curator(), "/rw").readLock().acquire();
+    assertRequests("/rw", "holds read", "holds read");
+  }
+
+  @Test
+  void leaderLatchOfCurator_looksTheSameToWho() throws Exception {
+    CuratorFramework curator = curator();
+    try (LeaderLatch first = new LeaderLatch(curator, "/e", "a");
+        LeaderLatch second = new LeaderLatch(curator, "/e", "b")) {
+      first.start();
+      Await.until("a leader", first::hasLeadership);
+      second.start();
+
+      assertRequests("/e", "holds leadership", "waits leadership");
+      assertThat(each(requests("/e"), "/owner/name")).containsExactly("a", "b");
+    }
+  }
+
+  @Test
+  void readersOfKazoo_shareTheQueueOfItsMutex() throws InterruptedException {
+    QuorateClient kazoo = connect("kazoo").client();
+    kazoo.create("/rw", null);
+    for (String name : List.of("d__rlock__", "c__rlock__", "b__lock__", "a__rlock__")) {
+      kazoo.create("/rw/" + name, null, CreateMode.EPHEMERAL_SEQUENTIAL);
+    }
+
+    assertRequests("/rw", "holds read", "holds read", "waits lock", "waits read");
+  }
+
+  @Test
+  void differentRecipesAtOnePath_doNotWaitForEachOther() throws InterruptedException {
+    Quorate app = connect("app");
+    app.semaphore("/x", 2).permits(2).acquire();
+    app.lock("/x").acquire();
+    app.readWriteLock("/x").writeLock().acquire();
+
+    assertRequests("/x", "holds 2 permits", "holds lock", "holds write");
+    assertThat(get("contention")).isEmpty();
+  }
+
+  @Test
+  void queue_showsTheItemThatAConsumerGetsNext() throws InterruptedException {
+    WorkQueue<String> queue = connect("app").queue("/q", TEXT);
+    queue.delay(Duration.ofHours(1)).put("later");
+    for (int i = 0; i < 3; i++) {
+      queue.putAll(Collections.nCopies(100, "batch " + i));
+    }
+    for (int i = 0; i < 100; i++) {
+      assertThat(queue.poll(Duration.ofSeconds(30))).isNotNull();
+    }
+
+    JsonNode shown = get("recipe?path=/q").at("/queues/0");
+    assertThat(queue.sizes()).isEqualTo(new QueueSizes(200, 100, 1, 0));
+    assertThat(List.of("ready", "inFlight", "delayed", "dead"))
+        .map(field -> shown.path(field).asInt())
+        .containsExactly(200, 100, 1, 0);
+    assertThat(shown.at("/oldest/preview").asText())
+        .isEqualTo(TEXT.decode(queue.oldest().orElseThrow().payload()))
+        .isEqualTo(Objects.requireNonNull(queue.poll(Duration.ofSeconds(30))).value());
+  }
+
+  @Test
+  void service_showsTheInstancesThatDiscoveryFinds() throws InterruptedException {
+    Quorate app = connect("app");
+    for (String host : List.of("a", "b")) {
+      app.register("pay", Instance.at(host, 80)).start().await(Duration.ofSeconds(30));
+    }
+    app.client().create("/services/pay/notes", bytes("{}"));
+    Discovery discovery = app.discover("pay").start();
+    discovery.await(Duration.ofSeconds(30));
+
+    assertThat(each(get("recipe?path=/services/pay").at("/services/0/instances"), "/instance/id"))
+        .hasSize(2)
+        .isEqualTo(discovery.instances().list().stream().map(Instance::id).toList());
+  }
+
   @Test
   void leadersAndServices_areFound() throws InterruptedException {
     Quorate quorate = connect("app");
@@ -189,6 +317,7 @@ class RecipesTest extends ConsoleFixture {
     assertThat(edit("SET", "/app/limits", "{}")).isEmpty();
 
     assertThat(config.versions()).containsExactly(0L, 1L, 2L);
+    assertThat(config.revisions()).map(Revision::version).containsExactly(0L, 1L, 2L, 3L);
     JsonNode versions = get("recipe?path=/app/limits").at("/configs/0/versions");
     assertThat(each(versions, "/version")).containsExactly("3", "2", "1", "0");
     assertThat(each(versions, "/change/name"))

@@ -8,12 +8,11 @@ import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.InvalidValueException;
 import io.quorate.recipes.internal.Parents;
-import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.Settled;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -31,9 +30,7 @@ final class VersionedZnode {
 
   VersionedZnode(String path) {
     this.path = path;
-    this.history =
-        ZnodePath.child(
-            ZnodePath.child(ZnodePath.parent(path), RecipePaths.HISTORY), ZnodePath.name(path));
+    this.history = ConfigZnodes.historyOf(path);
   }
 
   static String name(long czxid, long version) {
@@ -135,35 +132,22 @@ final class VersionedZnode {
         .getAsync(path)
         .thenCombine(
             entries(client),
-            (current, names) -> {
-              String prefix = "%016x-".formatted(current.stat().czxid());
-              return names.stream()
-                  .filter(name -> name.startsWith(prefix))
-                  .map(name -> Long.valueOf(name.substring(prefix.length())))
-                  .filter(version -> version != current.stat().version())
-                  .toList();
-            });
+            (current, names) ->
+                ConfigZnodes.versionsAmong(names, current.stat()).stream()
+                    .filter(version -> version != current.stat().version())
+                    .toList());
   }
 
-  /** Returns the {@link #versions} and the present one, oldest first. */
+  /** Returns the {@link #versions} and the present one, oldest first. Fails without the znode. */
   CompletableFuture<List<Revision>> revisions(QuorateClient client) {
-    return versions(client)
-        .thenCompose(
-            earlier ->
-                client.getAsync(path).thenCompose(now -> revisions(client, earlier, now.stat())));
-  }
-
-  private CompletableFuture<List<Revision>> revisions(
-      QuorateClient client, List<Long> earlier, ZnodeStat now) {
-    List<CompletableFuture<Optional<Revision>>> reads = new ArrayList<>();
-    for (long version : earlier) {
-      reads.add(
-          client
-              .existsAsync(entry(now.czxid(), version))
-              .thenApply(found -> found.map(stat -> revision(version, stat))));
-    }
-    reads.add(done(Optional.of(revision(now.version(), now))));
-    return Settled.all(reads).thenApply(all -> all.stream().flatMap(Optional::stream).toList());
+    return client
+        .getAsync(path)
+        .thenCompose(exists -> RemoteTree.read(client, tree -> ConfigZnodes.inspect(tree, path)))
+        .thenApply(
+            all ->
+                all.entrySet().stream()
+                    .map(each -> revision(each.getKey(), each.getValue().stat()))
+                    .toList());
   }
 
   private static Revision revision(long version, ZnodeStat stat) {

@@ -4,9 +4,11 @@ import io.quorate.client.MultiResult;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.ZnodePath;
+import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.Contender;
 import io.quorate.recipes.Decision;
+import io.quorate.recipes.ZnodeTree;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -19,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
  * first in the queue finds one, the last owner was lost. It then lets the znode expire after the
  * delay, unless an earlier first one has done so, and waits until the ensemble has deleted it.
  */
-final class HeldMarker implements QueuePolicy {
-  private static final String NAME = "held";
+public final class HeldMarker implements QueuePolicy {
+  public static final String NAME = "held";
 
   private final QuorateClient client;
   private final String path;
@@ -54,14 +56,14 @@ final class HeldMarker implements QueuePolicy {
         .thenApply(expires -> new Decision.Wait(NAME));
   }
 
-  /** Returns whether the first request of a queue waits for the end of a lock delay. */
-  static CompletableFuture<Boolean> delays(
-      QuorateClient client, String directory, QueueView queue) {
-    return !queue.others().contains(NAME)
-        ? CompletableFuture.completedFuture(false)
-        : client
-            .existsAsync(ZnodePath.child(directory, NAME))
-            .thenApply(marker -> marker.isPresent() && marker.get().expiresAtMillis() != 0);
+  /**
+   * Returns the end of the present lock delay by the leader's wall clock, or 0 if there is none.
+   *
+   * @param names the children of {@code directory}
+   */
+  public static long delayedUntilMillis(ZnodeTree tree, String directory, List<String> names) {
+    ZnodeStat marker = names.contains(NAME) ? tree.stat(ZnodePath.child(directory, NAME)) : null;
+    return marker == null ? 0 : marker.expiresAtMillis();
   }
 
   /** Returns what a release does as well. */

@@ -6,8 +6,6 @@ import io.quorate.client.Znode;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.Contender;
 import io.quorate.recipes.LockHolder;
-import io.quorate.recipes.LockRequest;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -34,30 +32,6 @@ public record Holders(
   /** Returns the first clients of the queue, in its order. */
   public CompletableFuture<List<LockHolder>> first(int most) {
     return each(all -> all.subList(0, Math.min(most, all.size())), Holders::counts);
-  }
-
-  /**
-   * Describes some requests of the queue, in their order.
-   *
-   * @param granted how many of the first ones are granted
-   */
-  public CompletableFuture<List<LockRequest>> describe(
-      List<Contender> contenders, int granted, Function<Contender, String> kindOf) {
-    List<CompletableFuture<Optional<LockRequest>>> reads = new ArrayList<>();
-    for (Contender each : contenders) {
-      boolean holds = reads.size() < granted;
-      reads.add(
-          one(ZnodePath.child(directory, each.name()), Holders::counts)
-              .thenApply(found -> found.map(it -> new LockRequest(kindOf.apply(each), holds, it))));
-    }
-    return Settled.all(reads).thenApply(all -> all.stream().flatMap(Optional::stream).toList());
-  }
-
-  /** Describes the requests among {@code names} if the queue grants one at a time. */
-  public CompletableFuture<List<LockRequest>> describeExclusive(List<String> names, String kind) {
-    QueueView queue = QueueView.of(names, "", labelOf);
-    return HeldMarker.delays(client, directory, queue)
-        .thenCompose(delayed -> describe(queue.contenders(), delayed ? 0 : 1, each -> kind));
   }
 
   private static CompletableFuture<Boolean> counts(String path, Znode znode) {

@@ -7,7 +7,6 @@ import io.quorate.client.Subscription;
 import io.quorate.client.UnavailableException;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.LockHolder;
-import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.AcquireRequest;
 import io.quorate.recipes.internal.Acquisition;
@@ -49,9 +48,6 @@ public final class LeaderLatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderLatch.class);
   private static final Duration PAUSE_FIRST = Duration.ofMillis(100);
   private static final Duration PAUSE_LONGEST = Duration.ofSeconds(30);
-
-  /** Prefix of the znodes of the participants, whose data is the id. */
-  private static final String PREFIX = "participant-";
 
   /** How long a wait that timed out may read the leader for its message. */
   private static final Duration LOOK = Duration.ofMillis(500);
@@ -291,19 +287,8 @@ public final class LeaderLatch implements AutoCloseable {
         .thenApply(all -> all.stream().map(LeaderLatch::participant).toList());
   }
 
-  /**
-   * Use {@code Quorate.requests}.
-   *
-   * @param names the children of {@code path}
-   */
-  public static CompletableFuture<List<LockRequest>> requests(
-      QuorateClient client, String path, List<String> names) {
-    return new Holders(client, path, QueueView.labels(PREFIX))
-        .describeExclusive(names, LockRequest.LEADERSHIP);
-  }
-
   private Holders queue(QuorateClient asking) {
-    return new Holders(asking, path, QueueView.labels(PREFIX));
+    return new Holders(asking, path, QueueView.labels(RecipePaths.PARTICIPANT));
   }
 
   private static Participant participant(LockHolder client) {
@@ -376,7 +361,7 @@ public final class LeaderLatch implements AutoCloseable {
   private void queue() {
     if (end == null) {
       AcquireRequest request =
-          new AcquireRequest("leadership of " + path, path, PREFIX)
+          new AcquireRequest("leadership of " + path, path, RecipePaths.PARTICIPANT)
               .data(id.getBytes(StandardCharsets.UTF_8))
               .lockDelay(client, lockDelay);
       attempt = new Acquisition<>(client, request, Acquisition.ENDLESS, meters, it -> it).begin();

@@ -7,14 +7,10 @@ import io.quorate.data.ZnodePath;
 import io.quorate.recipes.Contender;
 import io.quorate.recipes.CountMismatchException;
 import io.quorate.recipes.Decision;
-import io.quorate.recipes.LockRequest;
-import io.quorate.recipes.internal.Holders;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.QueueView;
-import io.quorate.recipes.internal.Settled;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param expected the limit that the user expects; 0 if it was found to be right before
  */
 record PermitQueue(QuorateClient client, String directory, int permits, int expected) {
-  private static final String PREFIX = "permits-";
+  static final String PREFIX = "permits-";
 
   static String prefix(int permits) {
     return PREFIX + permits + "-";
@@ -68,32 +64,6 @@ record PermitQueue(QuorateClient client, String directory, int permits, int expe
       count++;
     }
     return contenders.subList(0, count);
-  }
-
-  /**
-   * Returns the requests among the children of a semaphore. After the limit became smaller, some
-   * holders can appear as waiters.
-   */
-  static CompletableFuture<List<LockRequest>> requests(
-      QuorateClient client, String directory, List<String> names) {
-    List<Contender> queue = QueueView.of(names, "", PermitQueue::labelOf).contenders();
-    CompletableFuture<List<LockRequest>> found =
-        client
-            .getAsync(directory)
-            .thenApply(znode -> StoredLimit.parse(znode.data()))
-            .thenCompose(
-                stored ->
-                    new Holders(client, directory, PermitQueue::labelOf)
-                        .describe(
-                            queue,
-                            stored == null ? 0 : within(queue, stored.limit()).size(),
-                            PermitQueue::kindOf));
-    return Settled.orIfGone(found, List.of());
-  }
-
-  private static String kindOf(Contender request) {
-    int permits = permitsOf(request.label());
-    return permits == 1 ? "1 permit" : permits + " permits";
   }
 
   Decision decide(QueueView queue) {

@@ -6,15 +6,16 @@ import io.quorate.recipes.Contender;
 import io.quorate.recipes.Decision;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.LockPolicy;
-import io.quorate.recipes.LockRequest;
+import io.quorate.recipes.ZnodeTree;
 import io.quorate.recipes.internal.AcquireRequest;
 import io.quorate.recipes.internal.Ephemeral;
-import io.quorate.recipes.internal.Holders;
 import io.quorate.recipes.internal.QueuePolicy;
 import io.quorate.recipes.internal.QueueView;
 import io.quorate.recipes.internal.ZnodeGrant;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +47,11 @@ record Turn(QuorateClient client, String lock, LockPolicy policy) implements Que
 
   /** Returns the prefix for the queue of the lock. It names the turn, for {@link #afterHolder}. */
   static String lockPrefix(Grant turn) {
-    return ZnodePath.name(((ZnodeGrant) turn).node().path()) + "." + DistributedLock.PREFIX;
+    return lockPrefix(ZnodePath.name(((ZnodeGrant) turn).node().path()));
+  }
+
+  private static String lockPrefix(String turn) {
+    return turn + "." + DistributedLock.PREFIX;
   }
 
   @Override
@@ -87,22 +92,23 @@ record Turn(QuorateClient client, String lock, LockPolicy policy) implements Que
   }
 
   /**
-   * Returns the requests that wait for their turn, in the order in which they came.
+   * Returns the paths of the requests that wait for their turn, in the order in which they came.
    *
    * @param names the children of the lock
    */
-  static CompletableFuture<List<LockRequest>> waiting(
-      QuorateClient client, String lock, List<String> names) {
+  static List<String> waiting(ZnodeTree tree, String lock, List<String> names) {
     if (!names.contains(FOLDER)) {
-      return CompletableFuture.completedFuture(List.of());
+      return List.of();
     }
     String folder = ZnodePath.child(lock, FOLDER);
-    QueueView locks = QueueView.of(names, "", DistributedLock::labelOf);
-    return QueueView.read(client, folder, "", Turn::labelOf)
-        .thenApply(
-            turns -> turns.contenders().stream().filter(turn -> !hasQueued(turn, locks)).toList())
-        .thenCompose(
-            turns -> new Holders(client, folder, Turn::labelOf).describe(turns, 0, turn -> "lock"));
+    Set<String> queued =
+        QueueView.of(names, "", DistributedLock::labelOf).contenders().stream()
+            .map(Contender::label)
+            .collect(Collectors.toSet());
+    return QueueView.of(tree.children(folder), "", Turn::labelOf).contenders().stream()
+        .filter(turn -> !queued.contains(lockPrefix(turn.name())))
+        .map(turn -> ZnodePath.child(folder, turn.name()))
+        .toList();
   }
 
   /** Ends the turn when the lock is released or lost. Returns the lock. */

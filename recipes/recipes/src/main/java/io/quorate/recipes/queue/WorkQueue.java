@@ -4,23 +4,23 @@ import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuotaExceededException;
 import io.quorate.client.UnavailableException;
-import io.quorate.client.Znode;
-import io.quorate.data.ZnodeStat;
+import io.quorate.data.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.Envelope;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.Settled;
 import io.quorate.recipes.internal.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -279,31 +279,11 @@ public final class WorkQueue<T> {
 
   /** As {@link #sizes}, with a future. */
   public CompletableFuture<QueueSizes> sizesAsync() {
-    CompletableFuture<Long> ready = ready();
-    CompletableFuture<Long> inFlight = children(core.path(QueueCore.INFLIGHT));
-    CompletableFuture<Long> delayed = children(core.path(QueueCore.DELAYED));
-    CompletableFuture<Long> dead = children(core.path(QueueCore.DEAD));
-    return CompletableFuture.allOf(ready, inFlight, delayed, dead)
-        .thenApply(
-            done -> new QueueSizes(ready.join(), inFlight.join(), delayed.join(), dead.join()));
+    return inspect(QueueZnodes::sizes);
   }
 
-  /** All znodes that are ready, without the folders. */
-  private CompletableFuture<Long> ready() {
-    String folder = core.path(QueueCore.READY);
-    CompletableFuture<Long> items =
-        Settled.orIfGone(core.callers.subtreeCountAsync(folder), 0L)
-            .thenCombine(children(folder), (all, priorities) -> all - priorities);
-    for (int each = 0; each <= Envelope.PRIORITY_MAX; each++) {
-      items = items.thenCombine(children(core.ready(each)), (all, folders) -> all - folders);
-    }
-    return items.thenApply(count -> Math.max(0, count));
-  }
-
-  private CompletableFuture<Long> children(String folder) {
-    return core.callers
-        .existsAsync(folder)
-        .thenApply(stat -> (long) stat.map(ZnodeStat::numChildren).orElse(0));
+  private <R> CompletableFuture<R> inspect(Function<QueueZnodes, R> question) {
+    return RemoteTree.read(core.callers, tree -> question.apply(new QueueZnodes(tree, core.root)));
   }
 
   /** Returns the ready item that has waited longest, without taking it. For display only. */
@@ -313,61 +293,7 @@ public final class WorkQueue<T> {
 
   /** As {@link #oldest}, with a future. */
   public CompletableFuture<Optional<ReadyItem>> oldestAsync() {
-    List<CompletableFuture<Optional<ReadyItem>>> heads = new ArrayList<>();
-    for (int each = 0; each <= Envelope.PRIORITY_MAX; each++) {
-      String folder = core.ready(each);
-      heads.add(head(folder, List.of(QueueCore.FRONT)));
-      heads.add(
-          Settled.orIfGone(
-              core.callers
-                  .childrenAsync(folder)
-                  .thenCompose(found -> head(folder, QueueCore.segments(found.names()))),
-              Optional.empty()));
-    }
-    return Settled.all(heads)
-        .thenApply(
-            all ->
-                all.stream()
-                    .flatMap(Optional::stream)
-                    .min(Comparator.comparingLong(ReadyItem::sinceMillis)));
-  }
-
-  /** Returns the first item of the first folder that has one. */
-  private CompletableFuture<Optional<ReadyItem>> head(String parent, List<String> folders) {
-    if (folders.isEmpty()) {
-      return CompletableFuture.completedFuture(Optional.empty());
-    }
-    String folder = parent + "/" + folders.get(0);
-    // Consumers can take the first items during the read, so this reads some more.
-    CompletableFuture<Optional<ReadyItem>> first =
-        core.callers
-            .childrenPageAsync(folder, QueueCore.ITEM, 3)
-            .thenCompose(
-                page ->
-                    Settled.all(
-                        page.names().stream().map(name -> readyItem(folder, name)).toList()))
-            .thenApply(items -> items.stream().flatMap(Optional::stream).findFirst());
-    return Settled.orIfGone(first, Optional.empty())
-        .thenCompose(
-            item ->
-                item.isPresent()
-                    ? CompletableFuture.completedFuture(item)
-                    : head(parent, folders.subList(1, folders.size())));
-  }
-
-  private CompletableFuture<Optional<ReadyItem>> readyItem(String folder, String name) {
-    return Settled.orIfGone(
-        core.callers
-            .getAsync(folder + "/" + name)
-            .thenApply(
-                znode -> {
-                  Envelope item = envelope(name, znode);
-                  long since = znode.stat().ctimeMillis();
-                  return Optional.of(
-                      new ReadyItem(
-                          item.id(), item.priority(), item.attempts(), since, item.payload()));
-                }),
-        Optional.empty());
+    return inspect(queue -> queue.oldest().map(QueueZnodes.Entry::item));
   }
 
   /** Returns the dead letters, at most 1,000. */
@@ -377,23 +303,13 @@ public final class WorkQueue<T> {
 
   /** As {@link #deadLetters}, with a future. */
   public CompletableFuture<List<DeadLetter<T>>> deadLettersAsync() {
-    CompletableFuture<List<DeadLetter<T>>> found =
-        core.callers
-            .childrenPageAsync(core.path(QueueCore.DEAD), "", DEAD_LETTERS_MAX)
-            .thenCompose(page -> Settled.all(page.names().stream().map(this::deadLetter).toList()))
-            .thenApply(all -> all.stream().flatMap(Optional::stream).toList());
-    return Settled.orIfGone(found, List.of());
+    return inspect(queue -> queue.deadLetters(DEAD_LETTERS_MAX).toList())
+        .thenApply(entries -> entries.stream().map(this::deadLetter).toList());
   }
 
-  private CompletableFuture<Optional<DeadLetter<T>>> deadLetter(String id) {
-    return Settled.orIfGone(
-        core.callers
-            .getAsync(core.path(QueueCore.DEAD, id))
-            .thenApply(znode -> Optional.of(deadLetter(id, envelope(id, znode)))),
-        Optional.empty());
-  }
-
-  private DeadLetter<T> deadLetter(String id, Envelope item) {
+  private DeadLetter<T> deadLetter(QueueZnodes.Entry entry) {
+    String id = ZnodePath.name(entry.path());
+    ReadyItem item = entry.item();
     Optional<T> value;
     try {
       value = Optional.of(codec.decode(item.payload()));
@@ -401,15 +317,7 @@ public final class WorkQueue<T> {
       value = Optional.empty();
     }
     return new DeadLetter<>(
-        id, item.reason(), item.attempts(), item.priority(), value, item.payload());
-  }
-
-  private static Envelope envelope(String id, Znode znode) {
-    try {
-      return Envelope.decode(Envelope.bytes(znode));
-    } catch (IllegalArgumentException e) {
-      return new Envelope(id, 0, false, 0, String.valueOf(e.getMessage()), Envelope.bytes(znode));
-    }
+        id, entry.reason(), item.attempts(), item.priority(), value, item.payload());
   }
 
   /** Puts a dead letter back to the end of its priority, and resets its attempts. */
@@ -424,7 +332,8 @@ public final class WorkQueue<T> {
         .getAsync(path)
         .thenComposeAsync(
             znode -> {
-              Envelope item = envelope(id, znode).named(id).attempt(0).because("").outOfRoom();
+              Envelope item =
+                  QueueZnodes.envelope(id, znode).named(id).attempt(0).because("").outOfRoom();
               return core.appenders
                   .get(item.priority())
                   .append(

@@ -1,0 +1,91 @@
+package io.quorate.recipes.config;
+
+import io.quorate.data.ZnodePath;
+import io.quorate.data.ZnodeStat;
+import io.quorate.recipes.ZnodeTree;
+import io.quorate.recipes.internal.RecipePaths;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Reads the znodes of a configuration, for tools such as the console. Applications use {@link
+ * Config#revisions}, which gives the same versions.
+ */
+public final class ConfigZnodes {
+  /**
+   * One value of a configuration.
+   *
+   * @param path of the znode that has the value
+   * @param stat of that znode
+   * @param isPlain whether a client wrote the value without the recipe. Then the stat belongs to
+   *     the next write, which saved the value
+   */
+  public record Version(String path, ZnodeStat stat, boolean isPlain) {}
+
+  private ConfigZnodes() {}
+
+  /** Returns the stored versions and the present one by their numbers; none if it is missing. */
+  public static NavigableMap<Long, Version> inspect(ZnodeTree tree, String path) {
+    NavigableMap<Long, Version> versions = new TreeMap<>();
+    ZnodeStat present = tree.stat(path);
+    if (present == null) {
+      return versions;
+    }
+    versions.put((long) present.version(), new Version(path, present, false));
+    List<Long> stored = storedVersions(tree, path);
+    for (int i = stored.size() - 1; i >= 0; i--) {
+      long number = stored.get(i);
+      String entry = ZnodePath.child(historyOf(path), VersionedZnode.name(present.czxid(), number));
+      ZnodeStat stat = tree.stat(entry);
+      if (stat != null) {
+        Version next = versions.get(number + 1);
+        boolean isPlain = next != null && next.stat().mzxid() == stat.mzxid();
+        versions.putIfAbsent(number, new Version(entry, stat, isPlain));
+      }
+    }
+    return versions;
+  }
+
+  /** Returns the versions in the history of a znode, oldest first. It can have the present one. */
+  public static List<Long> storedVersions(ZnodeTree tree, String path) {
+    ZnodeStat present = path.equals(ZnodePath.ROOT) ? null : tree.stat(path);
+    return present == null ? List.of() : versionsAmong(tree.children(historyOf(path)), present);
+  }
+
+  static List<Long> versionsAmong(List<String> names, ZnodeStat config) {
+    Pattern own = Pattern.compile("%016x-[0-9]{10}".formatted(config.czxid()));
+    return names.stream()
+        .filter(own.asMatchPredicate())
+        .map(name -> Long.valueOf(name.substring(name.indexOf('-') + 1)))
+        .toList();
+  }
+
+  static String historyOf(String path) {
+    return ZnodePath.child(
+        ZnodePath.child(ZnodePath.parent(path), RecipePaths.HISTORY), ZnodePath.name(path));
+  }
+
+  /** Returns whether a path is a folder of histories, or lies below one. */
+  public static boolean isHistory(String path) {
+    return (path + "/").contains("/" + RecipePaths.HISTORY + "/");
+  }
+
+  /**
+   * Returns the paths of the configurations that the first {@code max} children of a folder name. A
+   * folder of histories names its siblings, and any other folder its children. Only znodes with
+   * data count.
+   */
+  public static Stream<String> namedIn(ZnodeTree tree, String folder, int max) {
+    String parent = isHistory(folder) ? ZnodePath.parent(folder) : folder;
+    return tree.page(folder, "", max).stream()
+        .map(name -> ZnodePath.child(parent, name))
+        .filter(
+            path -> {
+              ZnodeStat stat = tree.stat(path);
+              return stat != null && stat.dataLength() > 0;
+            });
+  }
+}

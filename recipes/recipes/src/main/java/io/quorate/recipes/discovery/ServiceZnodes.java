@@ -1,0 +1,60 @@
+package io.quorate.recipes.discovery;
+
+import io.quorate.client.Znode;
+import io.quorate.data.ZnodePath;
+import io.quorate.data.ZnodeStat;
+import io.quorate.recipes.CodecException;
+import io.quorate.recipes.ZnodeTree;
+import io.quorate.recipes.internal.RecipePaths;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Reads the znodes of a service, for tools such as the console. Applications use {@link Discovery}.
+ */
+public final class ServiceZnodes {
+  /** A page has room for so many znodes that the recipes use for themselves. */
+  private static final int INTERNAL_NAMES_MAX = 12;
+
+  /**
+   * An instance in its znode.
+   *
+   * @param path of the znode
+   * @param stat of the znode
+   * @param instance its data
+   */
+  public record Entry(String path, ZnodeStat stat, Instance instance) {}
+
+  private ServiceZnodes() {}
+
+  /**
+   * Returns the instances among the first {@code max} children of a znode. Other JSON can look like
+   * an instance, so a persistent znode counts only below {@code /services}.
+   */
+  public static List<Entry> inspect(ZnodeTree tree, String path, int max) {
+    return tree.page(path, "", max + INTERNAL_NAMES_MAX).stream()
+        .filter(name -> !RecipePaths.isInternal(name))
+        .limit(max)
+        .flatMap(name -> entry(tree, ZnodePath.child(path, name)))
+        .toList();
+  }
+
+  private static Stream<Entry> entry(ZnodeTree tree, String path) {
+    ZnodeStat stat = tree.stat(path);
+    boolean isCandidate =
+        stat != null
+            && stat.dataLength() <= InstancePayload.BYTES_MAX
+            && (stat.ephemeralOwner() != 0 || path.startsWith(Discovery.ROOT + "/"));
+    Znode znode = isCandidate ? tree.get(path) : null;
+    byte[] data = znode == null ? null : znode.data();
+    // A search meets many znodes with other data, and an exception for each would be slow.
+    if (znode == null || data == null || data.length == 0 || data[0] != '{') {
+      return Stream.empty();
+    }
+    try {
+      return Stream.of(new Entry(path, znode.stat(), Instance.parse(ZnodePath.name(path), data)));
+    } catch (CodecException e) {
+      return Stream.empty();
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package io.quorate.recipes.internal;
+
+import io.quorate.client.Children;
+import io.quorate.client.ChildrenPage;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.Znode;
+import io.quorate.data.ZnodeStat;
+import io.quorate.recipes.ZnodeTree;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a function of a {@link ZnodeTree} against the ensemble, without blocking a thread.
+ *
+ * <p>The function runs in rounds. A new read sends its request and reports a missing znode. When
+ * all answers have arrived, the function runs again. The first round without a new read gives the
+ * result. So independent reads share one round trip, and the function must have no side effects.
+ */
+public final class RemoteTree implements ZnodeTree {
+  private final QuorateClient client;
+  private final Map<List<?>, CompletableFuture<?>> answered = new HashMap<>();
+  private final Map<List<?>, CompletableFuture<?>> pending = new LinkedHashMap<>();
+
+  private RemoteTree(QuorateClient client) {
+    this.client = client;
+  }
+
+  /** Returns the result of {@code inspection}. Fails if one of its reads fails. */
+  public static <T> CompletableFuture<T> read(
+      QuorateClient client, Function<ZnodeTree, T> inspection) {
+    return new RemoteTree(client).run(inspection);
+  }
+
+  private <T> CompletableFuture<T> run(Function<ZnodeTree, T> inspection) {
+    answered.putAll(pending);
+    pending.clear();
+    T result = inspection.apply(this);
+    return pending.isEmpty()
+        ? CompletableFuture.completedFuture(result)
+        : CompletableFuture.allOf(pending.values().toArray(CompletableFuture<?>[]::new))
+            .thenCompose(done -> run(inspection));
+  }
+
+  @SuppressWarnings("unchecked") // the key names the operation, and so the type of its answer
+  private <T> T ask(List<?> key, Supplier<CompletableFuture<T>> request, T ifMissing) {
+    CompletableFuture<?> answer = answered.get(key);
+    if (answer != null) {
+      return (T) answer.join();
+    }
+    if (!pending.containsKey(key)) {
+      pending.put(key, Settled.orIfGone(request.get(), ifMissing));
+    }
+    return ifMissing;
+  }
+
+  @Override
+  public @Nullable Znode get(String path) {
+    Optional<Znode> znode =
+        ask(
+            List.of("get", path),
+            () -> client.getAsync(path).thenApply(Optional::of),
+            Optional.empty());
+    return znode.orElse(null);
+  }
+
+  @Override
+  public @Nullable ZnodeStat stat(String path) {
+    Optional<ZnodeStat> stat =
+        ask(List.of("stat", path), () -> client.existsAsync(path), Optional.empty());
+    return stat.orElse(null);
+  }
+
+  @Override
+  public List<String> children(String path) {
+    return ask(
+        List.of("children", path),
+        () -> client.childrenAsync(path).thenApply(Children::names),
+        List.of());
+  }
+
+  @Override
+  public List<String> page(String path, String afterName, int max) {
+    return ask(
+        List.of("page", path, afterName, max),
+        () -> client.childrenPageAsync(path, afterName, max).thenApply(ChildrenPage::names),
+        List.of());
+  }
+
+  @Override
+  public long descendants(String path) {
+    return ask(List.of("descendants", path), () -> client.subtreeCountAsync(path), 0L);
+  }
+}

@@ -1,0 +1,152 @@
+package io.quorate.recipes.queue;
+
+import io.quorate.client.Znode;
+import io.quorate.data.ZnodePath;
+import io.quorate.recipes.ZnodeTree;
+import io.quorate.recipes.internal.Envelope;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the znodes of a work queue, for tools such as the console. Applications use {@link
+ * WorkQueue}, which gives the same answers.
+ *
+ * @param tree the znodes to read
+ * @param root the path of the queue
+ */
+public record QueueZnodes(ZnodeTree tree, String root) {
+  /** A queue has nine children. */
+  private static final int NAMES_TO_RECOGNIZE = 12;
+
+  /** Consumers delete the empty segments that they pass, so few come before the first item. */
+  private static final int SEGMENTS_MAX = 16;
+
+  /** Consumers can take the first items during the read, so we read some more. */
+  private static final int HEAD_ITEMS = 3;
+
+  /** Matches each folder except that of the dead letters. */
+  private static final Pattern BUSY_FOLDER =
+      Pattern.compile(
+          "/(%s)/"
+              .formatted(
+                  String.join(
+                      "|",
+                      QueueCore.READY,
+                      QueueCore.INFLIGHT,
+                      QueueCore.CLAIMS,
+                      QueueCore.DELAYED,
+                      QueueCore.TIMERS,
+                      QueueCore.ROOM,
+                      QueueCore.IDLE,
+                      QueueCore.KEEPERS)));
+
+  /**
+   * An item in its znode.
+   *
+   * @param path of the znode
+   * @param item its content. Data that is no item becomes the payload
+   * @param reason of the last failure, or why the data is no item; empty if there is none
+   */
+  public record Entry(String path, ReadyItem item, String reason) {}
+
+  /** Returns whether the znode has the folders of a queue. */
+  public boolean exists() {
+    return tree.page(root, "", NAMES_TO_RECOGNIZE)
+        .containsAll(List.of(QueueCore.READY, QueueCore.INFLIGHT));
+  }
+
+  /** Returns whether a queue creates and deletes this znode in its normal work. */
+  public static boolean isTraffic(ZnodeTree tree, String path) {
+    Matcher folder = BUSY_FOLDER.matcher(path);
+    return folder.find()
+        && tree.stat(path.substring(0, folder.start() + 1) + QueueCore.INFLIGHT) != null;
+  }
+
+  /** Returns the path of the queue of a dead letter, or null if no dead letter has such a path. */
+  public static @Nullable String queueOfDeadLetter(String path) {
+    return path.matches("/.+/" + QueueCore.DEAD + "/[^/]+")
+        ? ZnodePath.parent(ZnodePath.parent(path))
+        : null;
+  }
+
+  /** Counts the items. */
+  public QueueSizes sizes() {
+    long ready =
+        tree.descendants(folder(QueueCore.READY)) - tree.childCount(folder(QueueCore.READY));
+    for (String priority : priorities().toList()) {
+      ready -= tree.childCount(priority);
+    }
+    return new QueueSizes(
+        Math.max(0, ready),
+        tree.childCount(folder(QueueCore.INFLIGHT)),
+        tree.childCount(folder(QueueCore.DELAYED)),
+        tree.childCount(folder(QueueCore.DEAD)));
+  }
+
+  /** Returns the ready item that has waited longest. */
+  public Optional<Entry> oldest() {
+    return priorities()
+        .flatMap(
+            priority ->
+                Stream.concat(
+                    head(priority, List.of(QueueCore.FRONT)),
+                    head(
+                        priority,
+                        QueueCore.segments(tree.page(priority, QueueCore.SEGMENT, SEGMENTS_MAX)))))
+        .min(Comparator.comparingLong(entry -> entry.item().sinceMillis()));
+  }
+
+  /** Returns the first dead letters in the order of their ids. The stream reads one at a time. */
+  public Stream<Entry> deadLetters(int max) {
+    return paths(folder(QueueCore.DEAD), "", max).flatMap(this::entry);
+  }
+
+  /** Returns the first item in some folders of a priority, if there is one. */
+  private Stream<Entry> head(String priority, List<String> folders) {
+    return folders.stream()
+        .flatMap(name -> paths(ZnodePath.child(priority, name), QueueCore.ITEM, HEAD_ITEMS))
+        .limit(2 * HEAD_ITEMS)
+        .flatMap(this::entry)
+        .findFirst()
+        .stream();
+  }
+
+  private Stream<Entry> entry(String path) {
+    Znode znode = tree.get(path);
+    if (znode == null) {
+      return Stream.empty();
+    }
+    Envelope data = envelope(ZnodePath.name(path), znode);
+    long since = znode.stat().ctimeMillis();
+    ReadyItem item =
+        new ReadyItem(data.id(), data.priority(), data.attempts(), since, data.payload());
+    return Stream.of(new Entry(path, item, Envelope.shortened(data.reason())));
+  }
+
+  static Envelope envelope(String id, Znode znode) {
+    try {
+      return Envelope.decode(Envelope.bytes(znode));
+    } catch (IllegalArgumentException e) {
+      return new Envelope(id, 0, false, 0, String.valueOf(e.getMessage()), Envelope.bytes(znode));
+    }
+  }
+
+  private Stream<String> priorities() {
+    return IntStream.rangeClosed(0, Envelope.PRIORITY_MAX)
+        .mapToObj(priority -> folder(QueueCore.READY) + "/" + priority);
+  }
+
+  private Stream<String> paths(String parent, String afterName, int max) {
+    return tree.page(parent, afterName, max).stream().map(name -> ZnodePath.child(parent, name));
+  }
+
+  private String folder(String name) {
+    return ZnodePath.child(root, name);
+  }
+}
