@@ -3,6 +3,7 @@ package io.quorate.server;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.OpResult;
 import io.quorate.data.Zxid;
+import io.quorate.protocol.LogLimit;
 import io.quorate.server.divergence.Divergence;
 import io.quorate.server.replication.Member;
 import io.quorate.server.replication.ReplicaStatus;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,28 +37,27 @@ final class NodeLog implements NodeObserver {
 
   private static final long UNSERVED_REPEAT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private static final long SUMMARY_NANOS = TimeUnit.SECONDS.toNanos(1);
-
   /** Duration of a turn after which a line is logged. A turn should take a tenth of it. */
   private static final long SLOW_TURN_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
-
-  /** Interval of these lines, because a machine with too few cores has slow turns all the time. */
-  private static final long SLOW_TURN_REPEAT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final int EXAMPLES_MAX = 5;
 
   private final int id;
   private final List<String> expired = new ArrayList<>();
   private final Map<ErrorCode, Long> refusals = new EnumMap<>(ErrorCode.class);
+  private final LogLimit summaryLimit = new LogLimit(1, TimeUnit.SECONDS.toNanos(1));
+
+  /** A machine with too few cores has slow turns all the time. */
+  private final LogLimit slowTurnLimit = new LogLimit(1, TimeUnit.MINUTES.toNanos(1));
+
+  /** Limits the warnings about the current outage. Null before the first warning. */
+  private @Nullable LogLimit unservedLimit;
+
   private String refusalExample = "";
   private long expiries;
   private long slowestTurnNanos;
-  private long slowTurnToldNanos;
-  private long toldNanos;
   private boolean leads;
   private long servedNanos;
-  private long unservedToldNanos;
-  private boolean unservedTold;
   private boolean begun;
 
   NodeLog(int id) {
@@ -127,22 +128,18 @@ final class NodeLog implements NodeObserver {
     if (!begun) {
       begun = true;
       servedNanos = now;
-      toldNanos = now - SUMMARY_NANOS;
-      slowTurnToldNanos = now - SLOW_TURN_REPEAT_NANOS;
     }
     leads = status.leads();
     watchServing(status, now);
-    if (now - toldNanos >= SUMMARY_NANOS) {
-      summarize(now);
-    }
+    summarize(now);
   }
 
   /** Logs frequent events together, at most one line of each kind a second. */
   private void summarize(long now) {
-    if (expiries == 0 && refusals.isEmpty() && slowestTurnNanos == 0) {
+    boolean pending = expiries > 0 || !refusals.isEmpty() || slowestTurnNanos > 0;
+    if (!pending || !summaryLimit.permits(now)) {
       return;
     }
-    toldNanos = now;
     if (expiries > 0) {
       LOG.info(
           "Sessions expired, because their clients sent nothing within the timeout; server={}"
@@ -161,8 +158,7 @@ final class NodeLog implements NodeObserver {
           refusals);
       refusals.clear();
     }
-    if (slowestTurnNanos > 0 && now - slowTurnToldNanos >= SLOW_TURN_REPEAT_NANOS) {
-      slowTurnToldNanos = now;
+    if (slowestTurnNanos > 0 && slowTurnLimit.permits(now)) {
       LOG.warn(
           "The node thread was blocked for {} ms by a pause of the JVM or too much work; server={}",
           TimeUnit.NANOSECONDS.toMillis(slowestTurnNanos),
@@ -174,7 +170,7 @@ final class NodeLog implements NodeObserver {
   /** Logs the reason if this server does not serve for a while. */
   private void watchServing(NodeStatus status, long now) {
     if (status.serving()) {
-      if (unservedTold) {
+      if (unservedLimit != null) {
         LOG.info(
             "The server is serving again after {} ms; server={} epoch={} leader={}",
             TimeUnit.NANOSECONDS.toMillis(now - servedNanos),
@@ -183,11 +179,16 @@ final class NodeLog implements NodeObserver {
             status.replica().leaderId());
       }
       servedNanos = now;
-      unservedTold = false;
-    } else if (now - servedNanos >= UNSERVED_NANOS_MIN
-        && (!unservedTold || now - unservedToldNanos >= UNSERVED_REPEAT_NANOS)) {
-      unservedTold = true;
-      unservedToldNanos = now;
+      unservedLimit = null;
+      return;
+    }
+    if (now - servedNanos < UNSERVED_NANOS_MIN) {
+      return;
+    }
+    if (unservedLimit == null) {
+      unservedLimit = new LogLimit(1, UNSERVED_REPEAT_NANOS);
+    }
+    if (unservedLimit.permits(now)) {
       LOG.warn(
           "The server has not been serving for {} ms: {}; server={} role={} epoch={} durable={}",
           TimeUnit.NANOSECONDS.toMillis(now - servedNanos),

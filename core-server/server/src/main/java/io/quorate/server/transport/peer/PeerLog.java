@@ -1,5 +1,6 @@
 package io.quorate.server.transport.peer;
 
+import io.quorate.protocol.LogLimit;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.replication.Member;
 import java.util.Map;
@@ -20,8 +21,8 @@ final class PeerLog {
   private final int self;
   private final NodeClock clock;
 
-  /** When each message was logged last, by kind and server. */
-  private final Map<String, Long> logged = new TreeMap<>();
+  /** The limit of each message, by kind and server. */
+  private final Map<String, LogLimit> limits = new TreeMap<>();
 
   PeerLog(int self, NodeClock clock) {
     this.self = self;
@@ -62,12 +63,8 @@ final class PeerLog {
   }
 
   private boolean isDue(String message) {
-    long now = clock.monotonicNanos();
-    Long before = logged.get(message);
-    boolean due = before == null || now - before >= REPEAT_NANOS_MIN;
-    if (due) {
-      logged.put(message, now);
-    }
-    return due;
+    return limits
+        .computeIfAbsent(message, any -> new LogLimit(1, REPEAT_NANOS_MIN))
+        .permits(clock.monotonicNanos());
   }
 }
