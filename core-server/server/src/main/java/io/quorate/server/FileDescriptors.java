@@ -69,11 +69,8 @@ final class FileDescriptors {
           wantedClients,
           needed);
     }
-    return config.with(
-        "client.connections.max",
-        (int) Math.min(clients, wantedClients),
-        "port.pending.connections.max",
-        (int) pending);
+    int connections = (int) Math.min(clients, wantedClients);
+    return config.withClient(config.client().withConnectionsMax(connections, (int) pending));
   }
 
   /** Each segment stays open. The log is twice as long as usual if snapshots are delayed. */

@@ -8,7 +8,6 @@ import io.quorate.server.admin.WebConsole;
 import io.quorate.server.audit.JournalRecorder;
 import io.quorate.server.backup.LiveBackups;
 import io.quorate.server.backup.LogArchive;
-import io.quorate.server.config.ClientConfig;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.divergence.Divergence;
 import io.quorate.server.members.ConfigZnode;
@@ -114,7 +113,7 @@ public final class QuorateServer implements AutoCloseable {
   }
 
   private QuorateServer(ServerConfig config, ServerOptions options) {
-    this.config = fitted(config.requireConsistent());
+    this.config = FileDescriptors.fit(config.requireConsistent()).fittedToBudget();
     this.options = options;
     List<AutoCloseable> lasting = new ArrayList<>();
     boolean started = false;
@@ -182,17 +181,6 @@ public final class QuorateServer implements AutoCloseable {
               + " so nobody could create a znode. Set auth.admins to an identity that this server"
               + " can verify, or set auth.open.root = on.");
     }
-  }
-
-  /** Lowers the limits of a configuration to the resources of this process. */
-  private static ServerConfig fitted(ServerConfig config) {
-    ClientConfig client = config.client();
-    return FileDescriptors.fit(config)
-        .with(
-            "client.pending.bytes.max",
-            config.withinBudget(client.pendingBytesMax()),
-            "watch.history.bytes.max",
-            config.withinBudget(config.watches().historyBytesMax()));
   }
 
   private @Nullable AdminServer bindAdmin() {
@@ -314,7 +302,7 @@ public final class QuorateServer implements AutoCloseable {
 
   /** Clients know the port that the first start has chosen. */
   private ServerConfig atSamePort(Sockets sockets) {
-    return config.with("client.port", sockets.clientAddress().getPort());
+    return config.withClient(config.client().withPort(sockets.clientAddress().getPort()));
   }
 
   private ServerInfo info(Sockets sockets) {

@@ -1,9 +1,12 @@
 package io.quorate.server.config;
 
+import io.quorate.server.config.Setting.Form;
+
 /** The HTTP port for health, metrics and status. */
 public record AdminConfig(
     @Setting(
             name = "admin.bind",
+            form = Form.HOST,
             value = "127.0.0.1",
             doc =
                 "Address of the console and of the HTTP endpoints. The console, metrics and"

@@ -1,6 +1,7 @@
 package io.quorate.server.config;
 
 import io.quorate.data.Identity;
+import io.quorate.server.config.Setting.Form;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 public record AuditConfig(
     @Setting(
             name = "journal.bytes.max",
+            form = Form.SIZE,
             value = "32MiB",
             min = "1MiB",
             max = "64GiB",
@@ -20,6 +22,7 @@ public record AuditConfig(
         @Nullable Path file,
     @Setting(
             name = "audit.file.bytes",
+            form = Form.SIZE,
             value = "100MiB",
             min = "4KiB",
             max = "1024GiB",

@@ -1,5 +1,6 @@
 package io.quorate.server.config;
 
+import io.quorate.server.config.Setting.Form;
 import java.time.Duration;
 
 /**
@@ -17,6 +18,7 @@ import java.time.Duration;
 public record ClientConfig(
     @Setting(
             name = "client.bind",
+            form = Form.HOST,
             value = "127.0.0.1",
             doc =
                 "Address on which this server accepts clients; 0.0.0.0 for all addresses of"
@@ -87,6 +89,7 @@ public record ClientConfig(
         int writesInFlightMax,
     @Setting(
             name = "client.outbound.bytes.max",
+            form = Form.SIZE,
             value = "16MiB",
             min = "2MiB",
             max = "1GiB",
@@ -95,13 +98,49 @@ public record ClientConfig(
                     + " sixteenth of it, the server stops processing requests of this client."
                     + " Beyond it, the server closes the connection.")
         int outboundBytesMax,
-    @Setting(name = "client.pending.bytes.max", value = "64MiB") long pendingBytesMax,
+    @Setting(name = "client.pending.bytes.max", form = Form.SIZE, value = "64MiB")
+        long pendingBytesMax,
     @Setting(name = "client.socket.bytes.max") long socketBytesMax,
     @Setting(name = "port.pending.connections.max", value = "64", min = "1")
         int pendingConnectionsMax,
     @Setting(name = "client.idle.timeout", value = "1m") Duration idleTimeout,
     @Setting(name = "client.linger.timeout", value = "1s") Duration lingerTimeout) {
   private static final long SUSPEND_AFTER_NANOS_MAX = Duration.ofSeconds(20).toNanos();
+
+  /** Returns a copy with another port. */
+  public ClientConfig withPort(int newPort) {
+    return copy(newPort, connectionsMax, pendingBytesMax, pendingConnectionsMax);
+  }
+
+  /** Returns a copy with other limits for the connections of clients and for pending ones. */
+  public ClientConfig withConnectionsMax(int connections, int pendingConnections) {
+    return copy(port, connections, pendingBytesMax, pendingConnections);
+  }
+
+  /** Returns a copy with another limit for the size of the waiting requests. */
+  public ClientConfig withPendingBytesMax(long bytes) {
+    return copy(port, connectionsMax, bytes, pendingConnectionsMax);
+  }
+
+  private ClientConfig copy(
+      int newPort, int connections, long pendingBytes, int pendingConnections) {
+    return new ClientConfig(
+        bind,
+        newPort,
+        sessionTimeoutMin,
+        sessionTimeoutMax,
+        connections,
+        connectionsPerAddressMax,
+        handshakeTimeout,
+        pendingRequestsMax,
+        writesInFlightMax,
+        outboundBytesMax,
+        pendingBytes,
+        socketBytesMax,
+        pendingConnections,
+        idleTimeout,
+        lingerTimeout);
+  }
 
   /** The timeout of a session whose client asks for this one. */
   public long sessionTimeoutMillis(long requestedMillis) {

@@ -25,10 +25,10 @@ public final class ConfigKey {
   private final Setting setting;
   private final String heading;
   private final Class<?> type;
-  private final Form form;
+  private final Syntax syntax;
 
   /** How values are written. */
-  private enum Form {
+  private enum Syntax {
     NUMBER(Quantity.NUMBER),
     SIZE(Quantity.SIZE),
     DURATION(Quantity.DURATION),
@@ -54,32 +54,29 @@ public final class ConfigKey {
     final String expected;
     final Quantity quantity;
 
-    Form(String expected) {
+    Syntax(String expected) {
       this.expected = expected;
       quantity = Quantity.NUMBER;
     }
 
-    Form(Quantity quantity) {
+    Syntax(Quantity quantity) {
       this.expected = quantity.expected();
       this.quantity = quantity;
     }
 
-    static Form of(RecordComponent component, Setting setting) {
+    static Syntax ofType(RecordComponent component) {
       Class<?> type = component.getType();
-      if (type == int.class || type == long.class) {
-        return (setting.value() + setting.max()).endsWith("B") ? SIZE : NUMBER;
-      }
-      if (type == String.class) {
-        return setting.name().endsWith(".bind") ? HOST : TEXT;
-      }
       if (component.getGenericType() instanceof ParameterizedType list && type == List.class) {
         Object element = list.getActualTypeArguments()[0];
         return element.equals(PeerAddress.class)
             ? SERVERS
             : element.equals(Identity.class) ? IDENTITIES : LIST;
       }
-      Map<Class<?>, Form> others =
+      Map<Class<?>, Syntax> others =
           Map.of(
+              int.class, NUMBER,
+              long.class, NUMBER,
+              String.class, TEXT,
               Duration.class, DURATION,
               boolean.class, SWITCH,
               Need.class, NEED,
@@ -94,7 +91,12 @@ public final class ConfigKey {
   ConfigKey(RecordComponent component, String heading) {
     setting = component.getAnnotation(Setting.class);
     type = component.getType();
-    form = Form.of(component, setting);
+    syntax =
+        switch (setting.form()) {
+          case BY_TYPE -> Syntax.ofType(component);
+          case SIZE -> Syntax.SIZE;
+          case HOST -> Syntax.HOST;
+        };
     this.heading = heading;
   }
 
@@ -115,11 +117,11 @@ public final class ConfigKey {
 
   /** The legal values in a few words, for the documentation. */
   String values() {
-    return switch (form) {
+    return switch (syntax) {
       case NUMBER, SIZE, DURATION -> range();
-      case SWITCH, NEED -> form.expected;
+      case SWITCH, NEED -> syntax.expected;
       case SECRET -> min() > 1 ? "secret, at least " + min() + " bytes" : "secret";
-      default -> form.name().toLowerCase(Locale.ROOT);
+      default -> syntax.name().toLowerCase(Locale.ROOT);
     };
   }
 
@@ -132,7 +134,7 @@ public final class ConfigKey {
 
   /** Whether messages must not contain the value. */
   boolean isSecret() {
-    return form == Form.SECRET;
+    return syntax == Syntax.SECRET;
   }
 
   boolean isRequired() {
@@ -154,16 +156,16 @@ public final class ConfigKey {
 
   /** Describes the legal values, to follow the word "expected". */
   public String expected() {
-    return switch (form) {
-      case NUMBER, SIZE, DURATION -> form.expected + " from " + range();
-      case SECRET -> form.expected + (min() > 1 ? " of at least " + min() + " bytes" : "");
-      default -> form.expected;
+    return switch (syntax) {
+      case NUMBER, SIZE, DURATION -> syntax.expected + " from " + range();
+      case SECRET -> syntax.expected + (min() > 1 ? " of at least " + min() + " bytes" : "");
+      default -> syntax.expected;
     };
   }
 
   /** The value of a text; {@link IllegalArgumentException} if the text is not legal. */
   Object parse(String text) {
-    return switch (form) {
+    return switch (syntax) {
       case NUMBER, SIZE, DURATION -> {
         long number = parseNumber(text);
         require(number == nearest(number));
@@ -211,7 +213,7 @@ public final class ConfigKey {
 
   /** A text that parses to {@code value}; {@code ***} for a secret. */
   String print(Object value) {
-    return switch (form) {
+    return switch (syntax) {
       case NUMBER, SIZE -> printNumber(((Number) value).longValue());
       case DURATION -> printNumber(((Duration) value).toMillis());
       case SWITCH -> value.equals(true) ? "on" : OFF;
@@ -240,11 +242,11 @@ public final class ConfigKey {
   }
 
   private long parseNumber(String text) {
-    return text.equals(OFF) && setting.min().equals(OFF) ? -1 : form.quantity.parse(text);
+    return text.equals(OFF) && setting.min().equals(OFF) ? -1 : syntax.quantity.parse(text);
   }
 
   private String printNumber(long number) {
-    return number < 0 ? OFF : form.quantity.print(number);
+    return number < 0 ? OFF : syntax.quantity.print(number);
   }
 
   /** Converts a number to the type of the component. */

@@ -1,5 +1,6 @@
 package io.quorate.server.config;
 
+import io.quorate.server.config.Setting.Form;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -24,6 +25,7 @@ public record EnsembleConfig(
         List<PeerAddress> servers,
     @Setting(
             name = "peer.bind",
+            form = Form.HOST,
             value = "127.0.0.1",
             doc =
                 "Address on which this server accepts the other servers. Addresses other than"
@@ -67,7 +69,8 @@ public record EnsembleConfig(
                 "How long an empty server listens for an existing ensemble before it founds a new"
                     + " one. Default: 2s, or 300ms on loopback without peer.secret.")
         @Nullable Duration foundingDelay,
-    @Setting(name = "peer.outbound.bytes.max", value = "64MiB") long outboundBytesMax,
+    @Setting(name = "peer.outbound.bytes.max", form = Form.SIZE, value = "64MiB")
+        long outboundBytesMax,
     @Setting(name = "peer.handshake.timeout", value = "2s") Duration handshakeTimeout,
     @Setting(name = "peer.silence.timeout", value = "5s") Duration silenceTimeout) {
 

@@ -1,6 +1,7 @@
 package io.quorate.server.config;
 
 import io.quorate.data.Identity;
+import io.quorate.server.config.Setting.Form;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ public record ServerConfig(
         Path dataDir,
     @Setting(
             name = "limits.memory.budget",
+            form = Form.SIZE,
             min = "8MiB",
             max = "1024GiB",
             doc =
@@ -76,9 +78,10 @@ public record ServerConfig(
   }
 
   /**
-   * Returns a copy with other values of some settings, as in {@code with("client.port", 2182,
-   * "election.timeout", "500ms")}. A text is read as in a file. Any other value replaces the
-   * component as it is; no bounds are checked, so that tests can use small limits.
+   * Returns a copy with other values, for tests and embedded servers, as in {@code
+   * with("client.port", 2182, "election.timeout", "500ms")}. A text is read as in a file. Any other
+   * value replaces the component as it is; no bounds are checked, so that tests can use small
+   * limits.
    */
   public ServerConfig with(Object... namesAndValues) {
     Map<String, @Nullable Object> values = Settings.valuesOf(this);
@@ -91,6 +94,39 @@ public record ServerConfig(
       values.put(name, key.convert(namesAndValues[i + 1]));
     }
     return Settings.create(ServerConfig.class, values);
+  }
+
+  /** Returns a copy with other settings for clients. */
+  public ServerConfig withClient(ClientConfig newClient) {
+    return copy(newClient, watches);
+  }
+
+  /** Returns a copy in which the waiting requests and the history of changes fit the budget. */
+  public ServerConfig fittedToBudget() {
+    return copy(
+        client.withPendingBytesMax(withinBudget(client.pendingBytesMax())),
+        new WatchConfig(
+            watches.historyChangesMax(),
+            withinBudget(watches.historyBytesMax()),
+            watches.sliceWork(),
+            watches.turnSlices()));
+  }
+
+  private ServerConfig copy(ClientConfig newClient, WatchConfig newWatches) {
+    return new ServerConfig(
+        serverId,
+        dataDir,
+        memoryBudgetBytes,
+        ensemble,
+        newClient,
+        tls,
+        auth,
+        audit,
+        storage,
+        newWatches,
+        tree,
+        zooKeeper,
+        admin);
   }
 
   /** A limit of one part of the server, lowered to an eighth of the memory budget. */

@@ -1,5 +1,6 @@
 package io.quorate.server.config;
 
+import io.quorate.server.config.Setting.Form;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 public record StorageConfig(
     @Setting(
             name = "log.segment.bytes",
+            form = Form.SIZE,
             value = "32MiB",
             min = "64KiB",
             max = "1GiB",
@@ -21,6 +23,7 @@ public record StorageConfig(
         int segmentBytes,
     @Setting(
             name = "log.kept.bytes",
+            form = Form.SIZE,
             value = "64MiB",
             max = "1024GiB",
             doc =
@@ -43,6 +46,7 @@ public record StorageConfig(
         long snapshotEveryCommands,
     @Setting(
             name = "snapshot.every.bytes",
+            form = Form.SIZE,
             value = "256MiB",
             min = "64KiB",
             max = "1024GiB",
@@ -52,6 +56,7 @@ public record StorageConfig(
         long snapshotEveryBytes,
     @Setting(
             name = "snapshot.write.rate",
+            form = Form.SIZE,
             value = "64MiB",
             min = "64KiB",
             max = "64GiB",
@@ -68,6 +73,7 @@ public record StorageConfig(
         int snapshotsKept,
     @Setting(
             name = "storage.disk.reserve",
+            form = Form.SIZE,
             value = "512MiB",
             max = "1024GiB",
             doc =

@@ -2,6 +2,7 @@ package io.quorate.server.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.server.config.Setting.Form;
 import io.quorate.tls.TlsFiles;
 import java.nio.file.Path;
 import java.util.List;
@@ -57,6 +58,7 @@ public record TlsConfig(
         int clientPort,
     @Setting(
             name = "client.tls.bind",
+            form = Form.HOST,
             doc = "Address of client.tls.port. The default is client.bind.")
         @Nullable String clientBind,
     @Setting(

@@ -1,5 +1,7 @@
 package io.quorate.server.config;
 
+import io.quorate.server.config.Setting.Form;
+
 /**
  * The changes that a server remembers for clients that reconnect.
  *
@@ -18,6 +20,7 @@ public record WatchConfig(
         int historyChangesMax,
     @Setting(
             name = "watch.history.bytes.max",
+            form = Form.SIZE,
             value = "32MiB",
             max = "64GiB",
             doc =

@@ -1,5 +1,6 @@
 package io.quorate.server.config;
 
+import io.quorate.server.config.Setting.Form;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -25,6 +26,7 @@ public record ZooKeeperConfig(
         @Nullable String commandsPath,
     @Setting(
             name = "zookeeper.metrics.bind",
+            form = Form.HOST,
             value = "127.0.0.1",
             doc = "Address of zookeeper.metrics.port.")
         String metricsBind,
