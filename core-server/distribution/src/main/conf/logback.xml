@@ -12,6 +12,8 @@
   </appender>
 
   <logger name="io.quorate" level="${QUORATE_LOG:-INFO}"/>
+  <!-- It warns in a container without a network card. Netty needs the address only to name channels. -->
+  <logger name="io.netty.util.internal.MacAddressUtil" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="STDERR"/>
   </root>

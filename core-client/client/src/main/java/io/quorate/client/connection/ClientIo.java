@@ -123,7 +123,6 @@ public class ClientIo implements SessionIo {
       String host, int port, CompletableFuture<List<InetAddress>> addresses, Events events) {
     LinkedHashSet<InetAddress> before = tried.computeIfAbsent(host, any -> new LinkedHashSet<>());
     ServerConnection connection = new ServerConnection(bootstrap, host, port, before, events);
-    // Not equals(NONE): the first comparison of records in a JVM takes tens of milliseconds.
     CompletableFuture<ServerConnection.Target> target =
         security.tls() == null && security.login() == null
             ? addresses.thenApply(this::target)

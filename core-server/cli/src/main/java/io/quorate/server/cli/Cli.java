@@ -21,11 +21,8 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -81,15 +78,13 @@ final class Cli {
   }
 
   /**
-   * Creates the parser. It knows only the command that the arguments name, because each command
-   * costs about 10 ms. Without such a name it knows all commands, for the help.
-   *
-   * <p>A command with subcommands must set {@code addMethodSubcommands = false}, because this
-   * method selects them in the same way.
+   * Creates the parser. If the first argument names a command, the parser knows only that command,
+   * because building all of them doubles the time of a tool.
    */
   static CommandLine parser(QuorateCommand quorate, String... args) {
     CliContext context = quorate.context();
-    List<Object> commands = commandMethods(quorate);
+    List<Object> commands =
+        new ArrayList<>(CommandLine.getCommandMethods(QuorateCommand.class, null));
     commands.addAll(
         List.of(
             new CreateCommand(quorate),
@@ -124,7 +119,10 @@ final class Cli {
       commands.removeIf(each -> LOCAL.contains(name(each)) || OWN_CONNECTION.contains(name(each)));
       hide(line.getCommandSpec(), "--connect", "--auth", "--auth-file", "--token-file", "--tls");
     }
-    addNamed(line, commands, List.of(args));
+    commands.sort(Comparator.comparing(Cli::name));
+    List<Object> named =
+        commands.stream().filter(each -> args.length > 0 && name(each).equals(args[0])).toList();
+    (named.isEmpty() ? commands : named).forEach(line::addSubcommand);
     for (String local : LOCAL) {
       hide(line, local, "--connect", "--timeout", "--auth", "--auth-file", "--token-file", "--tls");
     }
@@ -132,43 +130,6 @@ final class Cli {
     hide(line, "diff", "--connect");
     hide(line, "lock", "--timeout"); // it has --wait
     return line;
-  }
-
-  private static void addNamed(CommandLine parent, List<Object> commands, List<String> args) {
-    Map<String, Object> byName = new TreeMap<>();
-    commands.forEach(command -> byName.put(name(command), command));
-    byName.keySet().retainAll(candidates(byName.keySet(), args));
-    for (Object command : byName.values()) {
-      CommandLine child = new CommandLine(command);
-      parent.addSubcommand(child);
-      if (!(command instanceof Method)) {
-        addNamed(child, commandMethods(command), args);
-      }
-    }
-  }
-
-  /** Returns the commands that the arguments may select, or all if they name none. */
-  private static Set<String> candidates(Set<String> names, List<String> args) {
-    Set<String> named = new HashSet<>();
-    boolean afterOption = false;
-    for (String arg : args) {
-      if (arg.equals("-h") || arg.equals("--help")) {
-        return names;
-      }
-      if (names.contains(arg)) {
-        named.add(arg);
-        // A name after an option may be the value of that option, so keep looking.
-        if (!afterOption) {
-          break;
-        }
-      }
-      afterOption = arg.startsWith("-");
-    }
-    return named.isEmpty() ? names : named;
-  }
-
-  private static List<Object> commandMethods(Object command) {
-    return new ArrayList<>(CommandLine.getCommandMethods(command.getClass(), null));
   }
 
   private static String name(Object command) {

@@ -18,7 +18,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "config",
     description = "Reads and changes the configuration of an application, with its history.",
-    addMethodSubcommands = false, // see Cli.parser
     synopsisSubcommandLabel = "<get|set|history|diff|rollback>")
 final class ConfigCommand {
   /** The length up to which this command lets a history grow. */

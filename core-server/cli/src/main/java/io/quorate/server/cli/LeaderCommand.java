@@ -16,7 +16,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "leader",
     description = "Shows and changes the leaders that applications have elected.",
-    addMethodSubcommands = false, // see Cli.parser
     synopsisSubcommandLabel = "<ls|depose>")
 final class LeaderCommand {
   private final QuorateCommand quorate;

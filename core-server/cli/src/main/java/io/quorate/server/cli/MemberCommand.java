@@ -38,7 +38,6 @@ import picocli.CommandLine.Parameters;
       "A change needs the role admin, or a connection through loopback to a server without"
           + " auth.required, roles or a super digest. See docs/operations/members.md."
     },
-    addMethodSubcommands = false, // see Cli.parser
     synopsisSubcommandLabel = "<list|add|promote|remove|replace>")
 final class MemberCommand {
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);

@@ -7,7 +7,7 @@ import org.slf4j.helpers.NOP_FallbackServiceProvider;
 
 /**
  * Discards all logs; {@code bin/quorate} selects it for most tools. With SLF4J's own provider for
- * this purpose, Netty and Micrometer would search all jars for other logging frameworks.
+ * this purpose, Netty and Micrometer would write their warnings through {@code java.util.logging}.
  */
 public final class NoLogging extends NOP_FallbackServiceProvider implements ILoggerFactory {
   @Override

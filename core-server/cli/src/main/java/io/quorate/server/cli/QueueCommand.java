@@ -21,7 +21,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "queue",
     description = "Shows work queues, puts items and handles dead letters.",
-    addMethodSubcommands = false, // see Cli.parser
     synopsisSubcommandLabel = "<stat|put|dead|requeue|discard>")
 final class QueueCommand {
   private static final int PREVIEW_CHARS = 60;

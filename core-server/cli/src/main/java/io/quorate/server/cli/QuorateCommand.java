@@ -33,14 +33,13 @@ import picocli.CommandLine.ScopeType;
  * The command {@code quorate}. The inherited options can stand before or after the name of a
  * command.
  *
- * <p>Each annotated method is a command. Larger and frequent commands have classes of their own,
- * because picocli's time for a method grows with the square of its parameters.
+ * <p>Each annotated method is a command. Larger commands have classes of their own.
  */
 @Command(
     name = "quorate",
     description = "Runs Quorate servers and works with their data.",
     synopsisSubcommandLabel = "<command>",
-    addMethodSubcommands = false, // see Cli.parser
+    addMethodSubcommands = false, // Cli.parser sorts them among the classes
     versionProvider = QuorateCommand.Version.class,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {

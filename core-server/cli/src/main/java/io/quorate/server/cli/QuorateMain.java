@@ -16,11 +16,7 @@ public final class QuorateMain {
 
   private QuorateMain() {}
 
-  public static void main(String[] args) throws InterruptedException {
-    Preload preload = new Preload();
-    preload.start();
-    // Loading picocli's converters for these types takes time. Cli has its own for Duration.
-    System.setProperty("picocli.converters.excludes", "java\\.(time|sql).*");
+  public static void main(String[] args) {
     StandardOutput stdout = new StandardOutput();
     PrintStream out = utf8(stdout);
     PrintStream err = utf8(new FileOutputStream(FileDescriptor.err));
@@ -41,9 +37,7 @@ public final class QuorateMain {
             System.getenv().getOrDefault("HOME", ""),
             System.console() != null,
             stop);
-    Cli cli = new Cli(new QuorateCommand(context), args);
-    preload.join();
-    int result = cli.run();
+    int result = new Cli(new QuorateCommand(context), args).run();
     out.flush();
     // A server that is asked to end may find that the reader of its output has ended first.
     int exitCode = stop.isRequested() ? result : stdout.exitCode(result, err);

@@ -26,7 +26,6 @@ import picocli.CommandLine.Parameters;
       "Limits the number of znodes and the amount of data in a subtree.",
       "Quotas are stored below /zookeeper/quota. Servers refuse writes that exceed a hard limit."
     },
-    addMethodSubcommands = false, // see Cli.parser
     synopsisSubcommandLabel = "<ls|set|rm>")
 final class QuotaCommand {
   static final String QUOTAS = "/zookeeper/quota";

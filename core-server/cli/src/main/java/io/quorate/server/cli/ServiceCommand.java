@@ -16,7 +16,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "service",
     description = "Shows the services that applications have registered.",
-    addMethodSubcommands = false, // see Cli.parser
     synopsisSubcommandLabel = "<ls>")
 final class ServiceCommand {
   private final QuorateCommand quorate;

@@ -38,7 +38,6 @@ import picocli.CommandLine.Parameters;
       "Gives each application a subtree of its own, with owners, readers and a quota.",
       "These commands need the role admin."
     },
-    addMethodSubcommands = false, // see Cli.parser
     synopsisSubcommandLabel = "<add|list|show|remove>")
 final class TenantCommand {
   private static final String JSON = "Print a JSON object for each tenant.";

@@ -93,7 +93,7 @@ class CommandTextsTest {
             false,
             new StopSignal());
     QuorateCommand quorate = new QuorateCommand(context);
-    Cli.parser(quorate, arguments).parseArgs(arguments);
+    Cli.parser(quorate).parseArgs(arguments);
     return quorate.client.credentials().stream()
         .map(credential -> new String(credential.bytes(), US_ASCII))
         .toList();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class ArchiveClassesTest {
   @Test
-  void archivesAreUsed_untilAJarChanges(@TempDir Path home) throws Exception {
+  void archiveIsUsed_untilAJarChanges(@TempDir Path home) throws Exception {
     install(home);
     String logged = "QUORATE_OPTS=-Xlog:class+load bin/quorate ";
     String archived = "QuorateMain source: shared objects file";

@@ -91,6 +91,14 @@ class LauncherTest {
   }
 
   @Test
+  void tools_verifyBytecode_andHaveFewFlags() throws Exception {
+    assertThat(run(Map.of(), "get", "/a"))
+        .filteredOn(flag -> flag.startsWith("-X"))
+        .hasSizeLessThanOrEqualTo(4)
+        .noneMatch(flag -> flag.contains("Verif"));
+  }
+
+  @Test
   void toolsLog_ifTheyKeepRunningOrTheUserAsks() throws Exception {
     String none = "-Dslf4j.provider=io.quorate.server.cli.NoLogging";
     assertThat(run(Map.of(), "get", "/a")).contains(none);
