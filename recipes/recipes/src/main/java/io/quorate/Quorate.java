@@ -49,7 +49,10 @@ import java.util.function.Consumer;
  * }
  * }</pre>
  *
- * <p>A process needs one object of this class, and uses it for everything. It is thread-safe.
+ * <p>A process needs one object of this class, and uses it for everything. It is thread-safe. The
+ * methods that return a recipe send no request. They throw {@link IllegalArgumentException} if a
+ * path or a name is invalid. All recipes follow the same {@linkplain io.quorate.recipes rules for
+ * threads and failures}.
  */
 public final class Quorate implements AutoCloseable {
   private final QuorateClient client;
@@ -67,29 +70,37 @@ public final class Quorate implements AutoCloseable {
    * background.
    *
    * @param servers the servers as {@code host:port,host:port}; the default port is 2181
+   * @return the connection, which you must close
+   * @throws IllegalArgumentException if {@code servers} is malformed
    */
   public static Quorate connect(String servers) {
     return on(QuorateClient.connect(servers));
   }
 
-  /** Uses a client with settings of your own, see {@link QuorateClient#builder}. */
+  /**
+   * {@return the recipes for a client with your own settings}
+   *
+   * @param client the client from {@link QuorateClient#builder}; {@link #close} closes it
+   */
   public static Quorate on(QuorateClient client) {
     return new Quorate(client);
   }
 
-  /** Returns the client, which reads and writes single znodes. */
+  /** {@return the client, which reads and writes single znodes} */
   public QuorateClient client() {
     return client;
   }
 
-  /** Returns the locks, leaderships, permits and other grants that this process holds. */
+  /** {@return the locks, leaderships, permits and other grants that this process holds} */
   public List<HeldGrant> grants() {
     return HeldGrants.of(internal).list();
   }
 
   /**
-   * Calls {@code listener} after each loss of a grant of this process. See {@link
-   * io.quorate.recipes.Grant#onLost}.
+   * Adds a listener for the loss of any grant of this process.
+   *
+   * @param listener called as in {@link io.quorate.recipes.Grant#onLost}
+   * @return a subscription; close it to remove the listener
    */
   public Subscription onGrantLost(Consumer<GrantLoss> listener) {
     return HeldGrants.of(internal).onLost(listener);
@@ -102,145 +113,226 @@ public final class Quorate implements AutoCloseable {
   }
 
   /**
-   * Returns the lock at {@code path}. All clients that use the same path compete for it. The znode
-   * and its missing parents are created when first needed.
+   * {@return a fair lock for processes} Its znode and the missing parents are created when first
+   * needed.
+   *
+   * @param path the path of the lock; all clients that use it compete
    */
   public DistributedLock lock(String path) {
     return new DistributedLock(internal, path);
   }
 
   /**
-   * Returns the holders and the waiters of the lock, read-write lock, semaphore or election at
-   * {@code path}. The holders come first, then the waiters in the order in which they came. The
-   * result is for display only, because clients can come and go during the read.
+   * {@return the holders and the waiters at a path} The holders come first, then the waiters in the
+   * order in which they came. The result is for display only, because clients can come and go
+   * during the read.
+   *
+   * @param path the path of a lock, read-write lock, semaphore or election
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public List<LockRequest> requests(String path) throws InterruptedException {
     return Waits.forAnswer(client, "the requests at " + path, () -> requestsAsync(path));
   }
 
-  /** As {@link #requests}, with a future. */
+  /**
+   * {@return the result of {@link #requests} as a future}
+   *
+   * @param path the path of a lock, read-write lock, semaphore or election
+   */
   public CompletableFuture<List<LockRequest>> requestsAsync(String path) {
     return RemoteTree.read(internal, tree -> LockQueue.describe(tree, path));
   }
 
   /**
-   * Creates a configuration: a value in the znode at {@code path} that every process has in memory.
-   * Call {@code start} to load it.
+   * {@return a new configuration: a value that every process has in memory} Call {@code start} to
+   * load it.
+   *
+   * @param <T> the type of the values
+   * @param path the znode that stores the value
+   * @param codec converts the values
    */
   public <T> Config<T> config(String path, Codec<T> codec) {
     return new Config<>(internal, path, codec);
   }
 
   /**
-   * Creates a configuration of several texts below {@code path} that change together. Call {@code
-   * start} to load it.
+   * {@return a new configuration of several texts that change together} Call {@code start} to load
+   * it.
+   *
+   * @param path the znode above the texts
    */
   public ConfigTree configTree(String path) {
     return new ConfigTree(internal, path);
   }
 
-  /** Creates a cache of the values below {@code path}. Call {@code start} to use it. */
+  /**
+   * {@return a new cache of the values below a path} Call {@code start} to use it.
+   *
+   * @param <T> the type of the values
+   * @param path the znode above the values
+   * @param codec converts the values
+   */
   public <T> NearCache<T> nearCache(String path, Codec<T> codec) {
     return new NearCache<>(internal, path, codec);
   }
 
-  /** Creates a copy of all znodes at and below {@code path}. Call {@code start} to load it. */
+  /**
+   * {@return a new copy of all znodes at and below a path} Call {@code start} to load it.
+   *
+   * @param path the root of the subtree
+   */
   public TreeCache treeCache(String path) {
     return new TreeCache(internal, path);
   }
 
-  /** Returns the work queue at {@code path}. Its znodes are created when first needed. */
+  /**
+   * {@return a work queue} Its znodes are created when first needed.
+   *
+   * @param <T> the type of the values
+   * @param path the path of the queue
+   * @param codec converts the values
+   */
   public <T> WorkQueue<T> queue(String path, Codec<T> codec) {
     return new WorkQueue<>(internal, path, codec);
   }
 
   /**
-   * Registers an instance of a service, so that callers find it with {@link #discover}. Call {@code
-   * start}.
+   * {@return a new registration, by which callers {@link #discover} an instance} Call {@code start}
+   * to register.
+   *
+   * @param service the name of the service
+   * @param instance the address and the attributes to publish
    */
   public Registration register(String service, Instance instance) {
     return new Registration(internal, service, instance);
   }
 
   /**
-   * Finds the instances of a service, and picks one for each request. Call {@code start} to load
-   * them.
+   * {@return a new discovery, which picks an instance for each request} Call {@code start} to load
+   * the instances.
+   *
+   * @param service the name of the service
    */
   public Discovery discover(String service) {
     return new Discovery(internal, service);
   }
 
-  /** Returns the names of the services that have an instance. */
+  /**
+   * {@return the names of the services that have an instance}
+   *
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public List<String> services() throws InterruptedException {
     return Waits.forAnswer(client, "the names of the services", this::servicesAsync);
   }
 
-  /** As {@link #services}. */
+  /** {@return the result of {@link #services} as a future} */
   public CompletableFuture<List<String>> servicesAsync() {
     return Discovery.services(internal);
   }
 
-  /** Creates a znode that exists while this process lives. Call {@code start}. */
+  /**
+   * {@return a new znode that exists while this process lives} Call {@code start} to create it.
+   *
+   * @param <T> the type of the values
+   * @param path the path of the znode
+   * @param codec converts the values
+   * @param value the first value
+   * @throws IllegalArgumentException if the encoded value exceeds 1 MiB
+   */
   public <T> PersistentNode<T> persistentNode(String path, Codec<T> codec, T value) {
     return new PersistentNode<>(internal, path, codec, value);
   }
 
-  /** Creates a view of the group at {@code path}. Call {@code start} to load its members. */
+  /**
+   * {@return a new view of a group} Call {@code start} to load its members.
+   *
+   * @param <T> the type of the values
+   * @param path the path of the group
+   * @param codec converts the values
+   */
   public <T> Group<T> group(String path, Codec<T> codec) {
     return new Group<>(internal, path, codec);
   }
 
   /**
-   * Creates a member that divides a set of items with others. Call {@code start} to take part.
+   * {@return a new member that divides a set of items with others} Call {@code start} to take part.
    *
+   * @param path the path that all members share
    * @param memberId unique id of the member; a second member with the same id waits
-   * @param items names, the same for all members; at most 10,000
+   * @param items 1 to 10,000 names, the same for all members
+   * @throws IllegalArgumentException if the number of items is out of range
    */
   public SetPartitioner partitioner(String path, String memberId, Collection<String> items) {
     return new SetPartitioner(internal, path, memberId, items);
   }
 
   /**
-   * Creates a participant in the election at {@code path}. Call {@code start} to take part.
+   * {@return a new participant in an election} Call {@code start} to take part.
    *
+   * @param path the path of the election
    * @param id shown to the other participants; should be unique
+   * @throws IllegalArgumentException if {@code id} is empty
    */
   public LeaderLatch leader(String path, String id) {
     return new LeaderLatch(internal, path, id);
   }
 
-  /** A lock for many readers or one writer. */
+  /**
+   * {@return a lock for many readers or one writer}
+   *
+   * @param path the path of the lock
+   */
   public DistributedReadWriteLock readWriteLock(String path) {
     return new DistributedReadWriteLock(internal, path);
   }
 
   /**
-   * Returns a semaphore, whose permits all clients of the path share.
+   * {@return a semaphore, whose permits all clients of the path share}
    *
-   * @param limit number of permits; must equal the stored limit if the semaphore exists
+   * @param path the path of the semaphore
+   * @param limit the number of permits, 1 to 1,000,000; must equal the stored limit, if any
+   * @throws IllegalArgumentException if {@code limit} is out of range
    */
   public DistributedSemaphore semaphore(String path, int limit) {
     return new DistributedSemaphore(internal, path, limit);
   }
 
-  /** Returns a lock that acquires several locks at once, without deadlocks. */
+  /**
+   * {@return a lock that acquires several locks at once, without deadlocks}
+   *
+   * @param paths the paths of the locks, in any order
+   * @throws IllegalArgumentException if there is no path
+   */
   public MultiLock lockAll(String... paths) {
     return new MultiLock(internal, List.of(paths));
   }
 
-  /** Deletes parents that stay empty below these paths, once it is started. */
+  /**
+   * {@return a new reaper, which deletes parents that stay empty} Call {@code start} to begin.
+   *
+   * @param paths the znodes to look below
+   * @throws IllegalArgumentException if there is no path
+   */
   public ParentReaper reaper(String... paths) {
     return new ParentReaper(internal, List.of(paths));
   }
 
-  /** Returns an atomic long that all clients of the path share. It begins with 0. */
+  /**
+   * {@return an atomic long that all clients of the path share} It begins with 0.
+   *
+   * @param path the znode that stores the number
+   */
   public DistributedLong atomicLong(String path) {
     return new DistributedLong(internal, path);
   }
 
   /**
-   * Returns an atomic value that all clients of the path share.
+   * {@return an atomic value that all clients of the path share}
    *
+   * @param <T> the type of the values
+   * @param path the znode that stores the value
+   * @param codec converts the values
    * @param initial the value until the first change
    */
   public <T> DistributedValue<T> atomicValue(String path, Codec<T> codec, T initial) {
@@ -248,33 +340,43 @@ public final class Quorate implements AutoCloseable {
   }
 
   /**
-   * Returns a source of ids that are unique among all clients of the path, from 1 on.
+   * {@return a source of ids that are unique among all clients of the path, from 1 on}
    *
-   * @param blockSize number of ids taken from the ensemble at a time; a crash may leave a gap of
-   *     this size
+   * @param path the znode that stores the next free id
+   * @param blockSize the number of ids taken from the ensemble at a time, 1 to 10^9; a crash may
+   *     leave a gap of this size
+   * @throws IllegalArgumentException if {@code blockSize} is out of range
    */
   public IdAllocator ids(String path, int blockSize) {
     return new IdAllocator(internal, path, blockSize);
   }
 
   /**
-   * Returns a latch that opens after {@code count} counts.
+   * {@return a latch that opens after {@code count} counts}
    *
-   * @param count must be the same for all clients of the path
+   * @param path the path of the latch
+   * @param count 1 to 100,000; must be the same for all clients of the path
+   * @throws IllegalArgumentException if {@code count} is out of range
    */
   public DistributedCountDownLatch countDownLatch(String path, int count) {
     return new DistributedCountDownLatch(internal, path, count);
   }
 
-  /** Returns a barrier that stops its waiters while a client keeps it closed. */
+  /**
+   * {@return a barrier that stops its waiters while a client keeps it closed}
+   *
+   * @param path the path of the barrier
+   */
   public DistributedBarrier barrier(String path) {
     return new DistributedBarrier(internal, path);
   }
 
   /**
-   * Returns a barrier that lets {@code size} members begin together and end together.
+   * {@return a barrier that lets {@code size} members begin together and end together}
    *
-   * @param size must be the same for all clients of the path
+   * @param path the path of the barrier
+   * @param size 1 to 1,000; must be the same for all clients of the path
+   * @throws IllegalArgumentException if {@code size} is out of range
    */
   public DistributedDoubleBarrier doubleBarrier(String path, int size) {
     return new DistributedDoubleBarrier(internal, path, size);

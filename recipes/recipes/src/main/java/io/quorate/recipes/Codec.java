@@ -6,6 +6,8 @@ package io.quorate.recipes;
  *
  * <p>The writer can be older or newer than the reader. So a codec should ignore unknown fields. For
  * security, it must not create objects of a class that the data names.
+ *
+ * @param <T> the type of the values
  */
 public interface Codec<T> {
 
@@ -16,20 +18,28 @@ public interface Codec<T> {
   Codec<String> TEXT = of("text", Utf8::encode, Utf8::decode);
 
   /**
+   * {@return the data that stores a value}
+   *
+   * @param value the value to write
    * @throws CodecException if the value cannot be written
    */
   byte[] encode(T value);
 
   /**
-   * @param bytes can be empty, but not null
+   * {@return the value that the data stores}
+   *
+   * @param bytes the data; can be empty, but not null
    * @throws CodecException if the bytes are not a value of this type
    */
   T decode(byte[] bytes);
 
   /**
-   * Creates a codec from two functions. Their exceptions become a {@link CodecException}.
+   * {@return a codec made of two functions} Their exceptions become a {@link CodecException}.
    *
+   * @param <T> the type of the values
    * @param what describes the type of the values, for messages
+   * @param encoder writes a value
+   * @param decoder reads a value
    */
   static <T> Codec<T> of(String what, Encoder<? super T> encoder, Decoder<? extends T> decoder) {
     return new Codec<>() {
@@ -59,15 +69,35 @@ public interface Codec<T> {
     return new CodecException(how + ": " + reason, cause);
   }
 
-  /** Writes a value. */
+  /**
+   * Writes a value.
+   *
+   * @param <T> the type of the values
+   */
   @FunctionalInterface
   interface Encoder<T> {
+    /**
+     * {@return the data that stores a value}
+     *
+     * @param value the value to write
+     * @throws Exception if the value cannot be written
+     */
     byte[] encode(T value) throws Exception;
   }
 
-  /** Reads a value. */
+  /**
+   * Reads a value.
+   *
+   * @param <T> the type of the values
+   */
   @FunctionalInterface
   interface Decoder<T> {
+    /**
+     * {@return the value that the data stores}
+     *
+     * @param bytes the data; can be empty, but not null
+     * @throws Exception if the bytes are not a value of this type
+     */
     T decode(byte[] bytes) throws Exception;
   }
 }

@@ -12,18 +12,25 @@ public final class CountMismatchException extends QuorateException {
   private final int expected;
   private final int found;
 
+  /**
+   * Creates the exception.
+   *
+   * @param message the description of the failure
+   * @param expected the number that the caller uses
+   * @param found the stored number; 0 if there is none
+   */
   public CountMismatchException(String message, int expected, int found) {
     super(message);
     this.expected = expected;
     this.found = found;
   }
 
-  /** Returns the number that the caller uses. */
+  /** {@return the number that the caller uses} */
   public int expected() {
     return expected;
   }
 
-  /** Returns the stored number; 0 if the znode stores none. */
+  /** {@return the stored number; 0 if the znode stores none} */
   public int found() {
     return found;
   }

@@ -9,6 +9,11 @@ import java.util.function.Consumer;
 public abstract class ForwardingGrant implements Grant {
   private final Grant grant;
 
+  /**
+   * Wraps a grant.
+   *
+   * @param grant receives all calls
+   */
   protected ForwardingGrant(Grant grant) {
     this.grant = grant;
   }

@@ -15,17 +15,17 @@ import java.util.function.Consumer;
  */
 public interface Grant extends AutoCloseable {
 
-  /** Returns the path of what is held, for example of the lock. */
+  /** {@return the path of what is held, for example of the lock} */
   String path();
 
   /**
-   * Returns a number greater than the token of every earlier grant of the same lock, leadership,
-   * permit or item. A store that refuses lower tokens is safe.
+   * {@return a number greater than the token of every earlier grant of the same lock, leadership,
+   * permit or item} A store that refuses lower tokens is safe.
    */
   long fencingToken();
 
   /**
-   * Returns the time until which no other client can have the grant. It moves on while the session
+   * {@return the time until which no other client can have the grant} It moves on while the session
    * is alive, and has passed once the grant is over. It is measured by the monotonic clock.
    *
    * <p>There is one exception: if the leader's wall clock jumps ahead, a lock with {@code maxHold}
@@ -34,26 +34,28 @@ public interface Grant extends AutoCloseable {
   Deadline safeUntil();
 
   /**
-   * Returns whether the grant is neither released nor known to be lost, and {@link #safeUntil()}
-   * has not passed.
+   * {@return whether the grant is neither released nor known to be lost, and {@link #safeUntil()}
+   * has not passed}
    */
   boolean isHeld();
 
   /**
-   * Calls {@code listener} once if the grant is lost, on the client's callback executor; at once if
-   * it is lost already. A release is not a loss. After a lost session, the call comes before
-   * another client can get the grant. If another client deletes the grant's znode, the call comes
-   * as soon as the ensemble reports it.
+   * Adds a listener for the loss of this grant. A release is not a loss. After a lost session, the
+   * call comes before another client can get the grant. If another client deletes the grant's
+   * znode, the call comes as soon as the ensemble reports it.
    *
+   * @param listener called once on the client's callback executor; at once if the grant is already
+   *     lost
    * @return this
    */
   Grant onLost(Consumer<GrantLoss> listener);
 
   /**
-   * Calls {@code listener} once if another client asks for the release of this grant, on the
-   * client's callback executor; at once if one has already asked. The holder decides whether and
-   * when it releases. Only locks, read-write locks and permits can be recalled.
+   * Adds a listener for another client's request to release this grant. The holder decides whether
+   * and when it releases. Only locks, read-write locks and permits can be recalled.
    *
+   * @param listener called once on the client's callback executor; at once if a client has already
+   *     asked
    * @return this
    */
   default Grant onRecall(Runnable listener) {
@@ -61,14 +63,16 @@ public interface Grant extends AutoCloseable {
   }
 
   /**
-   * Returns an operation for your multi. The multi fails with {@code GrantLostException} if the
+   * {@return an operation for your multi} The multi fails with {@code GrantLostException} if the
    * grant is over.
    */
   Op guard();
 
   /**
-   * Releases the grant. The future completes when the ensemble has confirmed it or the session is
-   * over, and never fails. The client retries while no server answers. Idempotent.
+   * Releases the grant. The client retries while no server answers. Idempotent.
+   *
+   * @return a future that completes when the ensemble has confirmed the release or the session is
+   *     over. It never fails
    */
   CompletableFuture<Void> releaseAsync();
 

@@ -3,8 +3,9 @@ package io.quorate.recipes;
 /**
  * How a grant was lost.
  *
- * @param path of the grant, see {@link Grant#path}
- * @param fencingToken of the grant
+ * @param path see {@link Grant#path}
+ * @param cause the kind of loss
+ * @param fencingToken see {@link Grant#fencingToken}
  * @param reason a description for logs
  */
 public record GrantLoss(String path, Cause cause, long fencingToken, String reason) {

@@ -15,7 +15,12 @@ public final class InvalidValueException extends QuorateException {
   private final long zxid;
 
   /**
-   * @param zxid at which the value was written; 0 if there is none
+   * Creates the exception.
+   *
+   * @param path the path of the znode
+   * @param zxid the zxid at which the value was written; 0 if there is none
+   * @param reason why the value is invalid
+   * @param cause the failure of the codec or the check; null if there is none
    */
   public InvalidValueException(String path, long zxid, String reason, @Nullable Throwable cause) {
     super(
@@ -29,11 +34,12 @@ public final class InvalidValueException extends QuorateException {
     this.zxid = zxid;
   }
 
+  /** {@return the path of the znode} */
   public String path() {
     return path;
   }
 
-  /** Returns the zxid at which the value was written; 0 if there is none. */
+  /** {@return the zxid at which the value was written; 0 if there is none} */
   public long zxid() {
     return zxid;
   }

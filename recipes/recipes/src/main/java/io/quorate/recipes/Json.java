@@ -44,13 +44,14 @@ import org.jspecify.annotations.Nullable;
  * can store. NaN and infinity are neither written nor read.
  *
  * <p>The codecs ignore unknown fields, so older readers understand newer writers. For security, the
- * data never names a class. Values of {@code java.time} are texts in ISO 8601.
+ * data never names a class. Values of {@code java.time} are texts in ISO 8601. The codecs are
+ * thread-safe.
  */
 public final class Json {
   private Json() {}
 
   /**
-   * Returns a codec for a record, a bean or a simple value.
+   * {@return a codec for a record, a bean or a simple value}
    *
    * <p>Decoding fails if a field of a record is missing, so that a forgotten limit is not read as
    * 0. If older writers leave a field out, make it an {@code Optional} or annotate it with
@@ -58,19 +59,32 @@ public final class Json {
    *
    * <p>In an {@code Object}, a number that does not fit into a {@code Double} is a {@code
    * BigDecimal}.
+   *
+   * @param <T> the type of the values
+   * @param type the class of the values
    */
   public static <T> Codec<T> of(Class<T> type) {
     return codec(type.getSimpleName(), types -> types.constructType(type));
   }
 
-  /** As {@link #of}, for lists. */
+  /**
+   * {@return a codec for lists, with the rules of {@link #of}}
+   *
+   * @param <T> the type of the elements
+   * @param type the class of the elements
+   */
   public static <T> Codec<List<T>> listOf(Class<T> type) {
     return codec(
         "a list of " + type.getSimpleName(),
         types -> types.constructCollectionType(List.class, type));
   }
 
-  /** As {@link #of}, for maps with text keys. */
+  /**
+   * {@return a codec for maps with text keys, with the rules of {@link #of}}
+   *
+   * @param <T> the type of the values
+   * @param type the class of the values
+   */
   public static <T> Codec<Map<String, T>> mapOf(Class<T> type) {
     return codec(
         "a map of " + type.getSimpleName(),

@@ -16,7 +16,11 @@ import java.time.Instant;
 public record LockHolder(String clientName, long sessionId, long fencingToken, long sinceMillis) {
   private static final int SHOWN_CHARACTERS = 100;
 
-  /** Reads what the znode of a request says about its client. */
+  /**
+   * {@return the client that made a request}
+   *
+   * @param znode the znode of the request
+   */
   public static LockHolder of(Znode znode) {
     byte[] data = znode.data();
     return new LockHolder(

@@ -11,8 +11,8 @@ import java.util.List;
  */
 public interface LockPolicy {
   /**
-   * Returns what the policies of other requests see of this one: up to 100 letters, digits, dots
-   * and underscores.
+   * {@return what the policies of other requests see of this one: up to 100 letters, digits, dots
+   * and underscores}
    */
   default String label() {
     return "";
@@ -25,6 +25,7 @@ public interface LockPolicy {
    * @param own the own request, which is one of {@code all}
    * @param all the requests with a policy in the order in which they came, including the lock
    *     holder
+   * @return whether the request gets the lock, waits or fails
    */
   Decision decide(Contender own, List<Contender> all);
 }

@@ -11,6 +11,11 @@ import io.quorate.client.QuorateException;
 public final class WaitTimeoutException extends QuorateException {
   private static final long serialVersionUID = 1L;
 
+  /**
+   * Creates the exception.
+   *
+   * @param message says what the wait was for
+   */
   public WaitTimeoutException(String message) {
     super(message);
   }

@@ -7,13 +7,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * A znode that was created, deleted or changed.
  *
+ * @param path the path of the znode
  * @param was the znode before; null if it did not exist
  * @param now the znode after; null if it was deleted. With another {@code stat.czxid()}, it was
  *     deleted and created again
  */
 public record ZnodeChange(String path, @Nullable Znode was, @Nullable Znode now) {
 
-  /** Returns CREATED, DELETED or DATA_CHANGED. */
+  /** {@return CREATED, DELETED or DATA_CHANGED} */
   public ZnodeEvent.Type type() {
     if (was == null) {
       return ZnodeEvent.Type.CREATED;
@@ -21,7 +22,12 @@ public record ZnodeChange(String path, @Nullable Znode was, @Nullable Znode now)
     return now == null ? ZnodeEvent.Type.DELETED : ZnodeEvent.Type.DATA_CHANGED;
   }
 
-  /** Returns whether the data was written, or the znode was created or deleted. */
+  /**
+   * {@return whether the data was written, or the znode was created or deleted}
+   *
+   * @param was the znode before; null if it did not exist
+   * @param now the znode after; null if it does not exist
+   */
   public static boolean isOne(@Nullable Znode was, @Nullable Znode now) {
     if (was == null || now == null) {
       return was != null || now != null;

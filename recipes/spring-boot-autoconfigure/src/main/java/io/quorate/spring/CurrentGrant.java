@@ -18,7 +18,7 @@ public final class CurrentGrant {
   CurrentGrant() {}
 
   /**
-   * Returns the grant of the innermost such method that runs on this thread. A method that returns
+   * {@return the grant of the innermost such method that runs on this thread} A method that returns
    * a future, a {@code Mono} or a {@code Flux} must call this before it returns. Do not release the
    * grant.
    *

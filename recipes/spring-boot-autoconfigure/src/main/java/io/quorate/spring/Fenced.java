@@ -30,7 +30,7 @@ import java.lang.annotation.Target;
 @Target(ElementType.METHOD)
 public @interface Fenced {
   /**
-   * Returns how long the transaction may be idle between two statements, for example {@code 5m}.
+   * {@return how long the transaction may be idle between two statements, for example {@code 5m}}
    * PostgreSQL then rolls it back, so that a paused process cannot block the next lock holder.
    * Other databases ignore this attribute.
    */

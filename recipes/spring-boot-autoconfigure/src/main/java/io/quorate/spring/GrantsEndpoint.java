@@ -18,16 +18,24 @@ public final class GrantsEndpoint {
     this.sources = sources;
   }
 
-  /** The answer, which can get more fields. */
+  /**
+   * The answer, which can get more fields.
+   *
+   * @param grants the grants that this process holds
+   * @param problems the descriptions from all {@link ProblemSource} beans
+   */
   public record Answer(List<Held> grants, List<String> problems) {}
 
   /**
    * A lock, a leadership, or another grant.
    *
+   * @param path the path of what is held
    * @param since when it was granted, to the second
+   * @param fencingToken the token of the grant
    */
   public record Held(String path, Instant since, long fencingToken) {}
 
+  /** {@return the grants and the problems of this process} */
   @ReadOperation
   public Answer grants() {
     Instant now = Instant.now();

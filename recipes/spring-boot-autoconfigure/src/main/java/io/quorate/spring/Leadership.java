@@ -54,7 +54,7 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
     this.events = events;
   }
 
-  /** Returns the present term, or empty if this process does not lead. */
+  /** {@return the present term, or empty if this process does not lead} */
   public synchronized Optional<Term> term() {
     return Optional.ofNullable(present).filter(Term::isHeld);
   }

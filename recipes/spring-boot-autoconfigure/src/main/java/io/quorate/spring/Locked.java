@@ -30,27 +30,27 @@ import java.lang.annotation.Target;
 @Target(ElementType.METHOD)
 public @interface Locked {
   /**
-   * Returns the path of the lock. <code>${name}</code> is a property, which is read once at the
+   * {@return the path of the lock} <code>${name}</code> is a property, which is read once at the
    * start. <code>#{...}</code> is a SpEL expression, in which {@code #name} is a parameter of the
    * method.
    */
   String value();
 
   /**
-   * Returns how long a call waits for the lock, for example {@code 500ms} or {@code 1m}. Then it
+   * {@return how long a call waits for the lock, for example {@code 500ms} or {@code 1m}} Then it
    * throws {@code WaitTimeoutException}, or is skipped. The default is 5 s, and zero with {@link
    * #skip}.
    */
   String timeout() default "";
 
   /**
-   * Returns whether a call is skipped if it does not get the lock. A skipped call returns null, an
+   * {@return whether a call is skipped if it does not get the lock} A skipped call returns null, an
    * empty {@code Optional}, a future of null, or an empty {@code Mono} or {@code Flux}.
    */
   boolean skip() default false;
 
   /**
-   * Returns how long the lock is held at least, from its acquisition, for example {@code 30s}. The
+   * {@return how long the lock is held at least, from its acquisition, for example {@code 30s}} The
    * call itself returns earlier. This keeps a short scheduled job from running again in a process
    * whose clock is late. With {@link #skip}, this time also outlasts the end of the process.
    */

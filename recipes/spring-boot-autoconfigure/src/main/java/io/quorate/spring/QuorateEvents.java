@@ -53,7 +53,12 @@ public final class QuorateEvents implements SmartLifecycle, AutoCloseable {
     var unused = publish(loss);
   }
 
-  /** Queues an event. The future completes after the listeners or the shutdown, and never fails. */
+  /**
+   * Queues an event.
+   *
+   * @param event the event for the listeners of the application
+   * @return a future that completes after the listeners or the shutdown, and never fails
+   */
   public CompletableFuture<Void> publish(Object event) {
     CompletableFuture<Void> heard = new CompletableFuture<>();
     pending.add(heard);

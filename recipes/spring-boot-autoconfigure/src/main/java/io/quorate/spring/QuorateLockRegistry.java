@@ -27,7 +27,10 @@ public final class QuorateLockRegistry implements LockRegistry {
   private final String directory;
 
   /**
-   * @param path that the locks are below
+   * Creates a registry.
+   *
+   * @param quorate provides the locks
+   * @param path the znode above the locks
    */
   public QuorateLockRegistry(Quorate quorate, String path) {
     this.quorate = quorate;
@@ -35,10 +38,11 @@ public final class QuorateLockRegistry implements LockRegistry {
   }
 
   /**
-   * The lock of a key.
+   * {@return the lock of a key}
    *
    * @param key text, a number, a UUID or an enum constant: what reads the same in every process. It
    *     names the znode, URL-encoded
+   * @throws IllegalArgumentException if the key is empty or has another type
    */
   @Override
   public Lock obtain(Object key) {

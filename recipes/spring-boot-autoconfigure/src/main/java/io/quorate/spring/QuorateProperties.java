@@ -104,9 +104,11 @@ public record QuorateProperties(
   public record Discovery(@DefaultValue("true") boolean springCloud) {}
 
   /**
-   * Returns a builder for a client with these settings. An empty text counts as not set.
+   * {@return a builder for a client with these settings} An empty text counts as not set.
    *
    * @param application the value of {@code spring.application.name}
+   * @throws IllegalArgumentException if a setting is invalid, or if {@code tls} is empty although
+   *     there is a token file or a password
    */
   public QuorateClientBuilder clientBuilder(@Nullable String application) {
     QuorateClientBuilder builder =

@@ -38,14 +38,17 @@ public final class CertificateAuthority {
   private final String certificate;
 
   /**
+   * Creates an authority with a new key. Its certificate is valid for 365 days.
+   *
    * @param subject for example {@code CN=Test CA}
+   * @throws IllegalArgumentException if the subject is not an X.500 name
    */
   public CertificateAuthority(String subject) {
     name = new X500Principal(subject);
     certificate = sign(name, keys.getPublic(), Instant.now().plus(LIFETIME), List.of());
   }
 
-  /** Returns the certificate of this authority as PEM. */
+  /** {@return the certificate of this authority as PEM} */
   public String certificate() {
     return certificate;
   }
@@ -54,15 +57,26 @@ public final class CertificateAuthority {
    * Writes a new certificate as PEM files: {@code tls.crt}, {@code tls.key}, both together in
    * {@code tls-combined.pem}, and this authority in {@code ca.crt}.
    *
+   * @param directory receives the files; created if it is missing
    * @param subject for example {@code CN=billing}
    * @param hosts the names and addresses of a server
-   * @return the directory, which is created if it is missing
+   * @return the directory
+   * @throws UncheckedIOException if a file cannot be written
    */
   public Path issue(Path directory, String subject, String... hosts) {
     return issue(directory, subject, Instant.now().plus(LIFETIME), hosts);
   }
 
-  /** As above, for a certificate that expires at another time, which may be in the past. */
+  /**
+   * Writes a certificate like {@link #issue(Path, String, String...)}, with another expiry.
+   *
+   * @param directory receives the files; created if it is missing
+   * @param subject for example {@code CN=billing}
+   * @param expiry the end of the validity, which may be in the past
+   * @param hosts the names and addresses of a server
+   * @return the directory
+   * @throws UncheckedIOException if a file cannot be written
+   */
   public Path issue(Path directory, String subject, Instant expiry, String... hosts) {
     KeyPair own = newKeys();
     String chain = sign(new X500Principal(subject), own.getPublic(), expiry, List.of(hosts));

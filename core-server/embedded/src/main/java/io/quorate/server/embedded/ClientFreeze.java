@@ -19,7 +19,10 @@ final class ClientFreeze {
   /**
    * Freezes a client, and returns when its I/O thread and callbacks have stopped.
    *
-   * @return close it to let the client continue
+   * @param client a client from {@link QuorateClient#builder}
+   * @return a subscription; close it to let the client continue
+   * @throws IllegalStateException if a callback is still running after 10 s
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   static Subscription freeze(QuorateClient client) throws InterruptedException {
     return freeze(client, Duration.ofSeconds(10));
@@ -28,8 +31,12 @@ final class ClientFreeze {
   /**
    * Freezes a client.
    *
+   * @param client a client from {@link QuorateClient#builder}
    * @param patience how long to wait for callbacks that are still running
+   * @return a subscription; close it to let the client continue
    * @throws IllegalStateException if a callback takes longer
+   * @throws IllegalArgumentException if the client has another origin
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   static Subscription freeze(QuorateClient client, Duration patience) throws InterruptedException {
     CountDownLatch thaw = new CountDownLatch(1);

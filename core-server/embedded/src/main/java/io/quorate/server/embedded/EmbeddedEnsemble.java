@@ -44,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Every method waits until its effect is visible, at most {@link #PATIENCE}. Then it throws an
  * {@link IllegalStateException} that names the missing effect and the state of each server. Use it
  * from one thread at a time; only {@link #client} is thread-safe.
+ *
+ * <p>A method that takes the id of a server throws {@link IllegalArgumentException} if there is no
+ * such server.
  */
 public final class EmbeddedEnsemble implements AutoCloseable {
   /** Longest time that a method of this class waits. */
@@ -94,44 +97,71 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     this.directory = directory;
   }
 
-  /** Starts 1 to 9 servers and returns when all of them serve clients. Three are usual. */
+  /**
+   * Starts an ensemble, and waits until all servers serve clients.
+   *
+   * @param servers 1 to 9; three are usual
+   * @return the ensemble, which you must close
+   * @throws IllegalArgumentException if the number is out of range
+   */
   public static EmbeddedEnsemble start(int servers) {
     return builder().servers(servers).start();
   }
 
-  /** Returns a builder for an ensemble with other settings. */
+  /** {@return a builder for an ensemble with other settings} */
   public static Builder builder() {
     return new Builder();
   }
 
   // ---- clients ---------------------------------------------------------------------------------
 
-  /** Returns the addresses of all servers, running or not, for {@link QuorateClient#builder}. */
+  /** {@return the addresses of all servers, running or not, for {@link QuorateClient#builder}} */
   public String connectString() {
     return servers.stream().map(EmbeddedServer::clientAddress).collect(Collectors.joining(","));
   }
 
-  /** Returns the address of one server. */
+  /**
+   * {@return the address of one server}
+   *
+   * @param id one of the {@link #ids}
+   */
   public String connectString(int id) {
     return server(id).clientAddress();
   }
 
-  /** Creates a client of all servers, which is closed with the ensemble. */
+  /**
+   * {@return a new client of all servers, which is closed with the ensemble}
+   *
+   * @param name the name of the client
+   */
   public QuorateClient client(String name) {
     return client(clientBuilder(name));
   }
 
-  /** Creates a client of one server, which is closed with the ensemble. */
+  /**
+   * {@return a new client of one server, which is closed with the ensemble}
+   *
+   * @param id one of the {@link #ids}
+   * @param name the name of the client
+   */
   public QuorateClient clientOf(int id, String name) {
     return client(clientBuilder(connectString(id), name));
   }
 
-  /** Returns a builder for a client with other settings. Pass it to {@link #client}. */
+  /**
+   * {@return a builder for a client with other settings} Pass it to {@link #client}.
+   *
+   * @param name the name of the client
+   */
   public QuorateClientBuilder clientBuilder(String name) {
     return clientBuilder(connectString(), name);
   }
 
-  /** Builds a client, which is closed with the ensemble. */
+  /**
+   * {@return a new client, which is closed with the ensemble}
+   *
+   * @param builder usually from {@link #clientBuilder(String)}
+   */
   public QuorateClient client(QuorateClientBuilder builder) {
     QuorateClient client = builder.build();
     clients.add(client);
@@ -149,7 +179,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
   }
 
   /**
-   * Returns a directory with a client certificate, for {@link QuorateClientBuilder#tls(Path)}. See
+   * {@return a directory with a client certificate, for {@link QuorateClientBuilder#tls(Path)}} See
    * {@link CertificateAuthority#issue} for its files.
    *
    * @param subject for example {@code CN=billing}, which gives the identity {@code x509:CN=billing}
@@ -165,17 +195,21 @@ public final class EmbeddedEnsemble implements AutoCloseable {
 
   // ---- servers ---------------------------------------------------------------------------------
 
-  /** Returns the ids of all servers, running or not. */
+  /** {@return the ids of all servers, running or not} */
   public List<Integer> ids() {
     return servers.stream().map(EmbeddedServer::id).toList();
   }
 
-  /** Returns whether the server is running. */
+  /**
+   * {@return whether the server is running}
+   *
+   * @param id one of the {@link #ids}
+   */
   public boolean isRunning(int id) {
     return server(id).isRunning();
   }
 
-  /** Waits until a leader serves, and returns its id. */
+  /** {@return the id of the leader, after waiting until one serves} */
   public int leader() {
     awaitLeader(PATIENCE);
     return leading().map(EmbeddedServer::id).orElseGet(this::leader);
@@ -185,7 +219,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     return servers.stream().filter(s -> s.leads() && !isolated.contains(s.id())).findFirst();
   }
 
-  /** Returns the ids of the running servers that vote and do not lead. */
+  /** {@return the ids of the running servers that vote and do not lead} */
   public List<Integer> followers() {
     int leader = leader();
     return servers.stream()
@@ -194,24 +228,37 @@ public final class EmbeddedEnsemble implements AutoCloseable {
         .toList();
   }
 
-  /** Returns the ids of the observers, running or not. */
+  /** {@return the ids of the observers, running or not} */
   public List<Integer> observers() {
     return servers.stream().filter(EmbeddedServer::isObserver).map(EmbeddedServer::id).toList();
   }
 
-  /** Stops the leader like SIGKILL, so that its connections break, and returns its id. */
+  /**
+   * Stops the leader like SIGKILL, so that its connections break.
+   *
+   * @return the id of the stopped server
+   */
   public int killLeader() {
     int leader = leader();
     kill(leader);
     return leader;
   }
 
-  /** Stops a running server like SIGKILL. */
+  /**
+   * Stops a running server like SIGKILL.
+   *
+   * @param id one of the {@link #ids}
+   * @throws IllegalStateException if the server is not running
+   */
   public void kill(int id) {
     server(id).kill();
   }
 
-  /** Shuts a server down. */
+  /**
+   * Shuts a server down.
+   *
+   * @param id one of the {@link #ids}
+   */
   public void stop(int id) {
     server(id).close();
   }
@@ -219,6 +266,8 @@ public final class EmbeddedEnsemble implements AutoCloseable {
   /**
    * Starts a server with its files, and shuts it down before if it is running. The server may not
    * serve clients yet when this returns; see {@link #awaitServing}.
+   *
+   * @param id one of the {@link #ids}
    */
   public void restart(int id) {
     EmbeddedServer server = server(id);
@@ -232,6 +281,8 @@ public final class EmbeddedEnsemble implements AutoCloseable {
   /**
    * Disconnects a server from all other servers, but not from its clients, until {@link #heal}.
    * Several isolated servers are also disconnected from each other.
+   *
+   * @param id one of the {@link #ids}
    */
   public void isolate(int id) {
     server(id);
@@ -263,13 +314,19 @@ public final class EmbeddedEnsemble implements AutoCloseable {
   /**
    * Ends the session of a client as if its timeout had passed. Returns when all serving servers
    * have applied this. The client learns it from its server.
+   *
+   * @param client the client; this method first waits until it has a session
    */
   public void expireSession(QuorateClient client) {
     await("a session of client " + client.clientName(), () -> client.sessionId() != 0);
     expireSession(client.sessionId());
   }
 
-  /** Ends a session as above. Returns at once if the session is not open. */
+  /**
+   * Ends a session like {@link #expireSession(QuorateClient)}.
+   *
+   * @param sessionId the id of the session; nothing happens if it is not open
+   */
   public void expireSession(long sessionId) {
     String end = "the end of session 0x%x".formatted(sessionId);
     await(end, () -> expired(sessionId));
@@ -303,7 +360,12 @@ public final class EmbeddedEnsemble implements AutoCloseable {
 
   /**
    * Pauses a client while the clocks continue, like SIGSTOP or a long pause of its JVM. Returns
-   * when its I/O thread and its callbacks have stopped. Close the result to resume the client.
+   * when its I/O thread and its callbacks have stopped.
+   *
+   * @param client the client to pause
+   * @return a subscription; close it to resume the client
+   * @throws IllegalStateException if a callback is still running after 10 s
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public Subscription freeze(QuorateClient client) throws InterruptedException {
     Subscription freeze = ClientFreeze.freeze(client);
@@ -323,6 +385,9 @@ public final class EmbeddedEnsemble implements AutoCloseable {
    *
    * <p>This affects the servers, the clients that this ensemble created, and {@link #clock}. Other
    * clients use real time and may lose their sessions.
+   *
+   * @param duration the time that passes
+   * @throws IllegalArgumentException if the time is negative
    */
   public void advance(Duration duration) {
     if (duration.isNegative()) {
@@ -332,8 +397,8 @@ public final class EmbeddedEnsemble implements AutoCloseable {
   }
 
   /**
-   * Returns the clock that {@link #advance} moves forward, for code under test that uses a {@link
-   * java.time.Clock}.
+   * {@return the clock that {@link #advance} moves forward, for code under test that uses a {@link
+   * java.time.Clock}}
    */
   public FakeClock clock() {
     return clock;
@@ -341,7 +406,11 @@ public final class EmbeddedEnsemble implements AutoCloseable {
 
   // ---- waiting ---------------------------------------------------------------------------------
 
-  /** Waits until a server that is not isolated leads. */
+  /**
+   * Waits until a server that is not isolated leads.
+   *
+   * @param atMost the longest time to wait
+   */
   public void awaitLeader(Duration atMost) {
     await("a leader that serves", atMost, () -> leading().isPresent());
   }
@@ -362,7 +431,11 @@ public final class EmbeddedEnsemble implements AutoCloseable {
         });
   }
 
-  /** Waits until the server serves clients. */
+  /**
+   * Waits until the server serves clients.
+   *
+   * @param id one of the {@link #ids}
+   */
   public void awaitServing(int id) {
     await("server " + id + " to serve", server(id)::serves);
   }
@@ -370,6 +443,8 @@ public final class EmbeddedEnsemble implements AutoCloseable {
   /**
    * Waits until all running servers serve clients and have applied the same entries, and then
    * compares their states. No client may write meanwhile.
+   *
+   * @throws IllegalStateException if the states differ
    */
   public void awaitEqualStates() {
     awaitServing();
@@ -393,7 +468,12 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     }
   }
 
-  /** Waits for a condition, at most {@link #PATIENCE}. */
+  /**
+   * Waits for a condition, at most {@link #PATIENCE}.
+   *
+   * @param what describes the condition in the message of the exception
+   * @param condition checked on the calling thread
+   */
   public void await(String what, BooleanSupplier condition) {
     await(what, PATIENCE, condition);
   }
@@ -402,6 +482,8 @@ public final class EmbeddedEnsemble implements AutoCloseable {
    * Checks a condition every few milliseconds until it is true.
    *
    * @param what describes the condition in the message of the exception
+   * @param atMost the longest time to wait
+   * @param condition checked on the calling thread
    * @throws IllegalStateException after {@code atMost}, or if the thread is interrupted; the
    *     message contains the state of each server
    */
@@ -419,7 +501,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     }
   }
 
-  /** Describes the state of each server in one line. */
+  /** {@return the state of each server, in one line} */
   public String describe() {
     return servers.stream().map(EmbeddedServer::describe).collect(Collectors.joining("; "))
         + (isolated.isEmpty() ? "" : "; isolated: " + isolated);
@@ -483,7 +565,13 @@ public final class EmbeddedEnsemble implements AutoCloseable {
 
     private Builder() {}
 
-    /** Sets the number of voting servers, from 1 to 9. Default: 3. */
+    /**
+     * Sets the number of voting servers.
+     *
+     * @param count 1 to 9; 3 by default
+     * @return this
+     * @throws IllegalArgumentException if {@code count} is out of range
+     */
     public Builder servers(int count) {
       if (count < 1 || count > SERVERS_MAX) {
         throw new IllegalArgumentException(
@@ -494,8 +582,11 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     }
 
     /**
-     * Sets the number of observers, from 0 to 9. They serve clients but do not vote, and have the
-     * highest ids. Default: 0.
+     * Sets the number of observers. They serve clients but do not vote, and have the highest ids.
+     *
+     * @param count 0 to 9; 0 by default
+     * @return this
+     * @throws IllegalArgumentException if {@code count} is out of range
      */
     public Builder observers(int count) {
       if (count < 0 || count > SERVERS_MAX) {
@@ -508,7 +599,10 @@ public final class EmbeddedEnsemble implements AutoCloseable {
 
     /**
      * Sets a directory for the data, which is kept. An ensemble continues with the data of an
-     * earlier one. Default: a temporary directory.
+     * earlier one.
+     *
+     * @param path the directory; a temporary one by default
+     * @return this
      */
     public Builder directory(Path path) {
       this.directory = path;
@@ -517,7 +611,10 @@ public final class EmbeddedEnsemble implements AutoCloseable {
 
     /**
      * Sets whether writes wait for the disk, as in production. Only a crash of the machine shows
-     * the difference. Default: false, which is much faster on some disks.
+     * the difference.
+     *
+     * @param on false by default, which is much faster on some disks
+     * @return this
      */
     public Builder fsync(boolean on) {
       this.fsync = on;
@@ -526,7 +623,10 @@ public final class EmbeddedEnsemble implements AutoCloseable {
 
     /**
      * Sets whether all ports require TLS, with certificates of a new authority. The clients that
-     * the ensemble creates then have the identity {@code x509:CN=client}. Default: false.
+     * the ensemble creates then have the identity {@code x509:CN=client}.
+     *
+     * @param on false by default
+     * @return this
      */
     public Builder tls(boolean on) {
       this.tls = on;
@@ -535,7 +635,11 @@ public final class EmbeddedEnsemble implements AutoCloseable {
 
     /**
      * Changes a setting of every server, as in {@code setting("snapshot.every.commands", "100")}.
-     * {@code docs/operations/configuration.md} lists the settings.
+     *
+     * @param name a setting from {@code docs/operations/configuration.md}
+     * @param value the value as in a configuration file
+     * @return this
+     * @throws IllegalArgumentException if there is no such setting
      */
     public Builder setting(String name, String value) {
       this.config = config.with(name, value);
@@ -548,7 +652,12 @@ public final class EmbeddedEnsemble implements AutoCloseable {
       return this;
     }
 
-    /** Starts the servers and returns when all of them serve clients. */
+    /**
+     * Starts the servers, and waits until all of them serve clients.
+     *
+     * @return the ensemble, which you must close
+     * @throws IllegalStateException if they do not serve within {@link EmbeddedEnsemble#PATIENCE}
+     */
     public EmbeddedEnsemble start() {
       EnsembleDirectory root = EnsembleDirectory.open(directory);
       FakeClock clock = new FakeClock();

@@ -28,7 +28,12 @@ public final class FakeClock extends Clock {
   private final AtomicLong aheadNanos = new AtomicLong();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
-  /** Moves the clock forward by {@code duration}. */
+  /**
+   * Moves the clock forward.
+   *
+   * @param duration the time to skip
+   * @throws IllegalArgumentException if the time is negative
+   */
   public void skip(Duration duration) {
     if (duration.isNegative()) {
       throw new IllegalArgumentException("the clock can only move forward, found " + duration);
@@ -37,7 +42,7 @@ public final class FakeClock extends Clock {
     listeners.forEach(Runnable::run);
   }
 
-  /** Returns the monotonic time in nanoseconds, from an arbitrary origin. */
+  /** {@return the monotonic time in nanoseconds, from an arbitrary origin} */
   public long nanoTime() {
     return System.nanoTime() + aheadNanos.get();
   }
@@ -78,7 +83,11 @@ public final class FakeClock extends Clock {
     };
   }
 
-  /** Returns a builder for clients that use this clock. See {@link QuorateClient#builder}. */
+  /**
+   * {@return a builder for clients that use this clock}
+   *
+   * @param servers see {@link QuorateClient#builder}
+   */
   public QuorateClientBuilder clientBuilder(String servers) {
     return ClientSpi.builder(servers, this::platform);
   }

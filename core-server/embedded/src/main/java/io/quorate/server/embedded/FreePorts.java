@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The ports lie below the range from which operating systems take the ports of outgoing
  * connections. So no connection can take the port of a server while that server is down. Neither
  * can a server of another JVM that uses this class: each JVM has a block of ports for itself.
+ * Thread-safe.
  */
 public final class FreePorts {
   private static final int PORT_MIN = 15_000;
@@ -52,7 +53,12 @@ public final class FreePorts {
     return new FreePorts(PORT_MIN, PORT_MAX_EXCLUSIVE, null);
   }
 
-  /** Returns {@code count} different ports that are free on loopback at this moment. */
+  /**
+   * {@return different ports that are free on loopback at this moment}
+   *
+   * @param count the number of ports
+   * @throws IllegalStateException if the block of this JVM has fewer free ports
+   */
   public static List<Integer> find(int count) {
     return OF_THIS_JVM.findFree(count);
   }

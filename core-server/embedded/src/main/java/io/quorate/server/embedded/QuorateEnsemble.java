@@ -30,16 +30,16 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Target(ElementType.TYPE)
 @ExtendWith(QuorateEnsembleExtension.class)
 public @interface QuorateEnsemble {
-  /** Number of voting servers, 1 to 9. */
+  /** {@return the number of voting servers, 1 to 9} */
   int servers() default 3;
 
-  /** Number of observers, 0 to 9. */
+  /** {@return the number of observers, 0 to 9} */
   int observers() default 0;
 
-  /** Whether all ports require TLS. See {@link EmbeddedEnsemble.Builder#tls}. */
+  /** {@return whether all ports require TLS} See {@link EmbeddedEnsemble.Builder#tls}. */
   boolean tls() default false;
 
-  /** How long an ensemble lives. */
+  /** {@return how long an ensemble lives} */
   Scope scope() default Scope.CLASS;
 
   /** How long an ensemble lives. */

@@ -27,14 +27,14 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 public @interface EmbeddedQuorate {
-  /** Returns the number of servers, 1 to 9. */
+  /** {@return the number of servers, 1 to 9} */
   int servers() default 1;
 
-  /** Returns whether the servers require TLS. The application gets a certificate. */
+  /** {@return whether the servers require TLS} The application gets a certificate. */
   boolean tls() default false;
 
   /**
-   * Returns the znodes that exist before the application starts, each as {@code path=text}. The
+   * {@return the znodes that exist before the application starts, each as {@code path=text}} The
    * paths are in the namespace of the application.
    */
   String[] znodes() default {};

@@ -20,7 +20,11 @@ import org.jspecify.annotations.Nullable;
  * fails with {@code OutcomeUnknownException} only if a write was sent and no server tells its
  * outcome within the request timeout of the client.
  *
- * <p>Thread-safe. If a thread is interrupted while it waits, its update may still be applied.
+ * <p>If a thread is interrupted while it waits, its update may still be applied.
+ *
+ * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
+ *
+ * @param <T> the type of the values
  */
 public final class DistributedValue<T> {
   private final QuorateClient client;
@@ -28,7 +32,14 @@ public final class DistributedValue<T> {
   private final T initial;
   private final AtomicZnode znode;
 
-  /** Use {@code Quorate.atomicValue}. */
+  /**
+   * Use {@code Quorate.atomicValue}.
+   *
+   * @param client the client that sends the requests
+   * @param path the znode that stores the value
+   * @param codec converts the values
+   * @param initial the value until the first change
+   */
   public DistributedValue(QuorateClient client, String path, Codec<T> codec, T initial) {
     this.znode = new AtomicZnode(client, path, "value", true);
     this.client = client;
@@ -36,31 +47,44 @@ public final class DistributedValue<T> {
     this.initial = Objects.requireNonNull(initial, "initial");
   }
 
+  /** {@return the path of the znode} */
   public String path() {
     return znode.path();
   }
 
   /**
-   * Returns the present value. It reflects every update that any client completed before the call.
+   * {@return the present value} It reflects every update that any client completed before the call.
    *
    * @throws CodecException if the data of the znode is not a value
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public T get() throws InterruptedException {
     return Waits.forAnswer(client, znode.toString(), this::getAsync);
   }
 
-  /** As {@link #get}, with a future. */
+  /** {@return the result of {@link #get} as a future} */
   public CompletableFuture<T> getAsync() {
     return Settled.orIfGone(client.getAsync(path(), Consistency.LINEARIZABLE), null)
         .thenApply(this::decoded);
   }
 
-  /** Replaces the value, even if the present data is not a value. */
+  /**
+   * Replaces the value, even if the present data is not a value.
+   *
+   * @param value the new value
+   * @throws CodecException if the value cannot be encoded
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public void set(T value) throws InterruptedException {
     Waits.forAnswer(client, znode.toString(), () -> setAsync(value));
   }
 
-  /** As {@link #set}, with a future. */
+  /**
+   * As {@link #set}, with a future.
+   *
+   * @param value the new value
+   * @return a future of the new value
+   */
   public CompletableFuture<T> setAsync(T value) {
     return znode.update(current -> new Step<>(codec.encode(value), value));
   }
@@ -68,13 +92,22 @@ public final class DistributedValue<T> {
   /**
    * Replaces the value if it equals {@code expected}. Arrays are equal if their elements are.
    *
+   * @param expected the value that must be stored
+   * @param value the new value
    * @return whether the value was replaced
+   * @throws CodecException if the present data is not a value, or the new value cannot be encoded
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public boolean compareAndSet(T expected, T value) throws InterruptedException {
     return Waits.forAnswer(client, znode.toString(), () -> compareAndSetAsync(expected, value));
   }
 
-  /** As {@link #compareAndSet}, with a future. */
+  /**
+   * {@return the result of {@link #compareAndSet} as a future}
+   *
+   * @param expected the value that must be stored
+   * @param value the new value
+   */
   public CompletableFuture<Boolean> compareAndSetAsync(T expected, T value) {
     return znode.update(
         current ->
@@ -84,16 +117,23 @@ public final class DistributedValue<T> {
   }
 
   /**
-   * Computes a new value from the present one, stores it and returns it.
+   * Computes a new value from the present one and stores it.
    *
    * @param change runs on a callback thread, possibly several times, so it must have no side
    *     effects. If it throws an exception, the value stays, and the caller gets the exception
+   * @return the new value
+   * @throws CodecException if the present data is not a value, or the new value cannot be encoded
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public T updateAndGet(UnaryOperator<T> change) throws InterruptedException {
     return Waits.forAnswer(client, znode.toString(), () -> updateAndGetAsync(change));
   }
 
-  /** As {@link #updateAndGet}, with a future. */
+  /**
+   * {@return the result of {@link #updateAndGet} as a future}
+   *
+   * @param change see {@link #updateAndGet}
+   */
   public CompletableFuture<T> updateAndGetAsync(UnaryOperator<T> change) {
     return znode.update(
         current -> {

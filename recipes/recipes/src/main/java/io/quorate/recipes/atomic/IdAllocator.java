@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
  * for a block of them at a time.
  *
  * <p>The ids of one object ascend. There are gaps, because the rest of a block is lost with its
- * object. So keep the object. Thread-safe.
+ * object. So keep the object.
+ *
+ * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */
 public final class IdAllocator {
   /** The largest block size. */
@@ -44,23 +46,31 @@ public final class IdAllocator {
   /** The end of the last block. The stored number must never be lower. */
   private long end = 1;
 
-  /** Use {@code Quorate.ids}. */
+  /**
+   * Use {@code Quorate.ids}.
+   *
+   * @param client the client that sends the requests
+   * @param path the znode that stores the next free id
+   * @param blockSize the number of ids taken from the ensemble at a time
+   */
   public IdAllocator(QuorateClient client, String path, int blockSize) {
     this.znode = new AtomicZnode(client, path, "ids", false);
     this.client = client;
     this.blockSize = Numbers.inRange("the block size", blockSize, 1, BLOCK_SIZE_MAX);
   }
 
+  /** {@return the path of the znode} */
   public String path() {
     return znode.path();
   }
 
   /**
-   * Returns the next id. Waits only while this object takes a new block.
+   * {@return the next id} Waits only while this object takes a new block.
    *
    * @throws IllegalStateException if ids could repeat, because the stored number was lowered or its
    *     znode was deleted; also if this would wait on a callback thread of the client
    * @throws ArithmeticException if all numbers of a long are used
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public long next() throws InterruptedException {
     synchronized (this) {
@@ -71,7 +81,7 @@ public final class IdAllocator {
     return Waits.forAnswer(client, znode.toString(), this::nextAsync);
   }
 
-  /** As {@link #next}, with a future. */
+  /** {@return the result of {@link #next} as a future} */
   public CompletableFuture<Long> nextAsync() {
     CompletableFuture<Long> promised = new CompletableFuture<>();
     synchronized (this) {

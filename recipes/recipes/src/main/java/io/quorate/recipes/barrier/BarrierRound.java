@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The part of this member in a round of a double barrier. {@code close} leaves without waiting for
  * the others. After a lost session, the others do not wait for this member.
+ *
+ * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */
 public final class BarrierRound extends ForwardingGrant {
   private final QuorateClient client;
@@ -37,15 +39,22 @@ public final class BarrierRound extends ForwardingGrant {
   /**
    * Leaves, and waits until all other members of this round have left or died.
    *
+   * @param timeout the longest time to wait
    * @throws WaitTimeoutException if other members did not leave in time. This one has left
    * @throws GrantLostException if this member was lost or has already left
    * @throws IllegalStateException on a callback thread of the client
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public void leave(Duration timeout) throws InterruptedException {
     Waits.forAnswer(client, toString(), () -> leaveAsync(timeout));
   }
 
-  /** As {@link #leave}, with a future. If you cancel the future, this member still leaves. */
+  /**
+   * {@return a future that completes when {@link #leave} would return} If you cancel the future,
+   * this member still leaves.
+   *
+   * @param timeout the longest time to wait
+   */
   public CompletableFuture<@Nullable Void> leaveAsync(Duration timeout) {
     String own = grant.node().path();
     if (!isHeld()) {

@@ -30,7 +30,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stops all waiting clients while it is closed. {@link #set} closes it until a client calls {@link
  * #remove}. {@link #acquire} closes it while the grant lasts, so it opens when the process dies. It
- * is open when neither applies. Thread-safe.
+ * is open when neither applies.
+ *
+ * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */
 public final class DistributedBarrier {
   private static final String HELD = "held-";
@@ -40,7 +42,12 @@ public final class DistributedBarrier {
   private final String fixed;
   private final RecipeMeters meters;
 
-  /** Use {@code Quorate.barrier}. */
+  /**
+   * Use {@code Quorate.barrier}.
+   *
+   * @param client the client that sends the requests
+   * @param path the path of the barrier
+   */
   public DistributedBarrier(QuorateClient client, String path) {
     this.client = Objects.requireNonNull(client, "client");
     this.path = RecipePaths.valid(path, "a barrier");
@@ -48,18 +55,21 @@ public final class DistributedBarrier {
     this.meters = new RecipeMeters(client.spi().meters(), "barrier");
   }
 
+  /** {@return the path of the barrier} */
   public String path() {
     return path;
   }
 
   /**
    * Closes the barrier until a client calls {@link #remove}. Has no effect if it is already set.
+   *
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public void set() throws InterruptedException {
     Waits.forAnswer(client, toString(), this::setAsync);
   }
 
-  /** As {@link #set}, with a future. */
+  /** {@return a future that completes when {@link #set} would return} */
   public CompletableFuture<@Nullable Void> setAsync() {
     byte[] who = client.clientName().getBytes(StandardCharsets.UTF_8);
     return new Attempts(client, toString())
@@ -67,12 +77,16 @@ public final class DistributedBarrier {
             inTime -> Parents.create(inTime, List.of(fixed), who, CreateMode.PERSISTENT));
   }
 
-  /** Undoes {@link #set} of any client. Grants of {@link #acquire} keep the barrier closed. */
+  /**
+   * Undoes {@link #set} of any client. Grants of {@link #acquire} keep the barrier closed.
+   *
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public void remove() throws InterruptedException {
     Waits.forAnswer(client, toString(), this::removeAsync);
   }
 
-  /** As {@link #remove}, with a future. */
+  /** {@return a future that completes when {@link #remove} would return} */
   public CompletableFuture<@Nullable Void> removeAsync() {
     Attempts attempts = new Attempts(client, toString());
     // A repetition must not remove what another client has set in the meantime.
@@ -93,12 +107,18 @@ public final class DistributedBarrier {
 
   /**
    * Closes the barrier until the grant is released or lost. Several clients can close it at once.
+   *
+   * @return the grant; close it to let the barrier open
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public Grant acquire() throws InterruptedException {
     return Waits.forAnswer(client, toString(), this::acquireAsync);
   }
 
-  /** As {@link #acquire}, with a future. If you end the future in any way, the barrier opens. */
+  /**
+   * {@return the result of {@link #acquire} as a future} If you end the future in any way, the
+   * barrier opens.
+   */
   public CompletableFuture<Grant> acquireAsync() {
     AcquireRequest request =
         new AcquireRequest(toString(), path, HELD)
@@ -112,14 +132,21 @@ public final class DistributedBarrier {
   /**
    * Waits until the barrier is open. If it opens only for an instant, the waiter may miss that.
    *
+   * @param timeout the longest time to wait
    * @throws WaitTimeoutException if it did not open in time
    * @throws IllegalStateException on a callback thread of the client
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public void await(Duration timeout) throws InterruptedException {
     Waits.forAnswer(client, toString(), () -> awaitAsync(timeout));
   }
 
-  /** As {@link #await}, with a future. If you cancel it, the wait ends. */
+  /**
+   * {@return a future that completes when {@link #await} would return} If you cancel it, the wait
+   * ends.
+   *
+   * @param timeout the longest time to wait
+   */
   public CompletableFuture<@Nullable Void> awaitAsync(Duration timeout) {
     return new ZnodeWait(client, this + " is not open", timeout, this::obstacle).begin(meters);
   }

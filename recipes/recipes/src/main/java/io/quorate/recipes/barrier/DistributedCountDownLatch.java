@@ -28,7 +28,9 @@ import org.jspecify.annotations.Nullable;
  * Opens for all waiters after a given number of counts, and stays open. A count can have a name.
  * Each name counts once, so a restarted worker does not count twice.
  *
- * <p>All clients of a path must use the same number. Use a new path for each run. Thread-safe.
+ * <p>All clients of a path must use the same number. Use a new path for each run.
+ *
+ * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */
 public final class DistributedCountDownLatch {
   /** The largest number of counts. */
@@ -43,7 +45,13 @@ public final class DistributedCountDownLatch {
   private final int count;
   private final RecipeMeters meters;
 
-  /** Use {@code Quorate.countDownLatch}. */
+  /**
+   * Use {@code Quorate.countDownLatch}.
+   *
+   * @param client the client that sends the requests
+   * @param path the path of the latch
+   * @param count the number of counts that open the latch
+   */
   public DistributedCountDownLatch(QuorateClient client, String path, int count) {
     this.client = Objects.requireNonNull(client, "client");
     this.path = RecipePaths.valid(path, "a latch");
@@ -52,32 +60,46 @@ public final class DistributedCountDownLatch {
     this.meters = new RecipeMeters(client.spi().meters(), "latch");
   }
 
+  /** {@return the path of the latch} */
   public String path() {
     return path;
   }
 
-  /** Counts once, and returns the number of missing counts; 0 if the latch is open. */
+  /**
+   * Counts once.
+   *
+   * @return the number of missing counts; 0 if the latch is open
+   * @throws CountMismatchException if other clients use another number
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public int countDown() throws InterruptedException {
     return Waits.forAnswer(client, toString(), this::countDownAsync);
   }
 
   /**
-   * Counts once for the name {@code who}, and returns the number of missing counts; 0 if the latch
-   * is open.
+   * Counts once for a name.
    *
    * @param who any name that a znode can have
+   * @return the number of missing counts; 0 if the latch is open
+   * @throws IllegalArgumentException if the name is invalid
+   * @throws CountMismatchException if other clients use another number
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public int countDown(String who) throws InterruptedException {
     return Waits.forAnswer(client, toString(), () -> countDownAsync(who));
   }
 
-  /** As {@link #countDown()}, with a future. */
+  /** {@return the result of {@link #countDown()} as a future} */
   public CompletableFuture<Integer> countDownAsync() {
     // With a unique name, a repetition after a lost session does not count twice.
     return countDownAsync("anonymous-%016x".formatted(client.spi().nextLong()));
   }
 
-  /** As {@link #countDown(String)}, with a future. */
+  /**
+   * {@return the result of {@link #countDown(String)} as a future}
+   *
+   * @param who any name that a znode can have
+   */
   public CompletableFuture<Integer> countDownAsync(String who) {
     String mark = ZnodePath.child(counted, RecipePaths.validName(who, "name of a count"));
     return new Attempts(client, toString()).repeatIdempotent(inTime -> count(inTime, mark));
@@ -139,12 +161,16 @@ public final class DistributedCountDownLatch {
     return stored.get(0) == OPEN;
   }
 
-  /** Returns the names that have counted, in name order; for display only. */
+  /**
+   * {@return the names that have counted, in name order; for display only}
+   *
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public List<String> counted() throws InterruptedException {
     return Waits.forAnswer(client, toString(), this::countedAsync);
   }
 
-  /** As {@link #counted}, with a future. */
+  /** {@return the result of {@link #counted} as a future} */
   public CompletableFuture<List<String>> countedAsync() {
     return Settled.orIfGone(client.childrenAsync(counted).thenApply(Children::names), List.of());
   }
@@ -152,15 +178,22 @@ public final class DistributedCountDownLatch {
   /**
    * Waits until the latch is open.
    *
+   * @param timeout the longest time to wait
    * @throws WaitTimeoutException if it did not open in time
    * @throws CountMismatchException if other clients use another number
    * @throws IllegalStateException on a callback thread of the client
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public void await(Duration timeout) throws InterruptedException {
     Waits.forAnswer(client, toString(), () -> awaitAsync(timeout));
   }
 
-  /** As {@link #await}, with a future. If you cancel it, the wait ends. */
+  /**
+   * {@return a future that completes when {@link #await} would return} If you cancel it, the wait
+   * ends.
+   *
+   * @param timeout the longest time to wait
+   */
   public CompletableFuture<@Nullable Void> awaitAsync(Duration timeout) {
     return new ZnodeWait(
             client,

@@ -21,7 +21,9 @@ import java.util.function.Function;
  * have entered, and ends when all have left.
  *
  * <p>It can be used repeatedly. Further members wait for the next round. A member that gives up or
- * dies before the round begins does not count. Thread-safe.
+ * dies before the round begins does not count.
+ *
+ * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */
 public final class DistributedDoubleBarrier {
   /** The largest size. */
@@ -32,7 +34,13 @@ public final class DistributedDoubleBarrier {
   private final int size;
   private final RecipeMeters meters;
 
-  /** Use {@code Quorate.doubleBarrier}. */
+  /**
+   * Use {@code Quorate.doubleBarrier}.
+   *
+   * @param client the client that sends the requests
+   * @param path the path of the barrier
+   * @param size the number of members in a round
+   */
   public DistributedDoubleBarrier(QuorateClient client, String path, int size) {
     this.client = Objects.requireNonNull(client, "client");
     this.path = RecipePaths.valid(path, "a double barrier");
@@ -40,6 +48,7 @@ public final class DistributedDoubleBarrier {
     this.meters = new RecipeMeters(client.spi().meters(), "double-barrier");
   }
 
+  /** {@return the path of the barrier} */
   public String path() {
     return path;
   }
@@ -47,16 +56,22 @@ public final class DistributedDoubleBarrier {
   /**
    * Enters, and waits until all members have entered. Each call counts as one member.
    *
+   * @param timeout the longest time to wait
+   * @return the round, which this member must leave or close
    * @throws WaitTimeoutException if members were missing. This one has left again
    * @throws CountMismatchException if other clients use another size
    * @throws IllegalStateException on a callback thread of the client
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public BarrierRound enter(Duration timeout) throws InterruptedException {
     return Waits.forAnswer(client, toString(), () -> enterAsync(timeout));
   }
 
   /**
-   * As {@link #enter}, with a future. If you end the future in any way, this member leaves again.
+   * {@return the result of {@link #enter} as a future} If you end the future in any way, this
+   * member leaves again.
+   *
+   * @param timeout the longest time to wait
    */
   public CompletableFuture<BarrierRound> enterAsync(Duration timeout) {
     RoundPolicy rounds =

@@ -31,15 +31,19 @@ import org.jspecify.annotations.Nullable;
  * A copy of znodes in this process that is kept current.
  *
  * <p>It always shows them as they were together at one zxid, and never goes back to an older zxid.
- * While no server answers, it stays as it is, and {@link #age} grows. Thread-safe.
+ * While no server answers, it stays as it is, and {@link #age} grows.
  *
  * <p>Each listener gets its calls one after another. If changes come faster than it handles them,
  * it gets several of them as one.
  *
+ * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
+ *
  * @param <C> what a listener of changes hears
  */
 public abstract class LocalCopy<C> implements AutoCloseable {
+  /** The client that sends the requests. */
   protected final QuorateClient client;
+
   private final String path;
   private final String name;
   private final BiFunction<C, C, @Nullable C> merge;
@@ -62,7 +66,11 @@ public abstract class LocalCopy<C> implements AutoCloseable {
   private boolean started;
 
   /**
+   * Creates a copy that is not started.
+   *
+   * @param client the client that sends the requests
    * @param what for messages, such as "group"
+   * @param path the root of the copied znodes
    * @param merge makes one change of an earlier and a later one; null if they cancel each other
    */
   protected LocalCopy(
@@ -76,24 +84,29 @@ public abstract class LocalCopy<C> implements AutoCloseable {
     this.follower = new SubtreeFollower(client, path, executor, new Owner());
   }
 
+  /** {@return the path of the copied znodes} */
   public final String path() {
     return path;
   }
 
-  /** Returns the time since this copy was last known to be current. It can be older, not newer. */
+  /** {@return the time since this copy was last known to be current} It can be older, not newer. */
   public final Duration age() {
     return follower.age();
   }
 
   /**
-   * Returns what is wrong now: a znode cannot be read, or has no valid value. Its last valid data
+   * {@return what is wrong now: a znode cannot be read, or has no valid value} Its last valid data
    * stays in use. A lost connection is not a problem, see {@link #age}.
    */
   public Optional<QuorateException> problem() {
     return problem.get();
   }
 
-  /** Adds a listener that hears of the present {@link #problem}, and of each new one. */
+  /**
+   * Adds a listener for problems.
+   *
+   * @param listener gets the present {@link #problem} and each new one
+   */
   public void onProblem(Consumer<? super QuorateException> listener) {
     problem.listen(listener);
   }
@@ -101,8 +114,10 @@ public abstract class LocalCopy<C> implements AutoCloseable {
   /**
    * Waits until the data is loaded for the first time.
    *
+   * @param timeout the longest time to wait
    * @throws UnavailableException if no server answered in time
    * @throws WaitTimeoutException if a {@link #problem} prevented it
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public void await(Duration timeout) throws InterruptedException {
     Waits.untilReady(
@@ -113,7 +128,7 @@ public abstract class LocalCopy<C> implements AutoCloseable {
         () -> Problem.describe(problem()));
   }
 
-  /** Completes when the data is loaded for the first time. */
+  /** {@return a future that completes when the data is loaded for the first time} */
   public CompletableFuture<Void> awaitAsync() {
     return ready.copy();
   }
@@ -138,6 +153,7 @@ public abstract class LocalCopy<C> implements AutoCloseable {
   /**
    * Takes over new data. The calls come one after another.
    *
+   * @param zxid the zxid of the new state
    * @param znodes by path, as of {@code zxid}; only valid during this call
    * @param changes since the last call
    * @return what the listeners hear; null for nothing
@@ -145,15 +161,17 @@ public abstract class LocalCopy<C> implements AutoCloseable {
   protected abstract @Nullable C update(
       long zxid, SortedMap<String, Znode> znodes, List<ZnodeChange> changes);
 
-  /** Returns whether there is something to show after an {@link #update}. */
+  /** {@return whether there is something to show after an {@link #update}} */
   protected boolean isComplete() {
     return true;
   }
 
-  /** Returns what a new listener hears first; null for nothing. */
+  /** {@return what a new listener hears first; null for nothing} */
   protected abstract @Nullable C present();
 
   /**
+   * Starts to copy in the background.
+   *
    * @param levels how many levels below the path to copy; 0 for the znode alone
    */
   protected final void begin(int levels) {
@@ -164,11 +182,20 @@ public abstract class LocalCopy<C> implements AutoCloseable {
         });
   }
 
-  /** Runs a task between two calls of {@link #update}. */
+  /**
+   * Runs a task between two calls of {@link #update}.
+   *
+   * @param task must not block
+   */
   protected final void execute(Runnable task) {
     executor.execute(task);
   }
 
+  /**
+   * Adds a listener for changes.
+   *
+   * @param listener gets {@link #present} first, and then each change
+   */
   protected final void addListener(Consumer<? super C> listener) {
     execute(
         () -> {
@@ -189,25 +216,37 @@ public abstract class LocalCopy<C> implements AutoCloseable {
         });
   }
 
+  /**
+   * Notifies the listeners. Call it only from a task of {@link #execute}.
+   *
+   * @param change what the listeners hear
+   */
   protected final void tell(C change) {
     changeListeners.forEach(listener -> listener.offer(change));
   }
 
+  /** {@return whether the data has been loaded} */
   protected final boolean isReady() {
     return ready.isDone() && !ready.isCompletedExceptionally();
   }
 
+  /** {@return whether this copy is closed} */
   protected final boolean isClosed() {
     return closed;
   }
 
+  /**
+   * Checks that the data has been loaded.
+   *
+   * @throws QuorateException from {@link #notReady} if it has not
+   */
   protected final void requireReady() {
     if (!isReady()) {
       throw notReady();
     }
   }
 
-  /** Returns the reason why there is no data. */
+  /** {@return the reason why there is no data} */
   protected final QuorateException notReady() {
     return problem
         .get()
@@ -218,14 +257,26 @@ public abstract class LocalCopy<C> implements AutoCloseable {
                     name + " is not loaded yet. The client is " + client.describeConnection()));
   }
 
+  /**
+   * {@return the value of a znode}
+   *
+   * @param <T> the type of the values
+   * @param codec converts the values
+   * @param znode the znode; null data counts as empty
+   */
   protected static <T> T decode(Codec<T> codec, Znode znode) {
     byte[] data = znode.data();
     return codec.decode(data == null ? new byte[0] : data);
   }
 
   /**
-   * Reads the value of a znode. If {@code decoder} throws an exception, this notes the problem and
-   * returns null.
+   * Reads the value of a znode, and notes a failure as a problem.
+   *
+   * @param <T> the type of the values
+   * @param where the path of the znode
+   * @param znode the znode to read
+   * @param decoder throws an exception if the value is invalid
+   * @return the value; null after a failure
    */
   protected final <T> @Nullable T read(String where, Znode znode, Function<Znode, T> decoder) {
     try {
@@ -258,7 +309,11 @@ public abstract class LocalCopy<C> implements AutoCloseable {
     }
   }
 
-  /** Completes when this copy shows a write, or after the request timeout. */
+  /**
+   * {@return a future that completes when this copy shows a write, or after the request timeout}
+   *
+   * @param zxid the zxid of the write
+   */
   protected final CompletableFuture<Void> shown(long zxid) {
     CompletableFuture<Void> shown = new CompletableFuture<>();
     execute(

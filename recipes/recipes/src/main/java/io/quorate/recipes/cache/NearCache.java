@@ -24,7 +24,11 @@ import org.jspecify.annotations.Nullable;
  * Caches the values of the znodes below a path until they change.
  *
  * <p>One watch covers all of them. The event of a change drops the entry, and the next request
- * loads it again. The cache also remembers that a znode does not exist. Thread-safe.
+ * loads it again. The cache also remembers that a znode does not exist.
+ *
+ * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
+ *
+ * @param <T> the type of the values
  */
 public final class NearCache<T> implements AutoCloseable {
   private static final long SIZE = 10_000;
@@ -46,7 +50,13 @@ public final class NearCache<T> implements AutoCloseable {
   private @Nullable Watch watch;
   private boolean closed;
 
-  /** Use {@code Quorate.nearCache}. */
+  /**
+   * Use {@code Quorate.nearCache}.
+   *
+   * @param client the client that sends the requests
+   * @param path the znode above the values
+   * @param codec converts the values
+   */
   public NearCache(QuorateClient client, String path, Codec<T> codec) {
     this.client = client;
     this.root = RecipePaths.validOrRoot(path, "a near cache");
@@ -61,13 +71,23 @@ public final class NearCache<T> implements AutoCloseable {
             .build();
   }
 
-  /** Keeps at most so many entries, absent znodes included. The default is 10,000. */
+  /**
+   * Limits the number of entries, absent znodes included.
+   *
+   * @param size the limit; 10,000 by default
+   * @return this
+   * @throws IllegalArgumentException if {@code size} is negative
+   */
   public NearCache<T> maximumSize(long size) {
     entries.policy().eviction().orElseThrow().setMaximum(size);
     return this;
   }
 
-  /** Begins to watch for changes. Returns this. */
+  /**
+   * Begins to watch for changes.
+   *
+   * @return this
+   */
   public NearCache<T> start() {
     staleness.start();
     synchronized (lock) {
@@ -126,16 +146,24 @@ public final class NearCache<T> implements AutoCloseable {
   }
 
   /**
-   * Returns the value of the znode {@code key} below the path of this cache; empty if there is no
-   * such znode. Asks the ensemble if it is not cached.
+   * {@return the value of a znode; empty if there is no such znode} Asks the ensemble if it is not
+   * cached.
    *
+   * @param key the path of the znode, relative to the path of this cache
    * @throws CodecException if the znode has other data
+   * @throws IllegalArgumentException if the key does not give a valid path
+   * @throws IllegalStateException if this cache is closed
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public Optional<T> get(String key) throws InterruptedException {
     return Waits.forAnswer(client, toString(), () -> getAsync(key));
   }
 
-  /** As {@link #get}. Concurrent requests of a key cause one read. */
+  /**
+   * {@return the result of {@link #get} as a future} Concurrent requests of a key cause one read.
+   *
+   * @param key the path of the znode, relative to the path of this cache
+   */
   public CompletableFuture<Optional<T>> getAsync(String key) {
     String path = ZnodePath.child(root, key);
     String fault = ZnodePath.problemWith(path);
@@ -171,12 +199,12 @@ public final class NearCache<T> implements AutoCloseable {
         Optional.empty());
   }
 
-  /** Returns the time since the last proof that no change was missed. */
+  /** {@return the time since the last proof that no change was missed} */
   public Duration age() {
     return staleness.age();
   }
 
-  /** Returns the approximate number of entries. */
+  /** {@return the approximate number of entries} */
   public long size() {
     entries.cleanUp();
     return entries.estimatedSize();

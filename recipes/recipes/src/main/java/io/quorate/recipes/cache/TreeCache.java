@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A copy of a znode and everything below it.
  *
  * <p>Do not change the arrays that it returns. The number of children in a stat can be outdated;
- * {@link #children} is right.
+ * {@link #children} is right. {@link LocalCopy} has the rules for threads.
  */
 public final class TreeCache extends LocalCopy<TreeChange> {
   private int depth = Integer.MAX_VALUE;
@@ -28,7 +28,12 @@ public final class TreeCache extends LocalCopy<TreeChange> {
   /** Created by the first request after a change. */
   private @Nullable TreeSnapshot snapshot;
 
-  /** Use {@code Quorate.treeCache}. */
+  /**
+   * Use {@code Quorate.treeCache}.
+   *
+   * @param client the client that sends the requests
+   * @param path the root of the subtree
+   */
   public TreeCache(QuorateClient client, String path) {
     super(client, "tree cache", RecipePaths.validOrRoot(path, "a tree cache"), TreeChange::merge);
   }
@@ -37,6 +42,8 @@ public final class TreeCache extends LocalCopy<TreeChange> {
    * Copies only so many levels below the path. Call this before {@link #start}.
    *
    * @param levels 0 for the znode at the path alone, 1 for its children as well
+   * @return this
+   * @throws IllegalArgumentException if {@code levels} is negative
    */
   public TreeCache depth(int levels) {
     if (levels < 0) {
@@ -46,14 +53,18 @@ public final class TreeCache extends LocalCopy<TreeChange> {
     return this;
   }
 
-  /** Begins to copy in the background. Returns this. */
+  /**
+   * Begins to copy in the background.
+   *
+   * @return this
+   */
   public TreeCache start() {
     begin(depth);
     return this;
   }
 
   /**
-   * Returns all znodes as of one zxid.
+   * {@return all znodes as of one zxid}
    *
    * @throws UnavailableException if nothing is loaded yet
    */
@@ -70,8 +81,9 @@ public final class TreeCache extends LocalCopy<TreeChange> {
   }
 
   /**
-   * Returns the znode at a path; empty if there is none.
+   * {@return the znode at a path; empty if there is none}
    *
+   * @param path the full path of the znode
    * @throws UnavailableException if nothing is loaded yet
    */
   public Optional<Znode> get(String path) {
@@ -82,8 +94,9 @@ public final class TreeCache extends LocalCopy<TreeChange> {
   }
 
   /**
-   * Returns the names of the children, in name order; empty if there is no such znode.
+   * {@return the names of the children, in name order; empty if there is no such znode}
    *
+   * @param path the full path of the znode
    * @throws UnavailableException if nothing is loaded yet
    */
   public List<String> children(String path) {
@@ -94,9 +107,10 @@ public final class TreeCache extends LocalCopy<TreeChange> {
   }
 
   /**
-   * Adds a listener that hears of each change, and first of each existing znode as created. It gets
-   * the changes of one zxid together. If a znode changes several times in quick succession, it may
-   * hear only of the last change.
+   * Adds a listener for changes. It gets the changes of one zxid together. If a znode changes
+   * several times in quick succession, it may hear only of the last change.
+   *
+   * @param listener first gets each existing znode as created, and then each change
    */
   public void onChange(Consumer<? super TreeChange> listener) {
     addListener(listener);

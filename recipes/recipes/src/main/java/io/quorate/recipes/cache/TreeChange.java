@@ -14,6 +14,12 @@ import org.jspecify.annotations.Nullable;
  * @param changes in path order, at most one for each znode
  */
 public record TreeChange(long zxid, List<ZnodeChange> changes) {
+  /**
+   * Copies the list.
+   *
+   * @param zxid the zxid of the last change
+   * @param changes the changes in path order
+   */
   public TreeChange {
     changes = List.copyOf(changes);
   }

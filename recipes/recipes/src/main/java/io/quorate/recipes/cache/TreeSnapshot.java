@@ -19,16 +19,30 @@ import java.util.TreeMap;
  * @param znodes by path, in path order
  */
 public record TreeSnapshot(long zxid, SortedMap<String, Znode> znodes) {
+  /**
+   * Copies the map.
+   *
+   * @param zxid the zxid of this state
+   * @param znodes the znodes by path
+   */
   public TreeSnapshot {
     znodes = Collections.unmodifiableSortedMap(new TreeMap<>(znodes));
   }
 
-  /** Returns the znode at a path; empty if there was none. */
+  /**
+   * {@return the znode at a path; empty if there was none}
+   *
+   * @param path the full path of the znode
+   */
   public Optional<Znode> get(String path) {
     return Optional.ofNullable(znodes.get(path));
   }
 
-  /** Returns the names of the children, in name order; empty if there was no such znode. */
+  /**
+   * {@return the names of the children, in name order; empty if there was no such znode}
+   *
+   * @param path the full path of the znode
+   */
   public List<String> children(String path) {
     return children(znodes, path);
   }

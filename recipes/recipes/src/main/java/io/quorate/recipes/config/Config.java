@@ -30,6 +30,12 @@ import org.jspecify.annotations.Nullable;
  * #onProblem} reports an {@link InvalidValueException}.
  *
  * <p>A write fails with {@link OutcomeUnknownException} if its session ended before the answer.
+ *
+ * <p>Set the options before {@link #start}.
+ *
+ * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
+ *
+ * @param <T> the type of the values
  */
 public final class Config<T> extends LocalCopy<T> {
   /** The largest number of earlier versions that a history keeps. */
@@ -48,14 +54,25 @@ public final class Config<T> extends LocalCopy<T> {
   /** Whether the value was read; confined to the executor. */
   private boolean stored;
 
-  /** Use {@code Quorate.config}. */
+  /**
+   * Use {@code Quorate.config}.
+   *
+   * @param client the client that sends the requests
+   * @param path the znode that stores the value
+   * @param codec converts the values
+   */
   public Config(QuorateClient client, String path, Codec<T> codec) {
     super(client, "config", RecipePaths.valid(path, "a config"), (was, now) -> now);
     this.codec = Objects.requireNonNull(codec, "codec");
     this.znode = new VersionedZnode(path);
   }
 
-  /** Uses this value until the stored one is loaded, or if there is none. It is not written. */
+  /**
+   * Sets a value to use until the stored one is loaded, or if there is none.
+   *
+   * @param initialValue the value, which is not written
+   * @return this
+   */
   public Config<T> initially(T initialValue) {
     initial = Objects.requireNonNull(initialValue, "initialValue");
     value = initialValue;
@@ -66,6 +83,7 @@ public final class Config<T> extends LocalCopy<T> {
    * Checks each value that is read or to be written.
    *
    * @param checking throws an exception if the value is wrong
+   * @return this
    */
   public Config<T> validate(Consumer<? super T> checking) {
     check = Objects.requireNonNull(checking, "checking");
@@ -77,20 +95,26 @@ public final class Config<T> extends LocalCopy<T> {
    * previous one, so both together can have at most 1 MiB.
    *
    * @param versions how many, up to 1000; the default is 0
+   * @return this
+   * @throws IllegalArgumentException if {@code versions} is negative or too large
    */
   public Config<T> history(int versions) {
     history = Numbers.inRange("the number of versions", versions, 0, HISTORY_MAX);
     return this;
   }
 
-  /** Begins to load the value in the background. Returns this. */
+  /**
+   * Begins to load the value in the background.
+   *
+   * @return this
+   */
   public Config<T> start() {
     begin(0);
     return this;
   }
 
   /**
-   * Returns the newest valid value, or the initial one. Does not wait.
+   * {@return the newest valid value, or the initial one} Does not wait.
    *
    * @throws QuorateException if there is neither. The message says why
    */
@@ -103,8 +127,9 @@ public final class Config<T> extends LocalCopy<T> {
   }
 
   /**
-   * Adds a listener that gets each new valid value. If a value is loaded, the listener gets it
-   * first.
+   * Adds a listener for changes.
+   *
+   * @param listener gets the loaded value, if any, and then each new valid value
    */
   public void onChange(Consumer<? super T> listener) {
     addListener(listener);
@@ -159,12 +184,23 @@ public final class Config<T> extends LocalCopy<T> {
         null);
   }
 
-  /** Stores a value and returns its version. */
+  /**
+   * Stores a value.
+   *
+   * @param newValue must pass the check of {@link #validate}, whose exception the caller gets
+   * @return the new version
+   * @throws io.quorate.recipes.CodecException if the value cannot be encoded
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public long set(T newValue) throws InterruptedException {
     return Waits.forAnswer(client, toString(), () -> setAsync(newValue));
   }
 
-  /** As {@link #set}. */
+  /**
+   * {@return the result of {@link #set} as a future}
+   *
+   * @param newValue must pass the check of {@link #validate}, whose exception the caller gets
+   */
   public CompletableFuture<Long> setAsync(T newValue) {
     return CompletableFuture.completedFuture(newValue)
         .thenApply(this::encoded)
@@ -173,16 +209,25 @@ public final class Config<T> extends LocalCopy<T> {
   }
 
   /**
-   * Computes a new value from the present one, stores it and returns it. If another client was
-   * faster, this starts again with the newer value.
+   * Computes a new value from the present one and stores it. If another client was faster, this
+   * starts again with the newer value.
    *
-   * @param change can be called several times
+   * @param change runs on a thread of the client, possibly several times
+   * @return the new value
+   * @throws InvalidValueException if there is neither a stored nor an initial value
+   * @throws io.quorate.recipes.CodecException if the present data is not a value, or the new value
+   *     cannot be encoded
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public T update(UnaryOperator<T> change) throws InterruptedException {
     return Waits.forAnswer(client, toString(), () -> updateAsync(change));
   }
 
-  /** As {@link #update}. */
+  /**
+   * {@return the result of {@link #update} as a future}
+   *
+   * @param change runs on a thread of the client, possibly several times
+   */
   public CompletableFuture<T> updateAsync(UnaryOperator<T> change) {
     return write(
             slow(),
@@ -197,15 +242,23 @@ public final class Config<T> extends LocalCopy<T> {
   }
 
   /**
-   * Stores the value that an earlier version had, and returns the new version.
+   * Stores the value that an earlier version had.
    *
+   * @param version one of the {@link #versions}
+   * @return the new version
    * @throws InvalidValueException if the {@link #history} does not have it
+   * @throws io.quorate.client.NoNodeException if no value is stored
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public long rollBackTo(long version) throws InterruptedException {
     return Waits.forAnswer(client, toString(), () -> rollBackToAsync(version));
   }
 
-  /** As {@link #rollBackTo}. */
+  /**
+   * {@return the result of {@link #rollBackTo} as a future}
+   *
+   * @param version one of the {@link #versions}
+   */
   public CompletableFuture<Long> rollBackToAsync(long version) {
     return znode
         .read(client, version)
@@ -213,36 +266,53 @@ public final class Config<T> extends LocalCopy<T> {
         .thenApply(now -> (long) now.stat().version());
   }
 
-  /** Returns the earlier versions that {@link #rollBackTo} accepts, oldest first. */
+  /**
+   * {@return the earlier versions that {@link #rollBackTo} accepts, oldest first}
+   *
+   * @throws io.quorate.client.NoNodeException if no value is stored
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public List<Long> versions() throws InterruptedException {
     return Waits.forAnswer(client, toString(), this::versionsAsync);
   }
 
-  /** As {@link #versions}. */
+  /** {@return the result of {@link #versions} as a future} */
   public CompletableFuture<List<Long>> versionsAsync() {
     return znode.versions(client);
   }
 
-  /** Describes the earlier versions and the present one, oldest first. */
+  /**
+   * {@return the earlier versions and the present one, oldest first}
+   *
+   * @throws io.quorate.client.NoNodeException if no value is stored
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public List<Revision> revisions() throws InterruptedException {
     return Waits.forAnswer(client, toString(), this::revisionsAsync);
   }
 
-  /** As {@link #revisions}. */
+  /** {@return the result of {@link #revisions} as a future} */
   public CompletableFuture<List<Revision>> revisionsAsync() {
     return znode.revisions(client);
   }
 
   /**
-   * Reads the value of the present version or of an earlier one.
+   * {@return the value that a version had}
    *
+   * @param version the present version or one of the {@link #versions}
    * @throws InvalidValueException if the {@link #history} does not have it
+   * @throws io.quorate.client.NoNodeException if no value is stored
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public T valueAt(long version) throws InterruptedException {
     return Waits.forAnswer(client, toString(), () -> valueAtAsync(version));
   }
 
-  /** As {@link #valueAt}. */
+  /**
+   * {@return the result of {@link #valueAt} as a future}
+   *
+   * @param version the present version or one of the {@link #versions}
+   */
   public CompletableFuture<T> valueAtAsync(long version) {
     return client
         .getAsync(path())
@@ -254,12 +324,17 @@ public final class Config<T> extends LocalCopy<T> {
         .thenApplyAsync(found -> decode(codec, found), slow());
   }
 
-  /** Returns the version of the stored value. */
+  /**
+   * {@return the version of the stored value}
+   *
+   * @throws io.quorate.client.NoNodeException if no value is stored
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public long version() throws InterruptedException {
     return Waits.forAnswer(client, toString(), this::versionAsync);
   }
 
-  /** As {@link #version}. */
+  /** {@return the result of {@link #version} as a future} */
   public CompletableFuture<Long> versionAsync() {
     return client.getAsync(path()).thenApply(now -> (long) now.stat().version());
   }

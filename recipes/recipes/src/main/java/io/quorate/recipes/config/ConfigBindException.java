@@ -18,16 +18,17 @@ public final class ConfigBindException extends QuorateException {
     this.found = found;
   }
 
+  /** {@return the key that is missing or invalid} */
   public String key() {
     return key;
   }
 
-  /** Describes what the text should be. */
+  /** {@return a description of what the text should be} */
   public String expected() {
     return expected;
   }
 
-  /** Describes what was found instead. */
+  /** {@return a description of what was found instead} */
   public String found() {
     return found;
   }

@@ -16,16 +16,27 @@ import java.util.TreeMap;
  * @param values the texts by key, for example {@code db/url}, in the order of the keys
  */
 public record ConfigSnapshot(long zxid, SortedMap<String, String> values) {
+  /**
+   * Copies the map.
+   *
+   * @param zxid the last change that this snapshot contains
+   * @param values the texts by key
+   */
   public ConfigSnapshot {
     values = Collections.unmodifiableSortedMap(new TreeMap<>(values));
   }
 
+  /**
+   * {@return the text of a key; empty if there is none}
+   *
+   * @param key for example {@code db/url}
+   */
   public Optional<String> value(String key) {
     return Optional.ofNullable(values.get(key));
   }
 
   /**
-   * Returns the texts as properties. Their names have dots instead of slashes, for example {@code
+   * {@return the texts as properties} Their names have dots instead of slashes, for example {@code
    * db.url}.
    *
    * @throws ConfigBindException if two keys, such as {@code db.url} and {@code db/url}, give the
@@ -58,7 +69,11 @@ public record ConfigSnapshot(long zxid, SortedMap<String, String> values) {
    * (separated by commas), a record, or an Optional of these types. White space around a text is
    * ignored. A number must fit exactly into its type, as with {@link io.quorate.recipes.Json}.
    *
+   * @param <R> the type of the record
+   * @param type the class of the record
+   * @return the new record
    * @throws ConfigBindException if a key is missing, or its text does not fit the type
+   * @throws UnsupportedOperationException if a component has another type
    */
   public <R extends Record> R bind(Class<R> type) {
     return RecordBinding.bind(type, values);

@@ -40,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  * Names that begin with a dot are left out.
  *
  * <p>Data that is not UTF-8 is a {@link #problem}. Its key keeps the last valid text.
+ *
+ * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */
 public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
   private volatile @Nullable ConfigSnapshot snapshot;
@@ -51,19 +53,28 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
    */
   private Set<Long> folders = Set.of();
 
-  /** Use {@code Quorate.configTree}. */
+  /**
+   * Use {@code Quorate.configTree}.
+   *
+   * @param client the client that sends the requests
+   * @param path the znode above the texts
+   */
   public ConfigTree(QuorateClient client, String path) {
     super(client, "config tree", RecipePaths.valid(path, "a config tree"), (was, now) -> now);
   }
 
-  /** Begins to load the texts in the background. Returns this. */
+  /**
+   * Begins to load the texts in the background.
+   *
+   * @return this
+   */
   public ConfigTree start() {
     begin(Integer.MAX_VALUE);
     return this;
   }
 
   /**
-   * Returns all keys as of one zxid. Does not wait.
+   * {@return all keys as of one zxid} Does not wait.
    *
    * @throws UnavailableException if nothing is loaded yet
    */
@@ -75,24 +86,42 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
     return now;
   }
 
-  /** See {@link ConfigSnapshot#value}. */
+  /**
+   * {@return the text of a key; empty if there is none}
+   *
+   * @param key for example {@code db/url}
+   * @throws UnavailableException if nothing is loaded yet
+   */
   public Optional<String> value(String key) {
     return snapshot().value(key);
   }
 
-  /** See {@link ConfigSnapshot#properties}. */
+  /**
+   * {@return the texts as properties, see {@link ConfigSnapshot#properties}}
+   *
+   * @throws ConfigBindException if two keys give the same property
+   * @throws UnavailableException if nothing is loaded yet
+   */
   public Properties properties() {
     return snapshot().properties();
   }
 
-  /** See {@link ConfigSnapshot#bind}. */
+  /**
+   * {@return a record with the texts, see {@link ConfigSnapshot#bind}}
+   *
+   * @param <R> the type of the record
+   * @param type the class of the record
+   * @throws ConfigBindException if a key is missing, or its text does not fit the type
+   * @throws UnavailableException if nothing is loaded yet
+   */
   public <R extends Record> R bind(Class<R> type) {
     return snapshot().bind(type);
   }
 
   /**
-   * Adds a listener that gets all texts after each change. If the texts are loaded, the listener
-   * gets them first.
+   * Adds a listener for changes.
+   *
+   * @param listener gets all texts when they are loaded, and after each change
    */
   public void onChange(Consumer<? super ConfigSnapshot> listener) {
     addListener(listener);
@@ -169,12 +198,22 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
     return key.startsWith(".") || key.contains("/.");
   }
 
-  /** Stores these texts in one transaction. Together they can have at most 1 MiB. */
+  /**
+   * Stores texts in one transaction.
+   *
+   * @param values the texts by key; together at most 1 MiB
+   * @throws IllegalArgumentException if the map is empty, or a key or a text is invalid
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public void update(Map<String, String> values) throws InterruptedException {
     Waits.forAnswer(client, toString(), () -> updateAsync(values));
   }
 
-  /** As {@link #update}, with a future. */
+  /**
+   * {@return a future that completes when {@link #update} would return}
+   *
+   * @param values the texts by key; together at most 1 MiB
+   */
   public CompletableFuture<Void> updateAsync(Map<String, String> values) {
     TreeMap<String, byte[]> wanted = new TreeMap<>();
     values.forEach((key, text) -> wanted.put(pathOf(key), bytesOf(key, text)));

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If an instance stores data that cannot be read, its last valid data stays in use, and {@link
  * #onProblem} hears of it.
+ *
+ * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */
 public final class Discovery extends LocalCopy<Instances> {
   static final String ROOT = "/services";
@@ -36,7 +38,12 @@ public final class Discovery extends LocalCopy<Instances> {
   /** Confined to the updates. */
   private final TreeMap<String, Endpoints.Known> known = new TreeMap<>();
 
-  /** Use {@code Quorate.discover}. */
+  /**
+   * Use {@code Quorate.discover}.
+   *
+   * @param client the client that sends the requests
+   * @param service the name of the service
+   */
   public Discovery(QuorateClient client, String service) {
     this(client, ROOT, RecipePaths.validName(service, "name of a service"), Strategy.random());
   }
@@ -52,17 +59,30 @@ public final class Discovery extends LocalCopy<Instances> {
     this.endpoints = new Endpoints(strategy, client.spi()::nanoTime, client.spi()::nextLong);
   }
 
-  /** Returns an object that picks by this strategy. The default is {@link Strategy#random}. */
+  /**
+   * {@return a new discovery with another strategy} It is not started.
+   *
+   * @param choice the strategy; {@link Strategy#random} by default
+   */
   public Discovery strategy(Strategy choice) {
     return new Discovery(client, ZnodePath.parent(path()), service, choice);
   }
 
-  /** Returns an object that looks below another znode than {@code /services}. */
+  /**
+   * {@return a new discovery that looks below another znode} It is not started.
+   *
+   * @param root the znode above the services; {@code /services} by default
+   * @throws IllegalArgumentException if the path is invalid
+   */
   public Discovery root(String root) {
     return new Discovery(client, root, service, strategy);
   }
 
-  /** Begins to load the instances in the background. Returns this. */
+  /**
+   * Begins to load the instances in the background.
+   *
+   * @return this
+   */
   public Discovery start() {
     begin(1);
     return this;
@@ -75,6 +95,7 @@ public final class Discovery extends LocalCopy<Instances> {
    * lately. {@link Health#UP} comes before {@link Health#DEGRADED}. Then the strategy decides. If
    * all have failed, it picks the one that can be tried first.
    *
+   * @return the pick; close it after the request
    * @throws NoInstanceException if there is none, or nothing is loaded yet
    */
   public Pick pick() {
@@ -97,7 +118,7 @@ public final class Discovery extends LocalCopy<Instances> {
   }
 
   /**
-   * Returns all instances. Does not wait.
+   * {@return all instances} Does not wait.
    *
    * @throws UnavailableException if nothing is loaded yet
    */
@@ -109,17 +130,25 @@ public final class Discovery extends LocalCopy<Instances> {
     return now;
   }
 
-  /** Returns the ids of the instances that are not picked because they have failed lately. */
+  /** {@return the ids of the instances that are not picked because they have failed lately} */
   public List<String> resting() {
     return endpoints.resting();
   }
 
-  /** Returns the number of open picks of an instance. */
+  /**
+   * {@return the number of open picks of an instance}
+   *
+   * @param id the id of the instance
+   */
   public int outstanding(String id) {
     return endpoints.outstanding(id);
   }
 
-  /** Adds a listener that hears of each change, and first of the present instances. */
+  /**
+   * Adds a listener for changes.
+   *
+   * @param listener gets all instances when they are loaded, and after each change
+   */
   public void onChange(Consumer<? super Instances> listener) {
     addListener(listener);
   }
@@ -154,7 +183,11 @@ public final class Discovery extends LocalCopy<Instances> {
     return was != null && was.list().equals(now.list()) ? null : now;
   }
 
-  /** Use {@code Quorate.servicesAsync}. */
+  /**
+   * {@return a future of the services that have an instance} Use {@code Quorate.servicesAsync}.
+   *
+   * @param client the client that sends the requests
+   */
   public static CompletableFuture<List<String>> services(QuorateClient client) {
     return children(client, ROOT)
         .thenCompose(

@@ -15,10 +15,11 @@ import java.util.TreeMap;
  * @param id unique within the service, and a valid name of a znode
  * @param host name or address, without brackets. Empty only if Curator registered none
  * @param port 0 to 65535; 0 if Curator registered no valid one
- * @param scheme of {@link #uri}
+ * @param scheme the scheme of {@link #uri}
  * @param zone where it runs; empty if unknown
  * @param weight its share of the work, relative to the others. With 0, it gets work only if there
  *     is no other instance
+ * @param health the health that it reports
  * @param draining whether it gets no new work. Callers still see it
  * @param attributes any further data, in order of the names
  * @param uriText the text of {@link #uri}. For an instance of Curator with a {@code uriSpec}, it is
@@ -41,6 +42,21 @@ public record Instance(
 
   static final int PORT_MAX = 65_535;
 
+  /**
+   * Creates an instance with any URI.
+   *
+   * @param id unique within the service
+   * @param host the name or address
+   * @param port 0 to 65535
+   * @param scheme the scheme of the URI
+   * @param zone where it runs; empty if unknown
+   * @param weight 0 to {@link #WEIGHT_MAX}
+   * @param health the health that it reports
+   * @param draining whether it gets no new work
+   * @param attributes any further data
+   * @param uriText the text of the URI
+   * @throws IllegalArgumentException if the id, the port, the scheme or the weight is invalid
+   */
   public Instance {
     // Curator has no limit for the length of an id, and does not require an address.
     RecipePaths.validName(
@@ -57,7 +73,21 @@ public record Instance(
     attributes = Collections.unmodifiableMap(new TreeMap<>(attributes));
   }
 
-  /** Creates an instance whose URI is {@code scheme://host:port}. */
+  /**
+   * Creates an instance whose URI is {@code scheme://host:port}.
+   *
+   * @param id unique within the service
+   * @param host the name or address
+   * @param port 0 to 65535
+   * @param scheme the scheme of the URI
+   * @param zone where it runs; empty if unknown
+   * @param weight 0 to {@link #WEIGHT_MAX}
+   * @param health the health that it reports
+   * @param draining whether it gets no new work
+   * @param attributes any further data
+   * @throws IllegalArgumentException if the id, the host, the port, the scheme or the weight is
+   *     invalid
+   */
   public Instance(
       String id,
       String host,
@@ -89,27 +119,45 @@ public record Instance(
   }
 
   /**
-   * Creates an instance with the weight 1 that is {@link Health#UP}. Its id is {@code host:port},
-   * so a restarted process replaces its earlier instance.
+   * {@return an HTTP instance with the weight 1 that is {@link Health#UP}} Its id is {@code
+   * host:port}, so a restarted process replaces its earlier instance.
+   *
+   * @param host the name or address
+   * @param port 0 to 65535
+   * @throws IllegalArgumentException if the host or the port is invalid
    */
   public static Instance at(String host, int port) {
     return new Instance(host + ":" + port, host, port, "http", "", 1, Health.UP, false, Map.of());
   }
 
   /**
-   * Reads the data of an instance's znode, as Quorate, Curator or Spring Cloud write it.
+   * {@return the instance that a znode describes}
    *
+   * @param id the name of the znode
+   * @param data its data, as Quorate, Curator or Spring Cloud write it
    * @throws io.quorate.recipes.CodecException if the data is no instance
    */
   public static Instance parse(String id, byte[] data) {
     return InstancePayload.decode(id, data);
   }
 
+  /**
+   * {@return a copy with another id}
+   *
+   * @param newId unique within the service
+   * @throws IllegalArgumentException if the id is not a valid name of a znode
+   */
   public Instance id(String newId) {
     return new Instance(
         validId(newId), host, port, scheme, zone, weight, health, draining, attributes, uriText);
   }
 
+  /**
+   * {@return a copy with another scheme}
+   *
+   * @param newScheme for example {@code https}
+   * @throws IllegalArgumentException if the scheme is blank
+   */
   public Instance scheme(String newScheme) {
     InstanceUri was = parts();
     String text = new InstanceUri(newScheme, was.authority(), was.path(), was.rest()).text();
@@ -118,9 +166,10 @@ public record Instance(
   }
 
   /**
-   * Returns a copy whose {@link #uri} has this path. Curator and Spring Cloud read it, too.
+   * {@return a copy whose {@link #uri} has this path} Curator and Spring Cloud read it, too.
    *
    * @param newPath empty, or a percent-encoded path that begins with a slash, such as {@code /shop}
+   * @throws IllegalArgumentException if the path has another form
    */
   public Instance path(String newPath) {
     if (!newPath.isEmpty() && !(newPath.startsWith("/") && isEncodedPath(newPath))) {
@@ -132,7 +181,7 @@ public record Instance(
     return new Instance(id, host, port, scheme, zone, weight, health, draining, attributes, text);
   }
 
-  /** Returns the path of the {@link #uri}, such as {@code /shop}, or an empty text. */
+  /** {@return the path of the {@link #uri}, such as {@code /shop}, or an empty text} */
   public String path() {
     return parts().path();
   }
@@ -150,40 +199,66 @@ public record Instance(
     return parts == null ? InstanceUri.of(scheme, host, port) : parts;
   }
 
+  /**
+   * {@return a copy with another zone}
+   *
+   * @param newZone where it runs; empty if unknown
+   */
   public Instance zone(String newZone) {
     return new Instance(
         id, host, port, scheme, newZone, weight, health, draining, attributes, uriText);
   }
 
+  /**
+   * {@return a copy with another weight}
+   *
+   * @param newWeight 0 to {@link #WEIGHT_MAX}
+   * @throws IllegalArgumentException if the weight is out of range
+   */
   public Instance weight(int newWeight) {
     return new Instance(
         id, host, port, scheme, zone, newWeight, health, draining, attributes, uriText);
   }
 
+  /**
+   * {@return a copy with another health}
+   *
+   * @param newHealth the health that it reports
+   */
   public Instance health(Health newHealth) {
     return new Instance(
         id, host, port, scheme, zone, weight, newHealth, draining, attributes, uriText);
   }
 
+  /**
+   * {@return a copy that drains or does not}
+   *
+   * @param drains whether it gets no new work
+   */
   public Instance draining(boolean drains) {
     return new Instance(id, host, port, scheme, zone, weight, health, drains, attributes, uriText);
   }
 
-  /** Returns a copy with this attribute. */
+  /**
+   * {@return a copy with this attribute}
+   *
+   * @param name the name of the attribute
+   * @param value replaces an earlier value
+   */
   public Instance with(String name, String value) {
     TreeMap<String, String> all = new TreeMap<>(attributes);
     all.put(name, value);
     return new Instance(id, host, port, scheme, zone, weight, health, draining, all, uriText);
   }
 
-  /** Returns whether it takes work. It does unless it is draining or {@link Health#DOWN}. */
+  /** {@return whether it takes work} It does unless it is draining or {@link Health#DOWN}. */
   public boolean isAvailable() {
     return !draining && health != Health.DOWN;
   }
 
   /**
-   * Returns {@code scheme://host:port} and the {@link #path()}, or the result of Curator's {@code
-   * uriSpec}. Characters that a URI forbids, such as spaces, are percent-encoded.
+   * {@return {@code scheme://host:port} and the {@link #path()}, or the result of Curator's {@code
+   * uriSpec}} Characters that a URI forbids, such as spaces, are percent-encoded.
    *
    * @throws IllegalStateException if {@link #uriText} is no URI, for example {@code 10.0.0.7:80}
    */

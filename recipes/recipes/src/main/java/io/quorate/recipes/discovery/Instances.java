@@ -7,18 +7,30 @@ import java.util.Optional;
  * The instances of a service as they were together at one zxid.
  *
  * @param list in order of the ids, with those that take no requests
+ * @param zxid the zxid of this state
  */
 public record Instances(List<Instance> list, long zxid) {
 
+  /**
+   * Copies the list.
+   *
+   * @param list the instances in order of the ids
+   * @param zxid the zxid of this state
+   */
   public Instances {
     list = List.copyOf(list);
   }
 
+  /**
+   * {@return the instance with an id; empty if there is none}
+   *
+   * @param id the id of the instance
+   */
   public Optional<Instance> find(String id) {
     return list.stream().filter(instance -> instance.id().equals(id)).findFirst();
   }
 
-  /** Returns those that take requests. */
+  /** {@return the instances that take requests} */
   public List<Instance> available() {
     return list.stream().filter(Instance::isAvailable).toList();
   }

@@ -33,6 +33,7 @@ public final class Pick implements AutoCloseable {
     this.isTry = isTry;
   }
 
+  /** {@return the instance to send the request to} */
   public Instance instance() {
     return instance;
   }

@@ -21,7 +21,13 @@ public final class Registration extends PersistentNode<Instance> {
   private final String service;
   private final String token;
 
-  /** Made by {@code Quorate.register}. */
+  /**
+   * Use {@code Quorate.register}.
+   *
+   * @param client the client that sends the requests
+   * @param service the name of the service
+   * @param instance the address and the attributes to publish
+   */
   public Registration(QuorateClient client, String service, Instance instance) {
     this(
         client,
@@ -63,7 +69,12 @@ public final class Registration extends PersistentNode<Instance> {
     }
   }
 
-  /** Returns a registration below another znode than {@code /services}. */
+  /**
+   * {@return a new registration below another znode} It is not started.
+   *
+   * @param path the znode above the services; {@code /services} by default
+   * @throws IllegalArgumentException if the path is invalid
+   */
   public Registration root(String path) {
     return new Registration(
         client, RecipePaths.valid(path, "the services"), service, value(), token);
@@ -87,22 +98,31 @@ public final class Registration extends PersistentNode<Instance> {
     return this;
   }
 
-  /** Asks for no new requests. Callers still see the instance, but do not pick it any more. */
+  /**
+   * Asks for no new requests. Callers still see the instance, but do not pick it any more. Waits
+   * and fails like {@link #update}.
+   *
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public void drain() throws InterruptedException {
     update(instance -> instance.draining(true));
   }
 
-  /** As {@link #drain}, without waiting. */
+  /** {@return a future that completes when the result of {@link #drain} is written} */
   public CompletableFuture<Void> drainAsync() {
     return updateAsync(instance -> instance.draining(true));
   }
 
-  /** Takes requests again after {@link #drain}. */
+  /**
+   * Takes requests again after {@link #drain}. Waits and fails like {@link #update}.
+   *
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public void resume() throws InterruptedException {
     update(instance -> instance.draining(false));
   }
 
-  /** As {@link #resume}, without waiting. */
+  /** {@return a future that completes when the result of {@link #resume} is written} */
   public CompletableFuture<Void> resumeAsync() {
     return updateAsync(instance -> instance.draining(false));
   }

@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 public interface Strategy {
 
   /**
-   * Creates the chooser of one discovery object.
+   * {@return a new chooser for one discovery object}
    *
    * @param dice returns random bits
    */
@@ -31,25 +31,27 @@ public interface Strategy {
   @FunctionalInterface
   interface Chooser {
     /**
+     * Picks an instance.
+     *
      * @param candidates at least one, in order of the ids
      * @return one of them
      */
     Candidate choose(List<Candidate> candidates);
   }
 
-  /** Picks each instance with the same probability. */
+  /** {@return a strategy that picks each instance with the same probability} */
   static Strategy random() {
     return dice -> candidates -> any(dice, candidates);
   }
 
-  /** Picks one instance after the other, in order of the ids. */
+  /** {@return a strategy that picks one instance after the other, in order of the ids} */
   static Strategy roundRobin() {
     return dice ->
         remembering(
             (last, all) -> first(all, id -> id.compareTo(last) > 0).orElseGet(() -> all.get(0)));
   }
 
-  /** Picks each instance with a probability in proportion to its weight. */
+  /** {@return a strategy that picks at random, in proportion to the weights} */
   static Strategy weighted() {
     return dice ->
         candidates -> {
@@ -67,7 +69,7 @@ public interface Strategy {
         };
   }
 
-  /** Picks the instance with the fewest open picks in proportion to its weight. */
+  /** {@return a strategy that picks the instance with the fewest open picks per weight} */
   static Strategy leastOutstanding() {
     // The load with one more request. It is infinite for weight 0, where the requests alone decide.
     Comparator<Candidate> byLoad =
@@ -82,12 +84,16 @@ public interface Strategy {
         };
   }
 
-  /** Picks a random instance first, and then always the same one while that is possible. */
+  /** {@return a strategy that picks a random instance and keeps it while that is possible} */
   static Strategy sticky() {
     return sticky(random());
   }
 
-  /** Picks an instance by another strategy, and then always the same one while that is possible. */
+  /**
+   * {@return a strategy that keeps its instance while that is possible}
+   *
+   * @param first picks the instance to keep
+   */
   static Strategy sticky(Strategy first) {
     return dice -> {
       Chooser chooser = first.chooser(dice);
@@ -96,13 +102,19 @@ public interface Strategy {
     };
   }
 
-  /** Prefers the instances of a zone. If there is none, it picks one of the others. */
+  /**
+   * {@return this strategy with a preference for a zone}
+   *
+   * @param zone other instances are picked only if this zone has no candidate
+   */
   default Strategy preferZone(String zone) {
     return prefer(instance -> instance.zone().equals(zone));
   }
 
   /**
-   * Prefers the instances that fulfil a condition. If there is none, it picks one of the others.
+   * {@return this strategy with a preference for some instances}
+   *
+   * @param condition other instances are picked only if no candidate fulfils it
    */
   default Strategy prefer(Predicate<? super Instance> condition) {
     return dice -> {

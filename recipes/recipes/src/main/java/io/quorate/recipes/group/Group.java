@@ -30,6 +30,10 @@ import org.jspecify.annotations.Nullable;
  * without joining it.
  *
  * <p>If the session of this client may be over, its own members are not shown any more.
+ *
+ * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
+ *
+ * @param <T> the type of the values
  */
 public final class Group<T> extends LocalCopy<MembersChange<T>> {
   private final Codec<T> codec;
@@ -44,7 +48,13 @@ public final class Group<T> extends LocalCopy<MembersChange<T>> {
   /** What the listeners know; confined to the executor. */
   private @Nullable Members<T> told;
 
-  /** Use {@code Quorate.group}. */
+  /**
+   * Use {@code Quorate.group}.
+   *
+   * @param client the client that sends the requests
+   * @param path the path of the group
+   * @param codec converts the values
+   */
   public Group(QuorateClient client, String path, Codec<T> codec) {
     super(client, "group", RecipePaths.valid(path, "a group"), Group::merged);
     this.codec = Objects.requireNonNull(codec, "codec");
@@ -56,10 +66,13 @@ public final class Group<T> extends LocalCopy<MembersChange<T>> {
 
   /**
    * Joins the group from {@link #start} to {@link #close}, also after lost sessions. While another
-   * member has the id, {@link #problem} is a {@link ZnodeTakenException}.
+   * member has the id, {@link #problem} is a {@link ZnodeTakenException}. Call this before the
+   * start.
    *
    * @param id the name of the znode
    * @param value shown to the others; {@link #set} changes it
+   * @return this
+   * @throws IllegalArgumentException if the id is invalid, or the encoded value exceeds 1 MiB
    */
   public Group<T> join(String id, T value) {
     String node = ZnodePath.child(path(), RecipePaths.validName(id, "id of a member"));
@@ -67,7 +80,11 @@ public final class Group<T> extends LocalCopy<MembersChange<T>> {
     return this;
   }
 
-  /** Begins to load the members in the background, and joins if it should. Returns this. */
+  /**
+   * Begins to load the members in the background, and joins if it should.
+   *
+   * @return this
+   */
   public Group<T> start() {
     losses = client.onSessionLost(loss -> execute(() -> sessionLost(loss.sessionId())));
     begin(1);
@@ -77,12 +94,24 @@ public final class Group<T> extends LocalCopy<MembersChange<T>> {
     return this;
   }
 
-  /** Changes the value of the member that {@link #join} added. */
+  /**
+   * Changes the value of the member that {@link #join} added. Waits without a time limit until the
+   * value is written.
+   *
+   * @param value the new value
+   * @throws IllegalStateException if {@link #join} was not called
+   * @throws IllegalArgumentException if the encoded value exceeds 1 MiB
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public void set(T value) throws InterruptedException {
     Waits.forAnswer(client, toString(), () -> setAsync(value));
   }
 
-  /** As {@link #set}. */
+  /**
+   * {@return a future that completes when {@link #set} would return}
+   *
+   * @param value the new value
+   */
   public CompletableFuture<Void> setAsync(T value) {
     if (self == null) {
       throw new IllegalStateException(
@@ -113,7 +142,7 @@ public final class Group<T> extends LocalCopy<MembersChange<T>> {
   }
 
   /**
-   * Returns the members as of one zxid. Does not wait.
+   * {@return the members as of one zxid} Does not wait.
    *
    * @throws UnavailableException if nothing is loaded yet
    */
@@ -138,8 +167,9 @@ public final class Group<T> extends LocalCopy<MembersChange<T>> {
   }
 
   /**
-   * Adds a listener that hears when members join, leave or change their value. The first call has
-   * all present members.
+   * Adds a listener that hears when members join, leave or change their value.
+   *
+   * @param listener first gets all present members as joined, and then each change
    */
   public void onChange(Consumer<? super MembersChange<T>> listener) {
     addListener(listener);

@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One member of a group.
  *
+ * @param <T> the type of the values
+ * @param id unique within the group
  * @param value null if it cannot be decoded
  * @param problem why the value cannot be decoded; else null
  * @param joinedZxid changes when the member joins again

@@ -6,19 +6,32 @@ import java.util.Optional;
 /**
  * The members of a group as they were together at one zxid.
  *
+ * @param <T> the type of the values
  * @param list in the order in which they joined
+ * @param zxid the zxid of this state
  */
 public record Members<T>(List<Member<T>> list, long zxid) {
 
+  /**
+   * Copies the list.
+   *
+   * @param list the members in the order in which they joined
+   * @param zxid the zxid of this state
+   */
   public Members {
     list = List.copyOf(list);
   }
 
+  /**
+   * {@return the member with an id; empty if there is none}
+   *
+   * @param id the id of the member
+   */
   public Optional<Member<T>> find(String id) {
     return list.stream().filter(member -> member.id().equals(id)).findFirst();
   }
 
-  /** Returns the ids in the order in which the members joined. */
+  /** {@return the ids in the order in which the members joined} */
   public List<String> ids() {
     return list.stream().map(Member::id).toList();
   }

@@ -10,22 +10,23 @@ import java.util.function.Function;
  * The difference between two calls of a listener. It merges several changes if they came faster
  * than the listener handled them.
  *
+ * @param <T> the type of the values
  * @param was the members before, none at the first call
  * @param now the members after
  */
 public record MembersChange<T>(Members<T> was, Members<T> now) {
 
-  /** Returns new members, and members that joined again. */
+  /** {@return new members, and members that joined again} */
   public List<Member<T>> joined() {
     return without(was, now, Member::joinedZxid);
   }
 
-  /** Returns members that left or joined again, with their last value. */
+  /** {@return members that left or joined again, with their last value} */
   public List<Member<T>> left() {
     return without(now, was, Member::joinedZxid);
   }
 
-  /** Returns members with a new value that were there before. */
+  /** {@return members with a new value that were there before} */
   public List<Member<T>> changed() {
     List<Member<T>> changed = new ArrayList<>(without(was, now, Member::changedZxid));
     changed.removeAll(joined());

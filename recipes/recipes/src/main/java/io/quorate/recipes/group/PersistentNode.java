@@ -46,10 +46,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps an ephemeral znode from {@link #start} to {@link #close}. After a lost session or a
- * deletion it creates the znode again with the newest value. Thread-safe.
+ * deletion it creates the znode again with the newest value.
  *
- * <p>It never gives up; {@link #problem} returns the current failure. If another client owns the
- * path, it waits until that znode is gone.
+ * <p>It never gives up; {@link #problem} says why it fails. If another client owns the path, it
+ * waits until that znode is gone.
+ *
+ * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
+ *
+ * @param <T> the type of the values
  */
 // Events and answers change the facts below, and then `step` sends the one request that they call
 // for. Requests have no deadline of their own, so each ends by an answer or with its session.
@@ -106,13 +110,26 @@ public class PersistentNode<T> implements AutoCloseable {
 
   private long missingSinceNanos;
 
-  /** Made by {@code Quorate.persistentNode}. */
+  /**
+   * Use {@code Quorate.persistentNode}.
+   *
+   * @param client the client that sends the requests
+   * @param path the path of the znode
+   * @param codec converts the values
+   * @param value the first value
+   */
   public PersistentNode(QuorateClient client, String path, Codec<T> codec, T value) {
     this(client, path, codec, value, "persistent-node");
   }
 
   /**
-   * @param recipe for the meters
+   * Creates the znode of another recipe.
+   *
+   * @param client the client that sends the requests
+   * @param path the path of the znode
+   * @param codec converts the values
+   * @param value the first value
+   * @param recipe the name of the recipe in the meters
    */
   protected PersistentNode(
       QuorateClient client, String path, Codec<T> codec, T value, String recipe) {
@@ -139,7 +156,11 @@ public class PersistentNode<T> implements AutoCloseable {
     return new Wanted<>(value, data);
   }
 
-  /** Begins to keep the znode. Does not wait. */
+  /**
+   * Begins to keep the znode. Does not wait.
+   *
+   * @return this
+   */
   public PersistentNode<T> start() {
     executor.execute(
         () -> {
@@ -156,11 +177,12 @@ public class PersistentNode<T> implements AutoCloseable {
     return this;
   }
 
+  /** {@return the path of the znode} */
   public String path() {
     return path;
   }
 
-  /** Returns the newest value, also if it is not stored yet. */
+  /** {@return the newest value, also if it is not stored yet} */
   public T value() {
     return now().value();
   }
@@ -170,16 +192,19 @@ public class PersistentNode<T> implements AutoCloseable {
   }
 
   /**
-   * Returns whether the znode exists, by the clock of this process: false as soon as the ensemble
-   * may have deleted it with its session.
+   * {@return whether the znode exists, by the clock of this process: false as soon as the ensemble
+   * may have deleted it with its session}
    */
   public boolean isPresent() {
     return present.get() && client.sessionId() == ownerSession && !client.safeUntil().hasPassed();
   }
 
   /**
-   * Calls {@code listener} with whether the znode exists: now, and after each change. After a lost
-   * session it does not exist until the next session has created it again.
+   * Adds a listener for the presence of the znode. After a lost session the znode does not exist
+   * until the next session has created it again.
+   *
+   * @param listener gets whether the znode exists: now, and after each change
+   * @return this
    */
   public PersistentNode<T> onPresenceChange(Consumer<Boolean> listener) {
     present.listen(listener);
@@ -187,14 +212,19 @@ public class PersistentNode<T> implements AutoCloseable {
   }
 
   /**
-   * Returns why the znode can't be written now, for example a {@link ZnodeTakenException}. Empty
+   * {@return why the znode can't be written now, for example a {@link ZnodeTakenException}} Empty
    * while all is well or no server answers.
    */
   public Optional<QuorateException> problem() {
     return problem.get();
   }
 
-  /** Calls {@code listener} with the present {@link #problem} and with each new one. */
+  /**
+   * Adds a listener for problems.
+   *
+   * @param listener gets the present {@link #problem} and each new one
+   * @return this
+   */
   public PersistentNode<T> onProblem(Consumer<? super QuorateException> listener) {
     problem.listen(listener);
     return this;
@@ -203,8 +233,10 @@ public class PersistentNode<T> implements AutoCloseable {
   /**
    * Waits until the znode exists with the newest value.
    *
-   * @throws WaitTimeoutException if the cause is not the connection, see {@link #problem}
+   * @param timeout the longest time to wait
+   * @throws WaitTimeoutException if a {@link #problem} prevented it
    * @throws UnavailableException if no server answered in time
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public void await(Duration timeout) throws InterruptedException {
     await(timeout, this::written);
@@ -216,7 +248,7 @@ public class PersistentNode<T> implements AutoCloseable {
         client, path + " to be written", timeout, written, () -> Problem.describe(problem()));
   }
 
-  /** As {@link #await}, without waiting. */
+  /** {@return a future that completes when the znode exists with the newest value} */
   public CompletableFuture<Void> awaitAsync() {
     return Waits.forCaller(client, written(), done -> {});
   }
@@ -236,35 +268,55 @@ public class PersistentNode<T> implements AutoCloseable {
     return written;
   }
 
-  /** Replaces the value, like {@link #update}. */
+  /**
+   * Replaces the value. Waits and fails like {@link #update}.
+   *
+   * @param value the new value
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public void set(T value) throws InterruptedException {
     update(before -> value);
   }
 
-  /** As {@link #set}, without waiting. */
+  /**
+   * Replaces the value without waiting.
+   *
+   * @param value the new value
+   * @return a future that completes when this value or a newer one is written
+   */
   public CompletableFuture<Void> setAsync(T value) {
     return updateAsync(before -> value);
   }
 
   /**
-   * Changes the value in place. The znode never goes missing. Waits until it is written, at most
-   * the client's request timeout. After an exception it is written as soon as that is possible.
+   * Changes the value in place, so that the znode never goes missing. Waits until it is written, at
+   * most the client's request timeout. After a timeout it is written as soon as possible.
    *
-   * @param change from the newest value; may be called several times, and must not wait
+   * @param change gets the newest value; may be called several times, and must not wait
+   * @throws IllegalArgumentException if the encoded value exceeds 1 MiB
+   * @throws WaitTimeoutException if a {@link #problem} prevented the write
+   * @throws UnavailableException if no server answered in time
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public void update(UnaryOperator<T> change) throws InterruptedException {
     await(client.requestTimeout(), () -> updateAsync(change));
   }
 
-  /** As {@link #update}, without waiting. Completes when this value or a newer one is written. */
+  /**
+   * Changes the value without waiting.
+   *
+   * @param change see {@link #update}
+   * @return a future that completes when this value or a newer one is written
+   */
   public CompletableFuture<Void> updateAsync(UnaryOperator<T> change) {
     wanted.updateAndGet(before -> wanted(change.apply(before.value())));
     return awaitAsync();
   }
 
   /**
-   * Deletes the znode. Completes when it is gone or its session is over, and never fails. While no
-   * server answers it goes on trying.
+   * Deletes the znode. The client retries while no server answers.
+   *
+   * @return a future that completes when the znode is gone or its session is over. It never fails
    */
   public CompletableFuture<Void> closeAsync() {
     executor.execute(() -> end(new IllegalStateException(this + " is closed")));
@@ -288,7 +340,7 @@ public class PersistentNode<T> implements AutoCloseable {
   // ---- for the recipes that are made of it
 
   /**
-   * Whether this object created a znode in an earlier session. Runs on the I/O thread.
+   * {@return whether this object created a znode in an earlier session} Runs on the I/O thread.
    *
    * @param found an ephemeral znode at the path
    */

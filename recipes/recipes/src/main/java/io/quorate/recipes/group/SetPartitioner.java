@@ -53,7 +53,9 @@ import org.jspecify.annotations.Nullable;
  * stay the same, all items are owned, and the shares differ by at most one. When members come and
  * go, only the necessary items move.
  *
- * <p>Thread-safe. Listeners run one at a time, and strictly alternate for each item.
+ * <p>Listeners run one at a time, and strictly alternate for each item.
+ *
+ * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */
 // The session that creates the znode of an item owns it. Division only decides which member tries
 // first. For a while, members may see different things. That costs time, but an item never gets two
@@ -128,7 +130,14 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
 
   private boolean closing;
 
-  /** Made by {@code Quorate.partitioner}. */
+  /**
+   * Use {@code Quorate.partitioner}.
+   *
+   * @param client the client that sends the requests
+   * @param path the path that all members share
+   * @param memberId the unique id of this member
+   * @param items the names to divide
+   */
   public SetPartitioner(
       QuorateClient client, String path, String memberId, Collection<String> items) {
     super(
@@ -145,8 +154,12 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
   }
 
   /**
-   * Calls {@code listener} with each item that this member owns from now on. If the listener
-   * throws, the item is given up, and taken again after a pause.
+   * Adds a listener for new items. If the listener throws, the item is given up, and taken again
+   * after a pause.
+   *
+   * @param listener gets each item that this member owns from now on
+   * @return this
+   * @throws IllegalStateException if this member has been started or closed
    */
   public SetPartitioner onTaken(Consumer<? super OwnedItem> listener) {
     requireNotStarted();
@@ -155,9 +168,13 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
   }
 
   /**
-   * Calls {@code listener} with each item that this member no longer owns, always after {@code
-   * onTaken} has returned. If the item was not lost, its next owner waits until the last listener
-   * has returned, at most the time of {@link #handOver}.
+   * Adds a listener for the end of an ownership. If the item was not lost, its next owner waits
+   * until the last listener has returned, at most the time of {@link #handOver}.
+   *
+   * @param listener gets each item that this member no longer owns, after {@code onTaken} has
+   *     returned
+   * @return this
+   * @throws IllegalStateException if this member has been started or closed
    */
   public SetPartitioner onGivenUp(Consumer<? super OwnedItem> listener) {
     requireNotStarted();
@@ -165,7 +182,14 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
     return this;
   }
 
-  /** Sets how long the next owner of an item waits for {@code onGivenUp}; 10 s by default. */
+  /**
+   * Sets how long the next owner of an item waits for {@code onGivenUp}.
+   *
+   * @param atMost zero or more; 10 s by default
+   * @return this
+   * @throws IllegalArgumentException if the time is negative
+   * @throws IllegalStateException if this member has been started or closed
+   */
   public SetPartitioner handOver(Duration atMost) {
     requireNotStarted();
     handOver = Numbers.notNegative("the hand-over time", atMost);
@@ -173,9 +197,13 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
   }
 
   /**
-   * Sets how long the members have to stay the same before items move; 0.5 s by default. So
-   * processes that start together do not hand over all items each time. Until then, free items stay
-   * free.
+   * Sets how long the members have to stay the same before items move. So processes that start
+   * together do not hand over all items each time. Until then, free items stay free.
+   *
+   * @param calm zero or more; 0.5 s by default
+   * @return this
+   * @throws IllegalArgumentException if the time is negative
+   * @throws IllegalStateException if this member has been started or closed
    */
   public SetPartitioner rebalanceAfter(Duration calm) {
     requireNotStarted();
@@ -189,7 +217,12 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
     }
   }
 
-  /** Takes part. Does not wait, also if no server is there yet. */
+  /**
+   * Takes part. Does not wait, also if no server is there yet.
+   *
+   * @return this
+   * @throws IllegalStateException if this member has been started or closed
+   */
   public SetPartitioner start() {
     requireNotStarted();
     started = true;
@@ -200,22 +233,26 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
     return this;
   }
 
-  /** Returns the id of this member. */
+  /** {@return the id of this member} */
   public String id() {
     return id;
   }
 
-  /** Returns what this member owns now, in order of the names; without what it is giving up. */
+  /** {@return what this member owns now, in order of the names; without what it is giving up} */
   public List<OwnedItem> owned() {
     return items.values().stream().filter(OwnedItem::isKept).toList();
   }
 
-  /** Returns the item if this member owns it now. */
+  /**
+   * {@return the item if this member owns it now}
+   *
+   * @param item the name of the item
+   */
   public Optional<OwnedItem> find(String item) {
     return Optional.ofNullable(items.get(item)).filter(OwnedItem::isKept);
   }
 
-  /** Returns the owners of all items as this member knows them, with the age of this view. */
+  /** {@return the owners of all items as this member knows them, with the age of this view} */
   public ItemOwners owners() {
     Known now = known;
     if (now == null) {
@@ -245,8 +282,11 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
    * Waits until every item has an owner and this member its share; {@code onTaken} may not have run
    * yet.
    *
+   * @param timeout the longest time to wait
    * @throws WaitTimeoutException if that took too long; says what is missing
    * @throws UnavailableException if no server answered in time
+   * @throws IllegalStateException if this member is not started, or is closed
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   @Override
   public void await(Duration timeout) throws InterruptedException {
@@ -264,7 +304,11 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
         .formatted(now.members().size(), now.free().size(), Problem.describe(problem()));
   }
 
-  /** As {@link #await}, without waiting. */
+  /**
+   * {@return a future that completes when {@link #await} would return}
+   *
+   * @throws IllegalStateException if this member is not started
+   */
   @Override
   public CompletableFuture<Void> awaitAsync() {
     if (!started) {
@@ -284,7 +328,11 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
     return divided;
   }
 
-  /** As {@link #close}. Completes when the ensemble has confirmed it. */
+  /**
+   * Leaves like {@link #close}, without waiting.
+   *
+   * @return a future that completes when the ensemble has confirmed it
+   */
   public CompletableFuture<Void> closeAsync() {
     started = true;
     executor.execute(this::leave);

@@ -18,12 +18,12 @@ public final class ZnodeTakenException extends QuorateException {
     this.ownerSession = ownerSession;
   }
 
-  /** Returns the path of the other znode. */
+  /** {@return the path of the other znode} */
   public String path() {
     return path;
   }
 
-  /** Returns the session that owns the other znode; 0 if that is persistent. */
+  /** {@return the session that owns the other znode; 0 if that is persistent} */
   public long ownerSession() {
     return ownerSession;
   }

@@ -57,7 +57,7 @@ public final class FencedTransactions {
   }
 
   /**
-   * Returns fenced transactions for a database, without connecting to it.
+   * {@return fenced transactions for a database, without connecting to it}
    *
    * @param dataSource must not return a connection that belongs to an open transaction
    */
@@ -75,6 +75,7 @@ public final class FencedTransactions {
    *
    * @param atMost at least 1 ms. Values above 24 days count as 24 days
    * @return a new object with this limit
+   * @throws IllegalArgumentException if the limit is below 1 ms
    */
   public FencedTransactions idleTimeout(Duration atMost) {
     Duration limit = atMost.compareTo(IDLE_TIMEOUT_MAX) > 0 ? IDLE_TIMEOUT_MAX : atMost;
@@ -85,15 +86,32 @@ public final class FencedTransactions {
     return new FencedTransactions(dataSource, limit, verified);
   }
 
-  /** The work of a transaction. It must not commit, roll back or close the connection. */
+  /**
+   * The work of a transaction. It must not commit, roll back or close the connection.
+   *
+   * @param <T> the type of the result
+   */
   @FunctionalInterface
   public interface Work<T> {
+    /**
+     * Does the work.
+     *
+     * @param connection the connection with the open transaction
+     * @return the result for the caller
+     * @throws SQLException to roll the transaction back
+     */
     T apply(Connection connection) throws SQLException;
   }
 
   /** The work of a transaction that has no result. */
   @FunctionalInterface
   public interface Task {
+    /**
+     * Does the work.
+     *
+     * @param connection the connection with the open transaction
+     * @throws SQLException to roll the transaction back
+     */
     void run(Connection connection) throws SQLException;
   }
 
@@ -154,7 +172,14 @@ public final class FencedTransactions {
     }
   }
 
-  /** Runs work without a result in a fenced transaction, and commits it. See {@link #call}. */
+  /**
+   * Runs work without a result in a fenced transaction, and commits it. See {@link #call}.
+   *
+   * @param grant the lock or leadership that protects the data
+   * @param task runs on the calling thread, at most once
+   * @throws GrantLostException if a later lock holder has committed. The work has not run
+   * @throws SQLException from the work or the database
+   */
   public void run(Grant grant, Task task) throws SQLException {
     call(
         grant,
@@ -165,10 +190,13 @@ public final class FencedTransactions {
   }
 
   /**
-   * Runs work in a fenced transaction, commits it and returns its result. This method borrows one
-   * connection. It tries the check up to 100 times if it conflicts with other transactions. It
-   * never repeats the work.
+   * Runs work in a fenced transaction and commits it. This method borrows one connection. It tries
+   * the check up to 100 times if it conflicts with other transactions.
    *
+   * @param <T> the type of the result
+   * @param grant the lock or leadership that protects the data
+   * @param work runs on the calling thread, at most once
+   * @return the result of the work
    * @throws GrantLostException if a later lock holder has committed. The work has not run
    * @throws SQLException from the work or the database. The transaction is rolled back, unless the
    *     connection failed during the commit
@@ -224,11 +252,13 @@ public final class FencedTransactions {
    * <p>This method uses only the given connection and never commits. It does not create the table,
    * so call {@link #prepare} before the transaction. Roll back after any exception.
    *
-   * @param connection must not be in auto-commit mode
+   * @param connection the connection with the open transaction
+   * @param grant the lock or leadership that protects the data
    * @throws GrantLostException if a later lock holder has committed
    * @throws SQLTransactionRollbackException after a deadlock, a serialization failure or a lock
    *     timeout. You may repeat the transaction
    * @throws SQLException if the table is missing or unsafe, or the database fails
+   * @throws IllegalStateException if the connection is in auto-commit mode
    */
   public void check(Connection connection, Grant grant) throws SQLException {
     if (connection.getAutoCommit()) {

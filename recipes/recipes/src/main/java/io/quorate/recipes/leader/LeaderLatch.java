@@ -42,7 +42,9 @@ import org.slf4j.LoggerFactory;
  * <p>A process can be paused between any two instructions, so {@link #isLeader} may be outdated.
  * Protect the writes of a leader with the {@link Term}'s fencing token or guard.
  *
- * <p>Thread-safe. Listeners run one at a time, elections and depositions strictly in turn.
+ * <p>Listeners run one at a time, elections and depositions strictly in turn.
+ *
+ * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */
 public final class LeaderLatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderLatch.class);
@@ -85,7 +87,13 @@ public final class LeaderLatch implements AutoCloseable {
   /** The exception for later waiters; null until the close. */
   private @Nullable RuntimeException end;
 
-  /** Made by {@code Quorate.leader}. */
+  /**
+   * Use {@code Quorate.leader}.
+   *
+   * @param client the client that sends the requests
+   * @param path the path of the election
+   * @param id shown to the other participants
+   */
   public LeaderLatch(QuorateClient client, String path, String id) {
     this.client = Objects.requireNonNull(client, "client");
     this.path = RecipePaths.valid(path, "an election");
@@ -101,8 +109,12 @@ public final class LeaderLatch implements AutoCloseable {
   }
 
   /**
-   * Calls {@code listener} when this process is elected. If the listener throws, this process steps
+   * Adds a listener for the election of this process. If the listener throws, this process steps
    * down, and queues again after a pause.
+   *
+   * @param listener gets each new term
+   * @return this
+   * @throws IllegalStateException if this participant has been started or closed
    */
   public LeaderLatch onElected(Consumer<? super Term> listener) {
     requireNotStarted();
@@ -111,9 +123,12 @@ public final class LeaderLatch implements AutoCloseable {
   }
 
   /**
-   * Calls {@code listener} after each term, always after {@code onElected} has returned. If the
-   * leadership was not lost, the next leader waits until the last listener has returned, at most
-   * the time of {@link #handOver}.
+   * Adds a listener for the end of a term. If the leadership was not lost, the next leader waits
+   * until the last listener has returned, at most the time of {@link #handOver}.
+   *
+   * @param listener gets each term that has ended, after {@code onElected} has returned
+   * @return this
+   * @throws IllegalStateException if this participant has been started or closed
    */
   public LeaderLatch onDeposed(Consumer<? super Term> listener) {
     requireNotStarted();
@@ -122,8 +137,13 @@ public final class LeaderLatch implements AutoCloseable {
   }
 
   /**
-   * Sets how long the next leader waits for {@code onDeposed}; 10 s by default. It does not wait if
-   * this process has lost its session, unless there is a {@link #lockDelay}.
+   * Sets how long the next leader waits for {@code onDeposed}. It does not wait if this process has
+   * lost its session, unless there is a {@link #lockDelay}.
+   *
+   * @param atMost zero or more; 10 s by default
+   * @return this
+   * @throws IllegalArgumentException if the time is negative
+   * @throws IllegalStateException if this participant has been started or closed
    */
   public LeaderLatch handOver(Duration atMost) {
     requireNotStarted();
@@ -133,7 +153,12 @@ public final class LeaderLatch implements AutoCloseable {
 
   /**
    * Sets for how long nobody leads after a leader has lost its session, so that its {@code
-   * onDeposed} can finish; zero by default. All participants should set the same delay.
+   * onDeposed} can finish.
+   *
+   * @param delay zero by default; all participants should set the same delay
+   * @return this
+   * @throws IllegalArgumentException if the time is negative
+   * @throws IllegalStateException if this participant has been started or closed
    */
   public LeaderLatch lockDelay(Duration delay) {
     requireNotStarted();
@@ -142,10 +167,15 @@ public final class LeaderLatch implements AutoCloseable {
   }
 
   /**
-   * Runs {@code task} on {@code executor} in each term, and interrupts it when the term ends. When
-   * the task returns, this process steps down and queues again, after an exception with a pause.
+   * Runs a task in each term. When the task returns, this process steps down and queues again,
+   * after an exception with a pause.
    *
    * <p>The JVM keeps running until this or the client is closed.
+   *
+   * @param executor runs the task
+   * @param task interrupted when the term ends
+   * @return this
+   * @throws IllegalStateException if this participant has been started or closed
    */
   public LeaderLatch whileLeading(Executor executor, LeaderTask task) {
     requireNotStarted();
@@ -161,7 +191,12 @@ public final class LeaderLatch implements AutoCloseable {
     }
   }
 
-  /** Joins the election. Does not wait, also if no server is there yet. */
+  /**
+   * Joins the election. Does not wait, also if no server is there yet.
+   *
+   * @return this
+   * @throws IllegalStateException if this participant has been started or closed
+   */
   public LeaderLatch start() {
     requireNotStarted();
     started = true;
@@ -176,20 +211,22 @@ public final class LeaderLatch implements AutoCloseable {
     return this;
   }
 
+  /** {@return the path of the election} */
   public String path() {
     return path;
   }
 
+  /** {@return the id of this participant} */
   public String id() {
     return id;
   }
 
-  /** Returns whether this process leads, as far as it can know. */
+  /** {@return whether this process leads, as far as it can know} */
   public boolean isLeader() {
     return term().isPresent();
   }
 
-  /** Returns the present term; empty if this process does not lead. */
+  /** {@return the present term; empty if this process does not lead} */
   public Optional<Term> term() {
     Tenure present = tenure;
     return present == null || present.isEnding() || !present.isHeld()
@@ -197,12 +234,17 @@ public final class LeaderLatch implements AutoCloseable {
         : Optional.ofNullable(term);
   }
 
-  /** Returns why this process can't take part, for example a missing permission. */
+  /** {@return why this process can't take part, for example a missing permission} */
   public Optional<QuorateException> problem() {
     return problem.get();
   }
 
-  /** Calls {@code listener} with the present {@link #problem} and with each new one. */
+  /**
+   * Adds a listener for problems.
+   *
+   * @param listener gets the present {@link #problem} and each new one
+   * @return this
+   */
   public LeaderLatch onProblem(Consumer<? super QuorateException> listener) {
     problem.listen(listener);
     return this;
@@ -211,9 +253,13 @@ public final class LeaderLatch implements AutoCloseable {
   /**
    * Waits until this process leads; {@code onElected} may not have run yet.
    *
+   * @param timeout the longest time to wait
+   * @return the term of this process
    * @throws WaitTimeoutException if another one led all the time, or a {@link #problem} lasted;
    *     says which
    * @throws UnavailableException if no server answered in time
+   * @throws IllegalStateException if this participant is not started, or is closed
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public Term await(Duration timeout) throws InterruptedException {
     return Waits.untilReady(
@@ -224,7 +270,12 @@ public final class LeaderLatch implements AutoCloseable {
         () -> problem().map(Throwable::getMessage).orElseGet(this::whoLeads));
   }
 
-  /** As {@link #await}, without waiting. Ending the future changes nothing else. */
+  /**
+   * {@return a future of the term in which this process leads} Ending the future changes nothing
+   * else.
+   *
+   * @throws IllegalStateException if this participant is not started
+   */
   public CompletableFuture<Term> awaitAsync() {
     if (!started) {
       throw new IllegalStateException(this + " has not been started");
@@ -257,12 +308,16 @@ public final class LeaderLatch implements AutoCloseable {
         .join();
   }
 
-  /** Returns the present leader; empty if there is none. */
+  /**
+   * {@return the present leader; empty if there is none}
+   *
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public Optional<Participant> leader() throws InterruptedException {
     return Waits.forAnswer(client, toString(), this::leaderAsync);
   }
 
-  /** As {@link #leader}, without waiting. */
+  /** {@return the result of {@link #leader} as a future} */
   public CompletableFuture<Optional<Participant>> leaderAsync() {
     return leader(client);
   }
@@ -271,12 +326,16 @@ public final class LeaderLatch implements AutoCloseable {
     return queue(asking).first().thenApply(first -> first.map(LeaderLatch::participant));
   }
 
-  /** Returns all participants in the order in which they will lead, the leader first. */
+  /**
+   * {@return all participants in the order in which they will lead, the leader first}
+   *
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public List<Participant> participants() throws InterruptedException {
     return Waits.forAnswer(client, toString(), this::participantsAsync);
   }
 
-  /** As {@link #participants}, without waiting. */
+  /** {@return the result of {@link #participants} as a future} */
   public CompletableFuture<List<Participant>> participantsAsync() {
     return participants(Integer.MAX_VALUE);
   }
@@ -298,20 +357,26 @@ public final class LeaderLatch implements AutoCloseable {
   /**
    * Makes the present leader step down. It queues again. Works without {@link #start}.
    *
-   * @return the leader that was asked; it leads until its {@code onDeposed} has returned
+   * @return the leader that was asked, which leads until its {@code onDeposed} has returned; empty
+   *     if there is none
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public Optional<Participant> depose() throws InterruptedException {
     return Waits.forAnswer(client, toString(), this::deposeAsync);
   }
 
-  /** As {@link #depose}, without waiting. */
+  /** {@return the result of {@link #depose} as a future} */
   public CompletableFuture<Optional<Participant>> deposeAsync() {
     return queue(client)
         .recall(all -> all.subList(0, Math.min(1, all.size())), 0)
         .thenApply(asked -> asked.stream().findFirst().map(LeaderLatch::participant));
   }
 
-  /** As {@link #close}. Completes when the ensemble has confirmed it. */
+  /**
+   * Leaves the election like {@link #close}, without waiting.
+   *
+   * @return a future that completes when the ensemble has confirmed it
+   */
   public CompletableFuture<Void> closeAsync() {
     started = true;
     executor.execute(() -> leave(new IllegalStateException(this + " is closed")));

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each call of an acquire method is a new request. Two requests compete even if they come from
  * the same thread. If you interrupt the thread, or end the future in any way (cancel, orTimeout),
- * the request is withdrawn and nothing stays locked. Thread-safe.
+ * the request is withdrawn and nothing stays locked.
+ *
+ * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  *
  * @param <G> what the owner gets, and closes to release it
  */
@@ -30,7 +32,12 @@ public abstract class Acquirable<G extends AutoCloseable> {
     this.client = client;
   }
 
-  /** Waits until this is acquired, without a time limit. */
+  /**
+   * Waits until this is acquired, without a time limit.
+   *
+   * @return the grant; close it to release it
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public final G acquire() throws InterruptedException {
     return acquire(Acquisition.ENDLESS);
   }
@@ -38,24 +45,28 @@ public abstract class Acquirable<G extends AutoCloseable> {
   /**
    * Waits until this is acquired.
    *
-   * @param timeout for the whole wait; with zero or less, the request does not queue
+   * @param timeout the longest time to wait; with zero or less, the request does not queue
+   * @return the grant; close it to release it
    * @throws WaitTimeoutException if it was not acquired in time; the message names the holder
    * @throws IllegalStateException on a callback thread of the client
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public G acquire(Duration timeout) throws InterruptedException {
     return Waits.forAnswer(client, toString(), () -> begin(timeout));
   }
 
-  /** As {@link #acquire()}, with a future. */
+  /** {@return the result of {@link #acquire()} as a future} */
   public final CompletableFuture<G> acquireAsync() {
     return acquireAsync(Acquisition.ENDLESS);
   }
 
   /**
-   * As {@link #acquire(Duration)}, with a future.
+   * {@return the result of {@link #acquire(Duration)} as a future}
    *
    * <p>Only the end of this future withdraws the request, not the end of a future that you derive
    * from it. Use {@link #callAsync} for work that follows.
+   *
+   * @param timeout the longest time to wait; with zero or less, the request does not queue
    */
   public final CompletableFuture<G> acquireAsync(Duration timeout) {
     return Waits.forCaller(client, begin(timeout), this::giveBack);
@@ -67,12 +78,23 @@ public abstract class Acquirable<G extends AutoCloseable> {
    */
   abstract CompletableFuture<G> begin(Duration timeout);
 
-  /** Acquires this if it is free, and returns null if it is not. */
+  /**
+   * Acquires this if it is free.
+   *
+   * @return the grant; null if another owner has it
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public final @Nullable G tryAcquire() throws InterruptedException {
     return tryAcquire(Duration.ZERO);
   }
 
-  /** Waits like {@link #acquire(Duration)}, but returns null if another owner still has it. */
+  /**
+   * Waits like {@link #acquire(Duration)}, but does not treat a timeout as a failure.
+   *
+   * @param timeout the longest wait for the grant; with zero or less, the request does not queue
+   * @return the grant; null if another owner still has it after the timeout
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public final @Nullable G tryAcquire(Duration timeout) throws InterruptedException {
     try {
       return acquire(timeout);
@@ -81,12 +103,16 @@ public abstract class Acquirable<G extends AutoCloseable> {
     }
   }
 
-  /** As {@link #tryAcquire()}, with a future. */
+  /** {@return the result of {@link #tryAcquire()} as a future} */
   public final CompletableFuture<@Nullable G> tryAcquireAsync() {
     return tryAcquireAsync(Duration.ZERO);
   }
 
-  /** As {@link #tryAcquire(Duration)}, with a future. */
+  /**
+   * {@return the result of {@link #tryAcquire(Duration)} as a future}
+   *
+   * @param timeout the longest wait for the grant; with zero or less, the request does not queue
+   */
   public final CompletableFuture<@Nullable G> tryAcquireAsync(Duration timeout) {
     return Waits.forCaller(
         client,
@@ -103,9 +129,14 @@ public abstract class Acquirable<G extends AutoCloseable> {
   /**
    * Acquires this, calls {@code work} and releases it.
    *
+   * @param <T> the type of the result
+   * @param timeout the longest wait for the grant; with zero or less, the request does not queue
+   * @param work runs on the calling thread
    * @return the result of the work
    * @throws GrantLostException if it was lost before the work returned. Another process may have
    *     had it at the same time
+   * @throws WaitTimeoutException if it was not acquired in time. The work has not run
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public final <T> T call(Duration timeout, Call<? super G, ? extends T> work)
       throws InterruptedException {
@@ -121,7 +152,15 @@ public abstract class Acquirable<G extends AutoCloseable> {
     }
   }
 
-  /** As {@link #call}, for work without a result. */
+  /**
+   * Acquires this, runs work without a result and releases it.
+   *
+   * @param timeout the longest wait for the grant; with zero or less, the request does not queue
+   * @param work runs on the calling thread
+   * @throws WaitTimeoutException if it was not acquired in time. The work has not run
+   * @throws GrantLostException if it was lost before the work returned
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public final void run(Duration timeout, Task<? super G> work) throws InterruptedException {
     call(
         timeout,
@@ -137,7 +176,10 @@ public abstract class Acquirable<G extends AutoCloseable> {
    * <p>If you end the result before the work begins, the request is withdrawn. Work that has begun
    * continues, and keeps what was acquired until it ends.
    *
-   * @return the result of the work, or {@link GrantLostException} as in {@link #call}
+   * @param <T> the type of the result
+   * @param timeout the longest wait for the grant; with zero or less, the request does not queue
+   * @param work starts the work on a callback thread, so it must not block
+   * @return a future of the work's result, which fails as {@link #call} does
    */
   public final <T> CompletableFuture<T> callAsync(
       Duration timeout, Function<? super G, ? extends CompletionStage<T>> work) {
@@ -198,15 +240,37 @@ public abstract class Acquirable<G extends AutoCloseable> {
     return new GrantLostException(acquired + " was lost while the work ran", "", 0, 0, 0);
   }
 
-  /** Work with a result. */
+  /**
+   * Work with a result.
+   *
+   * @param <G> what the owner gets
+   * @param <T> the type of the result
+   */
   @FunctionalInterface
   public interface Call<G, T> {
+    /**
+     * Does the work.
+     *
+     * @param acquired held during the call
+     * @return the result for the caller
+     * @throws InterruptedException if the work is interrupted
+     */
     T call(G acquired) throws InterruptedException;
   }
 
-  /** Work without a result. */
+  /**
+   * Work without a result.
+   *
+   * @param <G> what the owner gets
+   */
   @FunctionalInterface
   public interface Task<G> {
+    /**
+     * Does the work.
+     *
+     * @param acquired held during the call
+     * @throws InterruptedException if the work is interrupted
+     */
     void run(G acquired) throws InterruptedException;
   }
 }

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>ZooKeeper clients that lock the same path with Curator's or kazoo's mutex use the same queue;
  * docs/recipes/lock.md describes their configuration.
+ *
+ * <p>{@link Acquirable} has the rules for threads and failures.
  */
 public final class DistributedLock extends Acquirable<Grant> {
   /** The prefix of our own requests, which Curator uses as well. */
@@ -37,7 +39,12 @@ public final class DistributedLock extends Acquirable<Grant> {
   private final RecipeMeters meters;
   private final Lock jdkLock = new JdkLock(this);
 
-  /** Made by {@code Quorate.lock}. */
+  /**
+   * Use {@code Quorate.lock}.
+   *
+   * @param client the client that sends the requests
+   * @param path the path of the lock
+   */
   public DistributedLock(QuorateClient client, String path) {
     this(client, RecipePaths.valid(path, "a lock"), Duration.ZERO, Duration.ZERO, null);
   }
@@ -57,28 +64,34 @@ public final class DistributedLock extends Acquirable<Grant> {
   }
 
   /**
-   * Returns this lock with a limit for how long an owner can have it. After that time, by the
+   * {@return this lock with a limit for how long an owner can have it} After that time, by the
    * leader's clock, the lock is lost and the next request gets it.
    *
    * @param longest from 1 ms to 365 days, or zero for no limit
+   * @throws IllegalArgumentException if the time is out of range
    */
   public DistributedLock maxHold(Duration longest) {
     return new DistributedLock(client, path, limited("maxHold", longest), lockDelay, policy);
   }
 
   /**
-   * Returns this lock with a pause after an owner that did not release it, so that late writes of
-   * this owner can arrive first. During the pause, nobody gets the lock.
+   * {@return this lock with a pause after an owner that did not release it, so that late writes of
+   * this owner can arrive first} During the pause, nobody gets the lock.
    *
    * <p>All clients of the path should set the same delay.
    *
    * @param delay from 1 ms to 365 days, by the leader's clock, or zero for none
+   * @throws IllegalArgumentException if the time is out of range
    */
   public DistributedLock lockDelay(Duration delay) {
     return new DistributedLock(client, path, maxHold, limited("lockDelay", delay), policy);
   }
 
-  /** Returns this lock with another order than first come, first served. */
+  /**
+   * {@return this lock with another order than first come, first served}
+   *
+   * @param order decides which request is next
+   */
   public DistributedLock policy(LockPolicy order) {
     return new DistributedLock(client, path, maxHold, lockDelay, order);
   }
@@ -94,6 +107,7 @@ public final class DistributedLock extends Acquirable<Grant> {
     return duration;
   }
 
+  /** {@return the path of the lock} */
   public String path() {
     return path;
   }
@@ -148,8 +162,8 @@ public final class DistributedLock extends Acquirable<Grant> {
   }
 
   /**
-   * Returns this lock for code that uses the JDK's interface. The thread that locks it owns it, and
-   * can lock it again.
+   * {@return this lock for code that uses the JDK's interface} The thread that locks it owns it,
+   * and can lock it again.
    *
    * <p>{@code unlock} throws {@link IllegalMonitorStateException} on another thread, and {@link
    * GrantLostException} if the lock was lost. There are no conditions.
@@ -161,12 +175,16 @@ public final class DistributedLock extends Acquirable<Grant> {
     return jdkLock;
   }
 
-  /** Returns the present holder, or empty if there is none. */
+  /**
+   * {@return the present holder, or empty if there is none}
+   *
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public Optional<LockHolder> holder() throws InterruptedException {
     return Waits.forAnswer(client, toString(), this::holderAsync);
   }
 
-  /** As {@link #holder}, with a future. */
+  /** {@return the result of {@link #holder} as a future} */
   public CompletableFuture<Optional<LockHolder>> holderAsync() {
     return queue().first();
   }
@@ -176,12 +194,13 @@ public final class DistributedLock extends Acquirable<Grant> {
    * holder's znode, which every client has by default.
    *
    * @return the holder that was asked; empty if there is none
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public List<LockHolder> recall() throws InterruptedException {
     return Waits.forAnswer(client, toString(), this::recallAsync);
   }
 
-  /** As {@link #recall}, with a future. */
+  /** {@return the result of {@link #recall} as a future} */
   public CompletableFuture<List<LockHolder>> recallAsync() {
     return queue().recall(all -> all.subList(0, Math.min(1, all.size())), 0);
   }
@@ -191,12 +210,13 @@ public final class DistributedLock extends Acquirable<Grant> {
    * when it gets the lock.
    *
    * @return the clients that were asked, in the order of the queue
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public List<LockHolder> recallAll() throws InterruptedException {
     return Waits.forAnswer(client, toString(), this::recallAllAsync);
   }
 
-  /** As {@link #recallAll}, with a future. */
+  /** {@return the result of {@link #recallAll} as a future} */
   public CompletableFuture<List<LockHolder>> recallAllAsync() {
     return queue().recall(all -> all, client.sessionId());
   }

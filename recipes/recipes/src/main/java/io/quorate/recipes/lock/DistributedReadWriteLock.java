@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * <p>All objects of one client for the same path behave like one.
  *
  * <p>Fence writes with the token of a writer. A store must not record the token of a reader.
- * Thread-safe.
+ *
+ * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */
 public final class DistributedReadWriteLock {
   static final String READ = "read-";
@@ -45,7 +46,12 @@ public final class DistributedReadWriteLock {
   private final WriteLock writeLock;
   private final ThreadHolds holds;
 
-  /** Made by {@code Quorate.readWriteLock}. */
+  /**
+   * Use {@code Quorate.readWriteLock}.
+   *
+   * @param client the client that sends the requests
+   * @param path the path of the lock
+   */
   public DistributedReadWriteLock(QuorateClient client, String path) {
     this.client = Objects.requireNonNull(client, "client");
     this.path = RecipePaths.valid(path, "a read-write lock");
@@ -55,12 +61,13 @@ public final class DistributedReadWriteLock {
     this.writeLock = new WriteLock(client);
   }
 
+  /** {@return the path of the lock} */
   public String path() {
     return path;
   }
 
   /**
-   * Returns the read lock, which many can hold at a time.
+   * {@return the read lock, which many can hold at a time}
    *
    * <p>A thread that holds the write lock cannot get it, because it would wait for itself: {@code
    * acquire} throws {@link WaitTimeoutException} at once. Use {@link WriteGrant#downgrade} instead.
@@ -70,7 +77,7 @@ public final class DistributedReadWriteLock {
   }
 
   /**
-   * Returns the write lock, which one can hold at a time.
+   * {@return the write lock, which one can hold at a time}
    *
    * <p>A thread that holds the read lock cannot get it, because it would wait for itself: {@code
    * acquire} throws {@link WaitTimeoutException} at once.
@@ -164,12 +171,13 @@ public final class DistributedReadWriteLock {
    * downgrade instead.
    *
    * @return the holders that were asked; empty if there are none
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public List<LockHolder> recall() throws InterruptedException {
     return Waits.forAnswer(client, toString(), this::recallAsync);
   }
 
-  /** As {@link #recall}, with a future. */
+  /** {@return the result of {@link #recall} as a future} */
   public CompletableFuture<List<LockHolder>> recallAsync() {
     return new Holders(client, path, LABELS).recall(DistributedReadWriteLock::holders, 0);
   }

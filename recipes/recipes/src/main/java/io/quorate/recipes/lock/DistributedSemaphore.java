@@ -36,6 +36,8 @@ import java.util.function.Function;
  * <p>The znode stores the limit. The first use of a semaphore with another limit throws {@link
  * CountMismatchException}, and so does a request for more permits than the limit. Afterwards this
  * object follows each {@link #setLimit}.
+ *
+ * <p>{@link Acquirable} has the rules for threads and failures.
  */
 public final class DistributedSemaphore extends Acquirable<Grant> {
   /** Most permits that a semaphore can have. */
@@ -50,7 +52,13 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
   /** The limit that the znode should store; 0 after the first successful check. */
   private final AtomicInteger expected;
 
-  /** Made by {@code Quorate.semaphore}. */
+  /**
+   * Use {@code Quorate.semaphore}.
+   *
+   * @param client the client that sends the requests
+   * @param path the path of the semaphore
+   * @param limit the number of permits
+   */
   public DistributedSemaphore(QuorateClient client, String path, int limit) {
     this(
         client,
@@ -77,18 +85,29 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
     this.meters = new RecipeMeters(client.spi().meters(), "semaphore");
   }
 
-  /** Returns this semaphore for requests that get so many permits at once, or none. */
+  /**
+   * {@return this semaphore for requests that get several permits at once, or none}
+   *
+   * @param count the permits of each request, 1 to {@link #LIMIT_MAX}
+   * @throws IllegalArgumentException if {@code count} is out of range
+   */
   public DistributedSemaphore permits(int count) {
     Numbers.inRange("the number of permits", count, 1, LIMIT_MAX);
     return new DistributedSemaphore(client, path, limit, count, maxHold, expected);
   }
 
-  /** As {@link DistributedLock#maxHold}, for permits. */
+  /**
+   * {@return this semaphore with a time limit, as in {@link DistributedLock#maxHold}}
+   *
+   * @param longest from 1 ms to 365 days, or zero for no limit
+   * @throws IllegalArgumentException if the time is out of range
+   */
   public DistributedSemaphore maxHold(Duration longest) {
     return new DistributedSemaphore(
         client, path, limit, permits, DistributedLock.limited("maxHold", longest), expected);
   }
 
+  /** {@return the path of the semaphore} */
   public String path() {
     return path;
   }
@@ -113,12 +132,20 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
   /**
    * Changes the limit for all handles. After a smaller limit, holders keep their permits, and new
    * requests wait until the held permits fit. A waiting request for more than the new limit fails.
+   *
+   * @param another the new limit, 1 to {@link #LIMIT_MAX}
+   * @throws IllegalArgumentException if the limit is out of range
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public void setLimit(int another) throws InterruptedException {
     Waits.forAnswer(client, toString(), () -> setLimitAsync(another));
   }
 
-  /** As {@link #setLimit}, with a future. */
+  /**
+   * {@return a future that completes when {@link #setLimit} would return}
+   *
+   * @param another the new limit, 1 to {@link #LIMIT_MAX}
+   */
   public CompletableFuture<Void> setLimitAsync(int another) {
     Numbers.inRange("the limit of a semaphore", another, 1, LIMIT_MAX);
     return new Attempts(client, toString())
@@ -145,23 +172,31 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
     return stored;
   }
 
-  /** Returns the stored limit, or the limit of this object if nobody uses the semaphore. */
+  /**
+   * {@return the stored limit, or the limit of this object if nobody uses the semaphore}
+   *
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public int limit() throws InterruptedException {
     return Waits.forAnswer(client, toString(), this::limitAsync);
   }
 
-  /** As {@link #limit}, with a future. */
+  /** {@return the result of {@link #limit} as a future} */
   public CompletableFuture<Integer> limitAsync() {
     return Settled.orIfGone(
         Parents.value(client, path).thenApply(znode -> stored(znode).limit()), limit);
   }
 
-  /** Returns how many permits are neither held nor requested, for display only. */
+  /**
+   * {@return how many permits are neither held nor requested, for display only}
+   *
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public int available() throws InterruptedException {
     return Waits.forAnswer(client, toString(), this::availableAsync);
   }
 
-  /** As {@link #available}, with a future. */
+  /** {@return the result of {@link #available} as a future} */
   public CompletableFuture<Integer> availableAsync() {
     CompletableFuture<Integer> available =
         QueueView.read(client, path, "", PermitQueue::labelOf)
@@ -177,12 +212,13 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
    * smaller, this may ask some waiters as well.
    *
    * @return the clients that were asked, in the order of the queue
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public List<LockHolder> recall() throws InterruptedException {
     return Waits.forAnswer(client, toString(), this::recallAsync);
   }
 
-  /** As {@link #recall}, with a future. */
+  /** {@return the result of {@link #recall} as a future} */
   public CompletableFuture<List<LockHolder>> recallAsync() {
     Holders queue = new Holders(client, path, PermitQueue::labelOf);
     return Settled.orIfGone(

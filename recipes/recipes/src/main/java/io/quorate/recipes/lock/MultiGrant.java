@@ -19,12 +19,16 @@ public final class MultiGrant implements AutoCloseable {
     this.grants = List.copyOf(grants);
   }
 
-  /** Returns the grants of the locks, in the order of their paths. */
+  /** {@return the grants of the locks, in the order of their paths} */
   public List<Grant> grants() {
     return grants;
   }
 
-  /** Returns operations for your multi, which fails unless all locks are held. */
+  /**
+   * {@return operations for your multi, which fails unless all locks are held}
+   *
+   * @param ops your operations, which follow the guards
+   */
   public List<Op> guards(Op... ops) {
     List<Op> all = new ArrayList<>();
     grants.forEach(grant -> all.add(grant.guard()));
@@ -32,7 +36,7 @@ public final class MultiGrant implements AutoCloseable {
     return all;
   }
 
-  /** Returns the time until which no other client can have any of the locks. */
+  /** {@return the time until which no other client can have any of the locks} */
   public Deadline safeUntil() {
     return grants.stream()
         .map(Grant::safeUntil)
@@ -40,14 +44,15 @@ public final class MultiGrant implements AutoCloseable {
         .orElseThrow();
   }
 
-  /** Returns whether all locks are held, as far as this process can know. */
+  /** {@return whether all locks are held, as far as this process can know} */
   public boolean isHeld() {
     return grants.stream().allMatch(Grant::isHeld);
   }
 
   /**
-   * Calls {@code listener} once, when the first lock is lost; see {@link Grant#onLost}.
+   * Adds a listener for the loss of a lock; see {@link Grant#onLost}.
    *
+   * @param listener called once, when the first lock is lost
    * @return this
    */
   public MultiGrant onLost(Consumer<GrantLoss> listener) {
@@ -62,7 +67,11 @@ public final class MultiGrant implements AutoCloseable {
     return this;
   }
 
-  /** Releases all locks. The future never fails. Idempotent. */
+  /**
+   * Releases all locks. Idempotent.
+   *
+   * @return a future as from {@link Grant#releaseAsync}, which never fails
+   */
   public CompletableFuture<Void> releaseAsync() {
     return CompletableFuture.allOf(
         grants.stream().map(Grant::releaseAsync).toArray(CompletableFuture<?>[]::new));

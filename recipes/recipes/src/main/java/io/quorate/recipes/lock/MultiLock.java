@@ -17,7 +17,12 @@ import java.util.concurrent.CompletableFuture;
 public final class MultiLock extends Acquirable<MultiGrant> {
   private final List<DistributedLock> locks;
 
-  /** Made by {@code Quorate.lockAll}. */
+  /**
+   * Use {@code Quorate.lockAll}.
+   *
+   * @param client the client that sends the requests
+   * @param paths the paths of the locks, in any order
+   */
   public MultiLock(QuorateClient client, List<String> paths) {
     super(client);
     if (paths.isEmpty()) {
@@ -30,7 +35,7 @@ public final class MultiLock extends Acquirable<MultiGrant> {
     this.locks = List.copyOf(all);
   }
 
-  /** In the order in which they are acquired. */
+  /** {@return the paths of the locks, in the order in which they are acquired} */
   public List<String> paths() {
     return locks.stream().map(DistributedLock::path).toList();
   }

@@ -35,16 +35,18 @@ public final class WriteGrant extends ForwardingGrant {
 
   /**
    * Changes this into a read lock, without another writer in between. Waiting readers get the lock,
-   * too. This grant is then over. Close the result, which has the same token.
+   * too. This grant is then over.
    *
+   * @return the read lock, which has the same token; close it to release it
    * @throws io.quorate.client.GrantLostException if it is not held any more
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public Grant downgrade() throws InterruptedException {
     return Waits.forAnswer(
         client, "the downgrade of " + grant, () -> downgradeFor(Thread.currentThread()));
   }
 
-  /** As {@link #downgrade}, without waiting. */
+  /** {@return the result of {@link #downgrade} as a future} */
   public CompletableFuture<Grant> downgradeAsync() {
     return downgradeFor(holder);
   }

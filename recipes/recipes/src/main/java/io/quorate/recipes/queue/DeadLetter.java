@@ -5,9 +5,11 @@ import java.util.Optional;
 /**
  * An item that was given up, with its bytes as they were put.
  *
- * @param id of the item, the same as in all its deliveries
- * @param reason for people
+ * @param <T> the type of the values
+ * @param id the id of the item, the same as in all its deliveries
+ * @param reason why it was given up, for people
  * @param attempts how often it was delivered
+ * @param priority 0 to 9
  * @param value empty if the codec does not understand the bytes
  * @param payload the bytes. Do not change them
  */

@@ -21,13 +21,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An item that was taken from a queue. It belongs to its taker until it is acknowledged, released,
- * or lost because the session ended or the visibility passed. Thread-safe.
+ * or lost because the session ended or the visibility passed.
  *
  * <p>The fencing token is new with each delivery. An item that is lost for this process may not
  * have gone to another one yet. The ensemble decides, so you can still try to acknowledge it.
  *
  * <p>{@link #close} and {@link #releaseAsync} put an item that is not acknowledged back to the head
  * of its priority, and the attempt does not count.
+ *
+ * <p>The methods that return a future have no request timeout. They retry while the session lives.
+ *
+ * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
+ *
+ * @param <T> the type of the values
  */
 public final class Item<T> extends ForwardingGrant {
   private final QueueCore core;
@@ -99,16 +105,17 @@ public final class Item<T> extends ForwardingGrant {
             }));
   }
 
+  /** {@return the value that was put} */
   public T value() {
     return value;
   }
 
-  /** Returns the id of the item, which is the same in all deliveries. */
+  /** {@return the id of the item, which is the same in all deliveries} */
   public String id() {
     return envelope.id();
   }
 
-  /** Returns the number of this delivery, beginning with 1. */
+  /** {@return the number of this delivery, beginning with 1} */
   public int attempt() {
     return envelope.attempts();
   }
@@ -119,12 +126,14 @@ public final class Item<T> extends ForwardingGrant {
    * Acknowledges the item, which deletes it from the queue. You may call this twice.
    *
    * @throws GrantLostException if another client has the item; then that client processes it again
+   * @throws OutcomeUnknownException after the request timeout. The client keeps trying
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public void ack() throws InterruptedException {
     await("ack", this::ackAsync);
   }
 
-  /** As {@link #ack}, with a future. */
+  /** {@return a future that completes when {@link #ack} would return} */
   public CompletableFuture<Void> ackAsync() {
     return settle(List.of(), core::acked);
   }
@@ -135,12 +144,18 @@ public final class Item<T> extends ForwardingGrant {
    *
    * @param reason for people who look at the dead letters
    * @throws GrantLostException if another client has the item
+   * @throws OutcomeUnknownException after the request timeout. The client keeps trying
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public void retry(String reason) throws InterruptedException {
     await("retry", () -> retryAsync(reason));
   }
 
-  /** As {@link #retry}, with a future. */
+  /**
+   * {@return a future that completes when {@link #retry} would return}
+   *
+   * @param reason for people who look at the dead letters
+   */
   public CompletableFuture<Void> retryAsync(String reason) {
     if (attempt() >= core.settings.maxAttempts) {
       Envelope dead = envelope.because("attempt " + attempt() + ", the last, failed: " + reason);
@@ -181,15 +196,22 @@ public final class Item<T> extends ForwardingGrant {
   }
 
   /**
-   * Extends the visibility to this duration from now on.
+   * Extends the visibility.
    *
+   * @param visibility how long the item belongs to this taker, from now on
    * @throws GrantLostException if the item was lost
+   * @throws OutcomeUnknownException after the request timeout. The client keeps trying
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public void extend(Duration visibility) throws InterruptedException {
     await("extend", () -> extendAsync(visibility));
   }
 
-  /** As {@link #extend}, with a future. */
+  /**
+   * {@return a future that completes when {@link #extend} would return}
+   *
+   * @param visibility how long the item belongs to this taker, from now on
+   */
   public CompletableFuture<Void> extendAsync(Duration visibility) {
     List<Op> ops = List.of(guard(), Op.setExpiry(path(), visibility));
     CompletableFuture<Void> extended = new CompletableFuture<>();

@@ -9,6 +9,12 @@ import io.quorate.client.QuorateException;
 public final class ItemFailedException extends QuorateException {
   private static final long serialVersionUID = 1L;
 
+  /**
+   * Creates the exception.
+   *
+   * @param message the description of the failure
+   * @param cause the underlying failure
+   */
   public ItemFailedException(String message, Throwable cause) {
     super(message, cause);
   }

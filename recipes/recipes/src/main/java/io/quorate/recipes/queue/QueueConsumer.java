@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes items of a queue and passes them to a handler, until it is closed. Thread-safe.
+ * Takes items of a queue and passes them to a handler, until it is closed.
  *
  * <p>While the handler runs, its item is extended, up to {@link WorkQueue#maxHold}. If the handler
  * throws, the item is delivered again after a pause, and becomes a dead letter after the last
@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The JVM keeps running after {@code main} has returned, until the consumer or the client is
  * closed.
+ *
+ * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */
 public final class QueueConsumer implements AutoCloseable {
   private final QueueCore core;
@@ -53,14 +55,25 @@ public final class QueueConsumer implements AutoCloseable {
     this.handler = (ItemHandler<Object>) handler;
   }
 
-  /** Sets how many handlers can run at the same time; 1 by default. Call it before the start. */
+  /**
+   * Sets how many handlers can run at the same time. Call it before the start.
+   *
+   * @param handlers 1 or more; 1 by default
+   * @return this
+   * @throws IllegalArgumentException if {@code handlers} is below 1
+   */
   public QueueConsumer concurrency(int handlers) {
     QueueSettings.require(handlers >= 1, "1 handler or more", handlers);
     concurrency = handlers;
     return this;
   }
 
-  /** Begins to take items. */
+  /**
+   * Begins to take items.
+   *
+   * @return this
+   * @throws IllegalStateException if this consumer was started before
+   */
   public QueueConsumer start() {
     if (started.getAndSet(true)) {
       throw new IllegalStateException(
@@ -78,7 +91,7 @@ public final class QueueConsumer implements AutoCloseable {
   }
 
   /**
-   * Returns the newest failure of the handler, the codec, the executor or a server. It is empty
+   * {@return the newest failure of the handler, the codec, the executor or a server} It is empty
    * again as soon as an item is acknowledged.
    */
   public Optional<QuorateException> problem() {
@@ -86,8 +99,10 @@ public final class QueueConsumer implements AutoCloseable {
   }
 
   /**
-   * Calls {@code listener} with the present problem and with each new one. The client logs them as
-   * well.
+   * Adds a listener for problems. The client logs them as well.
+   *
+   * @param listener gets the present {@link #problem} and each new one
+   * @return this
    */
   public QueueConsumer onProblem(Consumer<QuorateException> listener) {
     core.problem.listen(listener);
@@ -212,8 +227,9 @@ public final class QueueConsumer implements AutoCloseable {
   }
 
   /**
-   * Takes no more items. The future completes when no handler is running and the results of all are
-   * stored. A handler can call this.
+   * Takes no more items. A handler can call this.
+   *
+   * @return a future that completes when no handler is running and all results are stored
    */
   public CompletableFuture<Void> closeAsync() {
     core.executor.execute(

@@ -28,10 +28,15 @@ import org.jspecify.annotations.Nullable;
  * acknowledges it.
  *
  * <p>Items of one priority are taken in the order in which they were put. Items that are delivered
- * again go first. Thread-safe.
+ * again go first.
  *
- * <p>Each option returns a new queue object with this option. All clients of a queue should use the
- * same options, except for {@link #priority} and {@link #delay}.
+ * <p>Each option returns a new queue object, and throws {@link IllegalArgumentException} for a
+ * value out of range. All clients of a queue should use the same options, except for {@link
+ * #priority} and {@link #delay}.
+ *
+ * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
+ *
+ * @param <T> the type of the values
  */
 public final class WorkQueue<T> {
   /** The largest number of items that can be put together. */
@@ -47,7 +52,13 @@ public final class WorkQueue<T> {
   private final int priority;
   private final Duration delay;
 
-  /** Use {@code Quorate.queue}. */
+  /**
+   * Use {@code Quorate.queue}.
+   *
+   * @param client the client that sends the requests
+   * @param path the path of the queue
+   * @param codec converts the values
+   */
   public WorkQueue(QuorateClient client, String path, Codec<T> codec) {
     this(
         new QueueCore(client, RecipePaths.valid(path, "a queue"), new QueueSettings()),
@@ -72,8 +83,10 @@ public final class WorkQueue<T> {
   // ---- options
 
   /**
-   * Sets how long an item belongs to its taker, unless it is extended; 30 s by default, and at
-   * least 100 ms. The clock of the leader counts.
+   * {@return this queue with another time for which an item belongs to its taker} The taker can
+   * extend it.
+   *
+   * @param visibility at least 100 ms, by the leader's clock; 30 s by default
    */
   public WorkQueue<T> visibility(Duration visibility) {
     QueueSettings.require(
@@ -82,23 +95,30 @@ public final class WorkQueue<T> {
   }
 
   /**
-   * Sets how long a consumer extends an item while its handler runs; 10 minutes by default. If the
-   * handler hangs, another consumer gets the item after this time and the visibility.
+   * {@return this queue with another limit for how long a consumer extends an item} If the handler
+   * hangs, another consumer gets the item after this time and the visibility.
+   *
+   * @param maxHold zero or more; 10 minutes by default
    */
   public WorkQueue<T> maxHold(Duration maxHold) {
     Numbers.notNegative("maxHold", maxHold);
     return with(settings -> settings.maxHold = maxHold);
   }
 
-  /** Sets after how many failed attempts an item becomes a dead letter; 10 by default. */
+  /**
+   * {@return this queue with another limit for failed attempts}
+   *
+   * @param attempts an item becomes a dead letter after so many; at least 1, and 10 by default
+   */
   public WorkQueue<T> maxAttempts(int attempts) {
     QueueSettings.require(attempts >= 1, "1 attempt or more", attempts);
     return with(settings -> settings.maxAttempts = attempts);
   }
 
   /**
-   * Limits how many items wait that were never taken, delayed ones included. The default 0 means no
-   * limit.
+   * {@return this queue with a limit for the items that were never taken}
+   *
+   * @param items the limit, delayed items included; the default 0 means no limit
    */
   public WorkQueue<T> capacity(long items) {
     QueueSettings.require(items >= 0, "a capacity of 0 or more", items);
@@ -106,8 +126,11 @@ public final class WorkQueue<T> {
   }
 
   /**
-   * Sets the pause before an item is delivered again after its handler failed. It doubles with each
-   * attempt. The default is 1 s, and at most 5 minutes.
+   * {@return this queue with another pause before a failed item is delivered again} The pause
+   * doubles with each attempt.
+   *
+   * @param first the first pause, at least 2 ms; 1 s by default
+   * @param longest the longest pause, at least {@code first}; 5 minutes by default
    */
   public WorkQueue<T> backoff(Duration first, Duration longest) {
     QueueSettings.require(first.toMillis() >= 2, "a backoff of 2 ms or more", first);
@@ -126,14 +149,22 @@ public final class WorkQueue<T> {
     return new WorkQueue<>(other, codec, null, priority, delay);
   }
 
-  /** Sets the priority of items that are put, from 0 to 9. Higher ones go first; 4 by default. */
+  /**
+   * {@return this queue with another priority for the items that it puts}
+   *
+   * @param value 0 to 9, where higher ones go first; 4 by default
+   */
   public WorkQueue<T> priority(int value) {
     QueueSettings.require(
         value >= 0 && value <= Envelope.PRIORITY_MAX, "a priority of 0 to 9", value);
     return new WorkQueue<>(core, codec, dispatcher, value, delay);
   }
 
-  /** Sets how long items that are put stay hidden. The clock of the leader counts. */
+  /**
+   * {@return this queue with a time for which the items that it puts stay hidden}
+   *
+   * @param value zero or more, by the leader's clock; zero by default
+   */
   public WorkQueue<T> delay(Duration value) {
     Numbers.notNegative("the delay", value);
     return new WorkQueue<>(core, codec, dispatcher, priority, value);
@@ -144,15 +175,23 @@ public final class WorkQueue<T> {
   /**
    * Puts an item.
    *
+   * @param value the item; less than 1 MiB when encoded
    * @return the id of the item
    * @throws QueueFullException if the queue has reached its capacity
    * @throws io.quorate.client.OutcomeUnknownException if the item may have been put or not
+   * @throws IllegalArgumentException if the item is too large
+   * @throws io.quorate.recipes.CodecException if a value cannot be encoded
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public String put(T value) throws InterruptedException {
     return core.await("put", () -> putAsync(value));
   }
 
-  /** As {@link #put}, with a future. */
+  /**
+   * {@return the result of {@link #put} as a future}
+   *
+   * @param value the item; less than 1 MiB when encoded
+   */
   public CompletableFuture<String> putAsync(T value) {
     return putAllAsync(List.of(value)).thenApply(ids -> ids.get(0));
   }
@@ -160,14 +199,23 @@ public final class WorkQueue<T> {
   /**
    * Puts all items or none, in the order of the list. Delayed items may change their order.
    *
-   * @param values at most {@link #BATCH_MAX}, together less than 1 MiB
+   * @param values 1 to {@link #BATCH_MAX} items, together less than 1 MiB
    * @return the ids of the items
+   * @throws QueueFullException if the queue has no room for all items
+   * @throws io.quorate.client.OutcomeUnknownException if the items may have been put or not
+   * @throws IllegalArgumentException if the number or the size of the items is out of range
+   * @throws io.quorate.recipes.CodecException if a value cannot be encoded
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public List<String> putAll(List<? extends T> values) throws InterruptedException {
     return core.await("putAll", () -> putAllAsync(values));
   }
 
-  /** As {@link #putAll}, with a future. */
+  /**
+   * {@return the result of {@link #putAll} as a future}
+   *
+   * @param values 1 to {@link #BATCH_MAX} items, together less than 1 MiB
+   */
   public CompletableFuture<List<String>> putAllAsync(List<? extends T> values) {
     QueueSettings.require(
         !values.isEmpty() && values.size() <= BATCH_MAX,
@@ -241,12 +289,17 @@ public final class WorkQueue<T> {
    * @param timeout how long to wait for an item; zero looks once
    * @return null if no item came. Close the item after you have acknowledged it or given it up
    * @throws UnavailableException if no server answered
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public @Nullable Item<T> poll(Duration timeout) throws InterruptedException {
     return core.await("poll", () -> pollAsync(timeout));
   }
 
-  /** As {@link #poll}, with a future. If you cancel it, no item is taken. */
+  /**
+   * {@return the result of {@link #poll} as a future} If you cancel it, no item is taken.
+   *
+   * @param timeout how long to wait for an item; zero looks once
+   */
   @SuppressWarnings("unchecked") // the dispatcher decodes with the codec of this queue
   public CompletableFuture<@Nullable Item<T>> pollAsync(Duration timeout) {
     CompletableFuture<@Nullable Item<?>> taken =
@@ -262,9 +315,10 @@ public final class WorkQueue<T> {
   }
 
   /**
-   * Creates a consumer, which passes items to {@code handler}. Call {@code start} to begin.
+   * {@return a new consumer of this queue} Call {@code start} to begin.
    *
    * @param executor runs the handler. It needs as many threads as the consumer's concurrency
+   * @param handler processes each item
    */
   public QueueConsumer consumer(Executor executor, ItemHandler<? super T> handler) {
     return new QueueConsumer(core, dispatcher, executor, handler);
@@ -272,12 +326,16 @@ public final class WorkQueue<T> {
 
   // ---- look and repair
 
-  /** Counts the items. Other clients can change the queue meanwhile. */
+  /**
+   * {@return the numbers of items} Other clients can change the queue meanwhile.
+   *
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public QueueSizes sizes() throws InterruptedException {
     return core.await("sizes", this::sizesAsync);
   }
 
-  /** As {@link #sizes}, with a future. */
+  /** {@return the result of {@link #sizes} as a future} */
   public CompletableFuture<QueueSizes> sizesAsync() {
     return inspect(QueueZnodes::sizes);
   }
@@ -286,22 +344,30 @@ public final class WorkQueue<T> {
     return RemoteTree.read(core.callers, tree -> question.apply(new QueueZnodes(tree, core.root)));
   }
 
-  /** Returns the ready item that has waited longest, without taking it. For display only. */
+  /**
+   * {@return the ready item that has waited longest, without taking it} For display only.
+   *
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public Optional<ReadyItem> oldest() throws InterruptedException {
     return core.await("oldest", this::oldestAsync);
   }
 
-  /** As {@link #oldest}, with a future. */
+  /** {@return the result of {@link #oldest} as a future} */
   public CompletableFuture<Optional<ReadyItem>> oldestAsync() {
     return inspect(queue -> queue.oldest().map(QueueZnodes.Entry::item));
   }
 
-  /** Returns the dead letters, at most 1,000. */
+  /**
+   * {@return the dead letters, at most 1,000}
+   *
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public List<DeadLetter<T>> deadLetters() throws InterruptedException {
     return core.await("deadLetters", this::deadLettersAsync);
   }
 
-  /** As {@link #deadLetters}, with a future. */
+  /** {@return the result of {@link #deadLetters} as a future} */
   public CompletableFuture<List<DeadLetter<T>>> deadLettersAsync() {
     return inspect(queue -> queue.deadLetters(DEAD_LETTERS_MAX).toList())
         .thenApply(entries -> entries.stream().map(this::deadLetter).toList());
@@ -320,12 +386,22 @@ public final class WorkQueue<T> {
         id, entry.reason(), item.attempts(), item.priority(), value, item.payload());
   }
 
-  /** Puts a dead letter back to the end of its priority, and resets its attempts. */
+  /**
+   * Puts a dead letter back to the end of its priority, and resets its attempts.
+   *
+   * @param id the id of the dead letter
+   * @throws io.quorate.client.NoNodeException if there is no such dead letter
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public void requeue(String id) throws InterruptedException {
     core.await("requeue", () -> requeueAsync(id));
   }
 
-  /** As {@link #requeue}, with a future. */
+  /**
+   * {@return a future that completes when {@link #requeue} would return}
+   *
+   * @param id the id of the dead letter
+   */
   public CompletableFuture<Void> requeueAsync(String id) {
     String path = core.path(QueueCore.DEAD, id);
     return core.callers
@@ -345,12 +421,22 @@ public final class WorkQueue<T> {
         .thenApplyAsync(done -> null, core.callbacks);
   }
 
-  /** Deletes a dead letter for good. */
+  /**
+   * Deletes a dead letter for good.
+   *
+   * @param id the id of the dead letter
+   * @throws io.quorate.client.NoNodeException if there is no such dead letter
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
   public void deleteDeadLetter(String id) throws InterruptedException {
     core.await("deleteDeadLetter", () -> deleteDeadLetterAsync(id));
   }
 
-  /** As {@link #deleteDeadLetter}, with a future. */
+  /**
+   * {@return a future that completes when {@link #deleteDeadLetter} would return}
+   *
+   * @param id the id of the dead letter
+   */
   public CompletableFuture<Void> deleteDeadLetterAsync(String id) {
     return core.callers.deleteAsync(core.path(QueueCore.DEAD, id));
   }

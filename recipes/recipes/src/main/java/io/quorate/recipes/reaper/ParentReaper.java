@@ -34,12 +34,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes parents that stay empty below some paths, from {@link #start} to {@link #close}. These
- * are persistent znodes without data that had children. Thread-safe.
+ * are persistent znodes without data that had children.
  *
  * <p>A parent stays if it has a child, if it was written or created anew, or if a child came and
  * went between two looks. Only a child that comes and goes within the last round trip is not
  * noticed. So clients that create children there must expect that the parent is gone. Several
  * processes can do this at the same time.
+ *
+ * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */
 public final class ParentReaper implements AutoCloseable {
   private static final int PAGE = 1000;
@@ -72,7 +74,12 @@ public final class ParentReaper implements AutoCloseable {
    */
   private record Seen(long czxid, long pzxid, long sinceNanos) {}
 
-  /** Made by {@code Quorate.reaper}. */
+  /**
+   * Use {@code Quorate.reaper}.
+   *
+   * @param client the client that sends the requests
+   * @param paths the znodes to look below
+   */
   public ParentReaper(QuorateClient client, List<String> paths) {
     this.client = client;
     this.paths = paths.stream().map(path -> RecipePaths.validOrRoot(path, "a reaper")).toList();
@@ -86,8 +93,11 @@ public final class ParentReaper implements AutoCloseable {
   }
 
   /**
-   * Sets how long a parent has to be seen empty before it is deleted; 10 minutes by default. Call
-   * it before the start.
+   * Sets how long a parent has to be seen empty before it is deleted. Call it before the start.
+   *
+   * @param duration at least 1 ms; 10 minutes by default
+   * @return this
+   * @throws IllegalArgumentException if the time is below 1 ms
    */
   public ParentReaper emptyFor(Duration duration) {
     if (duration.compareTo(Duration.ofMillis(1)) < 0) {
@@ -98,8 +108,10 @@ public final class ParentReaper implements AutoCloseable {
   }
 
   /**
-   * Calls {@code listener} with each path that this reaper has deleted. It is not called if the
-   * answer was lost with the session.
+   * Adds a listener for deletions. It is not called if the answer was lost with the session.
+   *
+   * @param listener gets each path that this reaper has deleted
+   * @return this
    */
   public ParentReaper onReaped(Consumer<? super String> listener) {
     onReaped.add(Objects.requireNonNull(listener, "listener"));
@@ -107,8 +119,10 @@ public final class ParentReaper implements AutoCloseable {
   }
 
   /**
-   * Calls {@code listener} when the ensemble refuses to show or to delete a znode. Of several
-   * refusals, it hears of the first one. The reaper tries again.
+   * Adds a listener for refusals to show or to delete a znode. The reaper tries again.
+   *
+   * @param listener gets the first refusal if there are several
+   * @return this
    */
   public ParentReaper onProblem(Consumer<? super QuorateException> listener) {
     problem.listen(listener);
@@ -116,14 +130,16 @@ public final class ParentReaper implements AutoCloseable {
   }
 
   /**
-   * Returns the parents that are empty now, and deletes nothing. Needs no start. Znodes that this
+   * {@return the parents that are empty now, and deletes nothing} Needs no start. Znodes that this
    * client may not read are left out.
+   *
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   public List<String> find() throws InterruptedException {
     return Waits.forAnswer(client, toString(), this::findAsync);
   }
 
-  /** As {@link #find}, without waiting. */
+  /** {@return the result of {@link #find} as a future} */
   public CompletableFuture<List<String>> findAsync() {
     List<String> found = new ArrayList<>();
     Walk walk =
@@ -137,7 +153,11 @@ public final class ParentReaper implements AutoCloseable {
     return walk.end.thenApply(done -> found);
   }
 
-  /** Begins to look and to delete. Does not wait, also if no server is there yet. */
+  /**
+   * Begins to look and to delete. Does not wait, also if no server is there yet.
+   *
+   * @return this
+   */
   public ParentReaper start() {
     executor.execute(this::look);
     return this;
