@@ -17,6 +17,8 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnEnabledHealthIndicator("quorate")
 @ConditionalOnBean(QuorateClient.class)
 public class Boot3HealthAutoConfiguration {
+  /** Called by Spring Boot. */
+  public Boot3HealthAutoConfiguration() {}
 
   @Bean
   @ConditionalOnMissingBean(name = "quorateHealthIndicator")

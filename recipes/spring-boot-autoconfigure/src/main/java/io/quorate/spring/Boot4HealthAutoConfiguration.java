@@ -17,6 +17,8 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnEnabledHealthIndicator("quorate")
 @ConditionalOnBean(QuorateClient.class)
 public class Boot4HealthAutoConfiguration {
+  /** Called by Spring Boot. */
+  public Boot4HealthAutoConfiguration() {}
 
   @Bean
   @ConditionalOnMissingBean(name = "quorateHealthIndicator")

@@ -13,6 +13,8 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnClass(ConditionalOnAvailableEndpoint.class)
 @ConditionalOnBean(Quorate.class)
 public class GrantsEndpointAutoConfiguration {
+  /** Called by Spring Boot. */
+  public GrantsEndpointAutoConfiguration() {}
 
   @Bean
   @ConditionalOnAvailableEndpoint

@@ -14,6 +14,9 @@ import org.springframework.core.env.Environment;
  */
 @AutoConfiguration
 public class GuardAutoConfiguration {
+  /** Called by Spring Boot. */
+  public GuardAutoConfiguration() {}
+
   // The methods are static, because Spring creates a post-processor before all other beans.
 
   @Bean

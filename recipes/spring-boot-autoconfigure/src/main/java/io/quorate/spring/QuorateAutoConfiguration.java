@@ -25,6 +25,9 @@ import org.springframework.core.env.Environment;
 @ConditionalOnBooleanProperty(name = "quorate.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(QuorateProperties.class)
 public class QuorateAutoConfiguration {
+  /** Called by Spring Boot. */
+  public QuorateAutoConfiguration() {}
+
   @Bean
   @ConditionalOnMissingBean
   QuorateClient quorateClient(

@@ -15,6 +15,8 @@ import org.springframework.integration.support.locks.LockRegistry;
 @ConditionalOnBean(Quorate.class)
 @EnableConfigurationProperties(QuorateProperties.class)
 public class QuorateLockRegistryAutoConfiguration {
+  /** Called by Spring Boot. */
+  public QuorateLockRegistryAutoConfiguration() {}
 
   @Bean
   @ConditionalOnMissingBean(LockRegistry.class)

@@ -28,6 +28,9 @@ public final class FakeClock extends Clock {
   private final AtomicLong aheadNanos = new AtomicLong();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
+  /** Creates a clock that shows the real time until the first skip. */
+  public FakeClock() {}
+
   /**
    * Moves the clock forward.
    *

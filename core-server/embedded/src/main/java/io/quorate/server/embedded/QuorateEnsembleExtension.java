@@ -18,6 +18,9 @@ public final class QuorateEnsembleExtension
     implements ParameterResolver, AfterEachCallback, AfterAllCallback {
   private static final Namespace NAMESPACE = Namespace.create(QuorateEnsembleExtension.class);
 
+  /** Called by JUnit. */
+  public QuorateEnsembleExtension() {}
+
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
     Class<?> type = parameter.getParameter().getType();

@@ -18,6 +18,9 @@ import org.springframework.core.env.ConfigurableEnvironment;
 /** Applies changes of the configuration that {@code spring.config.import=quorate:} has loaded. */
 @AutoConfiguration(after = QuorateAutoConfiguration.class)
 public class ConfigImportAutoConfiguration {
+  /** Called by Spring Boot. */
+  public ConfigImportAutoConfiguration() {}
+
   /** Static, because Spring creates a post-processor before all other beans. */
   @Bean
   static PropertiesBeans quoratePropertiesBeans(

@@ -41,6 +41,9 @@ import reactor.core.publisher.Flux;
 @ConditionalOnBooleanProperty(name = "spring.cloud.discovery.enabled", matchIfMissing = true)
 @ConditionalOnBean(Balancer.class)
 public class CloudAutoConfiguration {
+  /** Called by Spring Boot. */
+  public CloudAutoConfiguration() {}
+
   @Bean
   CloudDiscovery quorateDiscoveryClient(Quorate quorate, Balancer balancer) {
     return new CloudDiscovery(quorate, balancer);

@@ -21,6 +21,9 @@ import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
 @AutoConfiguration(after = QuorateAutoConfiguration.class)
 @ConditionalOnBean({Quorate.class, QuorateProperties.class})
 public class DiscoveryAutoConfiguration {
+  /** Called by Spring Boot. */
+  public DiscoveryAutoConfiguration() {}
+
   @Bean
   @ConditionalOnBooleanProperty(name = "quorate.registration.enabled", matchIfMissing = true)
   SelfRegistration quorateRegistration(
