@@ -5,7 +5,7 @@ import io.quorate.data.OpResult;
 import io.quorate.data.Zxid;
 import io.quorate.protocol.LogLimit;
 import io.quorate.server.divergence.Divergence;
-import io.quorate.server.replication.Member;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.replication.SyncPlan;
 import io.quorate.server.statemachine.ApplyResult;
@@ -75,7 +75,7 @@ final class NodeLog implements NodeObserver {
         id,
         status.role().name().toLowerCase(Locale.ROOT),
         status.epoch(),
-        status.leaderId() == Member.NOBODY ? "none" : status.leaderId(),
+        status.leaderId() == EnsembleMember.NOBODY ? "none" : status.leaderId(),
         status.serving(),
         Zxid.format(status.durableZxid()),
         Zxid.format(status.committedZxid()));

@@ -1,11 +1,11 @@
 package io.quorate.server.console;
 
 import io.quorate.data.ServerStatus;
-import io.quorate.server.replication.Member;
 import io.quorate.server.status.HealthFinding;
 import io.quorate.server.status.HealthRules;
 import io.quorate.server.status.Lag;
 import io.quorate.server.status.Observation;
+import io.quorate.server.replication.EnsembleMember;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -85,7 +85,7 @@ record Overview(
     List<HealthFinding> problems =
         findings.stream().filter(each -> each.isAtLeast(HealthFinding.Severity.PROBLEM)).toList();
     problems.forEach(problem -> healthy.remove(problem.serverId()));
-    int leader = best.serving() ? best.leaderId() : Member.NOBODY;
+    int leader = best.serving() ? best.leaderId() : EnsembleMember.NOBODY;
     long electionMillis =
         reports.values().stream()
             .filter(report -> report.status().epoch() == best.epoch())
@@ -123,7 +123,7 @@ record Overview(
   }
 
   private static String summary(int leader, int healthy, int all, List<HealthFinding> problems) {
-    if (leader == Member.NOBODY) {
+    if (leader == EnsembleMember.NOBODY) {
       return "This server knows no leader, so it cannot write.";
     }
     if (healthy < all) {

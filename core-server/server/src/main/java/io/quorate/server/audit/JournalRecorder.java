@@ -15,10 +15,10 @@ import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.AuditConfig;
 import io.quorate.server.config.AuthConfig;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.EntryKind;
 import io.quorate.server.replication.EpochRecord;
 import io.quorate.server.replication.LogEntry;
-import io.quorate.server.replication.Member;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.ApplyResult;
@@ -268,10 +268,10 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
 
   @Override
   public void roleChanged(ReplicaStatus status, String cause) {
-    if (hadLeader && status.leaderId() == Member.NOBODY) {
+    if (hadLeader && status.leaderId() == EnsembleMember.NOBODY) {
       electionCause = cause;
     }
-    hadLeader = status.leaderId() != Member.NOBODY;
+    hadLeader = status.leaderId() != EnsembleMember.NOBODY;
   }
 
   @Override

@@ -1,8 +1,8 @@
 package io.quorate.server.backup;
 
 import io.quorate.data.Zxid;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.HardState;
-import io.quorate.server.replication.Member;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.storage.file.CheckReport;
 import io.quorate.server.storage.file.HistoryReader;
@@ -193,8 +193,8 @@ public final class Survivors {
     }
     List<Integer> absent =
         membership.members().stream()
-            .filter(Member::voter)
-            .map(Member::id)
+            .filter(EnsembleMember::voter)
+            .map(EnsembleMember::id)
             .filter(
                 id ->
                     servers.stream()

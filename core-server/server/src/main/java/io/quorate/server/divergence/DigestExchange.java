@@ -3,7 +3,7 @@ package io.quorate.server.divergence;
 import io.quorate.data.Zxid;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.divergence.DigestRound.Verdict;
-import io.quorate.server.replication.Member;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.Message;
 import io.quorate.server.replication.ReplicaStatus;
@@ -291,7 +291,7 @@ public final class DigestExchange {
   }
 
   private void ask(DigestRound round) {
-    for (Member member : port.membership().members()) {
+    for (EnsembleMember member : port.membership().members()) {
       if (member.id() != nodeId) {
         port.send(
             member.id(),
@@ -317,7 +317,7 @@ public final class DigestExchange {
   /** Raises the version when all members know it. An absent member would have to stop later. */
   private void raise(StateDigest present, long nowNanos) {
     int known = supportedVersion;
-    for (Member member : port.membership().members()) {
+    for (EnsembleMember member : port.membership().members()) {
       if (member.id() != nodeId) {
         known = Math.min(known, knownVersions.getOrDefault(member.id(), 0));
       }

@@ -11,8 +11,8 @@ import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.ServerLine;
 import io.quorate.server.config.ServerList;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Input;
-import io.quorate.server.replication.Member;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.status.AppliedState;
 import io.quorate.server.status.ServerState;
@@ -108,7 +108,7 @@ public final class ConfigZnode {
         servers.stream()
             .map(
                 one ->
-                    new Member(
+                    new EnsembleMember(
                         one.id(), !one.observer(), 0, one.address().host(), one.address().port()))
             .toList());
   }
@@ -131,7 +131,7 @@ public final class ConfigZnode {
         : new ServerList(server.membership().members().stream().map(this::lineOf).toList(), 0);
   }
 
-  private ServerLine lineOf(Member member) {
+  private ServerLine lineOf(EnsembleMember member) {
     HostPort configured = addressIn(config.ensemble().servers(), member.id());
     HostPort address =
         configured != null ? configured : new HostPort(member.host(), member.peerPort());

@@ -12,7 +12,7 @@ import io.quorate.server.access.Access;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.ServerLine;
 import io.quorate.server.config.ServerList;
-import io.quorate.server.replication.Member;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.session.Refusal;
 import io.quorate.server.statemachine.StateMachine;
@@ -105,7 +105,8 @@ public final class MemberChanges {
     return applied.machine().version() < StateMachine.SECOND_VERSION
         && list.servers().stream()
             .map(ServerLine::id)
-            .anyMatch(id -> !Member.fitsOneByte(id) && server.membership().member(id) == null);
+            .anyMatch(
+                id -> !EnsembleMember.fitsOneByte(id) && server.membership().member(id) == null);
   }
 
   /**

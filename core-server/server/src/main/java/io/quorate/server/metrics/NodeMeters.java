@@ -9,7 +9,7 @@ import io.quorate.data.OpResult;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.divergence.Divergence;
-import io.quorate.server.replication.Member;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.PeerStatus;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.replication.SyncPlan;
@@ -75,7 +75,7 @@ public final class NodeMeters implements NodeObserver {
   /** When {@link #hasLeader} has changed. */
   private volatile long leaderChangedNanos;
 
-  private int lastLeader = Member.NOBODY;
+  private int lastLeader = EnsembleMember.NOBODY;
   private ReplicaStatus.Role lastRole = ReplicaStatus.Role.UNFOUNDED;
 
   /** The servers that have meters of their own. */
@@ -357,14 +357,14 @@ public final class NodeMeters implements NodeObserver {
       leaderChangedNanos = nanos;
       hasLeader = now.serving();
     }
-    if (now.leaderId() != Member.NOBODY && now.leaderId() != lastLeader) {
+    if (now.leaderId() != EnsembleMember.NOBODY && now.leaderId() != lastLeader) {
       lastLeader = now.leaderId();
       leaderChanges.increment();
     }
     if (now.role() == ReplicaStatus.Role.LEADER && lastRole != ReplicaStatus.Role.LEADER) {
       electionsWon.increment();
       candidate = false;
-    } else if (candidate && now.leaderId() != Member.NOBODY) {
+    } else if (candidate && now.leaderId() != EnsembleMember.NOBODY) {
       electionsLost.increment();
       candidate = false;
     }

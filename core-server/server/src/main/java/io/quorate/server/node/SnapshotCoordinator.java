@@ -5,7 +5,7 @@ import io.quorate.server.base.OpenViews;
 import io.quorate.server.base.RandomSource;
 import io.quorate.server.config.StorageConfig;
 import io.quorate.server.replication.DiskSpace;
-import io.quorate.server.replication.Member;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Replica;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.statemachine.StateMachine;
@@ -188,7 +188,7 @@ final class SnapshotCoordinator {
 
   private static boolean othersKeepWriting(Replica replica) {
     ReplicaStatus status = replica.status();
-    return status.leaderId() != Member.NOBODY
+    return status.leaderId() != EnsembleMember.NOBODY
         && status.leaderId() != status.nodeId()
         && replica.room().level() != DiskSpace.Level.SCARCE;
   }

@@ -1,6 +1,6 @@
 package io.quorate.server.peer;
 
-import io.quorate.server.replication.Member;
+import io.quorate.server.replication.EnsembleMember;
 import java.util.List;
 
 /**
@@ -16,7 +16,7 @@ public interface PeerTransport {
    * handshake get a link when they call. If a server occurs with several addresses, they are tried
    * in turn. An open connection stays, even if its address is gone.
    */
-  void connect(List<Member> peers);
+  void connect(List<EnsembleMember> peers);
 
   /** Queues one message body for {@code peer}. The array must not change afterwards. */
   void send(int peer, byte[] body);

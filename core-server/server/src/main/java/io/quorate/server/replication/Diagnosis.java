@@ -88,11 +88,11 @@ final class Diagnosis {
         return difference(peer, hello);
       }
     }
-    if (node.witness != Member.NOBODY) {
+    if (node.witness != EnsembleMember.NOBODY) {
       return Unfounded.noMember(node.witness);
     }
     List<Integer> missing = new ArrayList<>();
-    for (Member member : node.membership().members()) {
+    for (EnsembleMember member : node.membership().members()) {
       if (member.voter() && !node.isReachable(member.id())) {
         missing.add(member.id());
       }
@@ -115,7 +115,7 @@ final class Diagnosis {
     List<Integer> wiped = new ArrayList<>();
     List<Integer> foreign = new ArrayList<>();
     int reachable = 0;
-    for (Member member : electorate.members()) {
+    for (EnsembleMember member : electorate.members()) {
       if (node.isOfOtherEnsemble(member.id())) {
         foreign.add(member.id());
       } else if (member.voter() && node.isReachable(member.id())) {

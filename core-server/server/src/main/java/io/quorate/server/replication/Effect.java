@@ -18,7 +18,7 @@ public sealed interface Effect {
   /**
    * Keep links with these servers, and with no others. A server may occur with several addresses.
    */
-  record Connect(List<Member> peers) implements Effect {}
+  record Connect(List<EnsembleMember> peers) implements Effect {}
 
   /** Work for the log thread. */
   sealed interface Storage extends Effect {}

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *   | cluster   | leader | founding | membership if founding |
  * </pre>
  *
- * <p>The id of the leader {@linkplain Member#encodeId can be longer}.
+ * <p>The id of the leader {@linkplain EnsembleMember#encodeId can be longer}.
  *
  * @param founding the membership of the founding, with all incarnations, in the first entry of a
  *     history; null in every other
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public record EpochRecord(long clusterId, int leaderId, @Nullable Membership founding) {
   byte[] encode() {
     ByteWriter out = new ByteWriter(64);
-    out.putLong(clusterId).putRaw(Member.encodeId(leaderId)).putBoolean(founding != null);
+    out.putLong(clusterId).putRaw(EnsembleMember.encodeId(leaderId)).putBoolean(founding != null);
     return (founding == null ? out : out.putRaw(founding.encode())).toBytes();
   }
 
@@ -30,7 +30,7 @@ public record EpochRecord(long clusterId, int leaderId, @Nullable Membership fou
     try {
       ByteBuffer in = ByteBuffer.wrap(payload);
       long clusterId = in.getLong();
-      int leaderId = Member.decodeId(in);
+      int leaderId = EnsembleMember.decodeId(in);
       boolean founding = in.get() != 0;
       return new EpochRecord(clusterId, leaderId, founding ? Membership.decode(in) : null);
     } catch (BufferUnderflowException e) {

@@ -34,7 +34,7 @@ final class Followers {
   void updateMembers() {
     Membership membership = node.membership();
     progress.keySet().removeIf(peer -> membership.member(peer) == null);
-    for (Member member : membership.members()) {
+    for (EnsembleMember member : membership.members()) {
       if (member.id() != node.id() && !contains(member.id())) {
         progress.put(member.id(), new Progress(member.id(), node.now()));
         ask(member.id());

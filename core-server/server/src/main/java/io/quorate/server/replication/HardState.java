@@ -61,7 +61,7 @@ public record HardState(
    * voter has lost something that it had promised or acknowledged, and continues nothing.
    */
   HardState withMembership(Membership committed, int id) {
-    Member self = committed.member(id);
+    EnsembleMember self = committed.member(id);
     // An observer keeps all its incarnations, because a promotion may already name any of them.
     int named = self == null || !self.voter() ? 0 : earlier.indexOf(self.incarnation());
     List<Long> continued = named < 0 ? List.of() : earlier.subList(named, earlier.size());

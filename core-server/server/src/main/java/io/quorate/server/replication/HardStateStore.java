@@ -105,7 +105,7 @@ final class HardStateStore {
 
   /** Whether the id of this removed server has returned at an address that it never had. */
   private boolean namesAnotherMachine(Membership committed, Membership known) {
-    Member added = committed.member(node.id());
+    EnsembleMember added = committed.member(node.id());
     return added != null
         && known.member(node.id()) == null
         && Stream.concat(known.removed().stream(), node.config.configured().members().stream())

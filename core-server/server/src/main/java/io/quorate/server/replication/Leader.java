@@ -310,7 +310,7 @@ final class Leader implements Role {
       return;
     }
     Membership inForce = node.membership();
-    for (Member member : inForce.members()) {
+    for (EnsembleMember member : inForce.members()) {
       long incarnation = incarnationFor(member);
       if (incarnation != member.incarnation()) {
         if (incarnation != 0 && !node.counts(inForce, member.id(), incarnation)) {
@@ -327,7 +327,7 @@ final class Leader implements Role {
   /**
    * The incarnation that the membership should contain for a server; 0 if its votes do not count.
    */
-  private long incarnationFor(Member member) {
+  private long incarnationFor(EnsembleMember member) {
     if (member.id() == node.id()) {
       return member.voter() ? node.hardState.durable().incarnation() : 0;
     }
@@ -428,7 +428,7 @@ final class Leader implements Role {
   /** When each voter was heard of, for operators. */
   private String silence() {
     StringBuilder text = new StringBuilder();
-    for (Member member : node.membership().members()) {
+    for (EnsembleMember member : node.membership().members()) {
       if (member.voter() && member.id() != node.id()) {
         text.append("; server ").append(member.id());
         text.append(node.peers.isUp(member.id()) ? "" : " has no link,").append(" heard ");

@@ -24,7 +24,7 @@ final class LeaderQuorum {
     return reached(this::durableAt);
   }
 
-  private long durableAt(Member member) {
+  private long durableAt(EnsembleMember member) {
     if (member.id() == node.id()) {
       return counts(member, node.hardState.durable().incarnation())
           ? node.log.durableZxid()
@@ -39,7 +39,7 @@ final class LeaderQuorum {
     return reached(member -> answered(member, rounds));
   }
 
-  private long answered(Member member, Rounds rounds) {
+  private long answered(EnsembleMember member, Rounds rounds) {
     if (member.id() == node.id()) {
       return rounds.begun();
     }
@@ -52,7 +52,7 @@ final class LeaderQuorum {
     return reached(member -> heardRecently(member) ? 1 : 0) > 0;
   }
 
-  private boolean heardRecently(Member member) {
+  private boolean heardRecently(EnsembleMember member) {
     if (member.id() == node.id()) {
       return true;
     }
@@ -62,16 +62,16 @@ final class LeaderQuorum {
     return mayCount && silence < node.config.electionTimeoutMaxNanos();
   }
 
-  private boolean counts(Member member, long incarnation) {
+  private boolean counts(EnsembleMember member, long incarnation) {
     return !followers.hasLostData(member.id())
         && node.counts(node.membership(), member.id(), incarnation);
   }
 
-  private long reached(ToLongFunction<Member> byVoter) {
-    List<Member> members = node.membership().members();
+  private long reached(ToLongFunction<EnsembleMember> byVoter) {
+    List<EnsembleMember> members = node.membership().members();
     long[] reached = new long[members.size()];
     int voters = 0;
-    for (Member member : members) { // no stream, because each acknowledgement comes here
+    for (EnsembleMember member : members) { // no stream, because each acknowledgement comes here
       if (member.voter()) {
         reached[voters++] = byVoter.applyAsLong(member);
       }

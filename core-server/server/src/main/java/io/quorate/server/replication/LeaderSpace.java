@@ -51,7 +51,7 @@ final class LeaderSpace {
   private DiskSpace reachedByMajority() {
     List<DiskSpace> spaces = new ArrayList<>();
     Membership membership = node.membership();
-    for (Member member : membership.members()) {
+    for (EnsembleMember member : membership.members()) {
       if (member.voter() && (member.id() == node.id() || node.peers.isUp(member.id()))) {
         spaces.add(spaceOf(member.id()));
       }

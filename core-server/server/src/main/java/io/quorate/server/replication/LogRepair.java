@@ -1,6 +1,6 @@
 package io.quorate.server.replication;
 
-import static io.quorate.server.replication.Member.NOBODY;
+import static io.quorate.server.replication.EnsembleMember.NOBODY;
 
 import io.quorate.data.Zxid;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.quorate.server.replication;
 
-import static io.quorate.server.replication.Member.NOBODY;
+import static io.quorate.server.replication.EnsembleMember.NOBODY;
 
 import io.quorate.server.base.Invariant;
 import io.quorate.server.replication.quorum.VoteTally;
@@ -208,7 +208,7 @@ final class Looking implements Role {
     if (ownVoteCounts()) {
       tally.note(node.id(), true);
     }
-    for (Member member : asked.members()) {
+    for (EnsembleMember member : asked.members()) {
       sendPreVote(member.id());
     }
     standIfWon();
@@ -305,7 +305,7 @@ final class Looking implements Role {
   private void askForVotes(long candidacy) {
     if (stage == Stage.VOTE && candidacy == epoch) {
       Invariant.check(node.atRest(), "stands while its own writes are under way");
-      for (Member member : electorate().members()) {
+      for (EnsembleMember member : electorate().members()) {
         sendVoteRequest(member.id());
       }
       note(node.id(), true, node.hardState.durable().incarnation());
@@ -337,8 +337,8 @@ final class Looking implements Role {
   private void decide() {
     List<Integer> reachable =
         electorate().members().stream()
-            .filter(Member::voter)
-            .map(Member::id)
+            .filter(EnsembleMember::voter)
+            .map(EnsembleMember::id)
             .filter(id -> id == node.id() || node.sameCluster(id))
             .toList();
     if (tally.isWon()) {

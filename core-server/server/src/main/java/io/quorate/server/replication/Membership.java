@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *     learns of its removal
  */
 public record Membership(
-    long zxid, List<Member> members, boolean reconfigured, List<Member> removed) {
+    long zxid, List<EnsembleMember> members, boolean reconfigured, List<EnsembleMember> removed) {
   /** The most members and removed servers together. */
   public static final int SERVERS_MAX = 255;
 
@@ -37,13 +37,13 @@ public record Membership(
   }
 
   /** Creates a membership that no operator has changed. */
-  public Membership(long zxid, List<Member> members) {
+  public Membership(long zxid, List<EnsembleMember> members) {
     this(zxid, members, false, List.of());
   }
 
-  private static List<Member> sortedById(List<Member> members) {
-    List<Member> sorted = new ArrayList<>(members);
-    sorted.sort(Comparator.comparingInt(Member::id));
+  private static List<EnsembleMember> sortedById(List<EnsembleMember> members) {
+    List<EnsembleMember> sorted = new ArrayList<>(members);
+    sorted.sort(Comparator.comparingInt(EnsembleMember::id));
     for (int i = 1; i < sorted.size(); i++) {
       if (sorted.get(i).id() == sorted.get(i - 1).id()) {
         throw new IllegalArgumentException("server id " + sorted.get(i).id() + " is used twice");
@@ -53,7 +53,7 @@ public record Membership(
   }
 
   /** The member with that id, or null. */
-  public @Nullable Member member(int id) {
+  public @Nullable EnsembleMember member(int id) {
     for (int i = 0; i < members.size(); i++) { // asked for every message: no iterator
       if (members.get(i).id() == id) {
         return members.get(i);
@@ -63,13 +63,13 @@ public record Membership(
   }
 
   public boolean isVoter(int id) {
-    Member member = member(id);
+    EnsembleMember member = member(id);
     return member != null && member.voter();
   }
 
   /** Whether the server is a voter with this incarnation, so that its votes and acks count. */
   public boolean counts(int id, long incarnation) {
-    Member member = member(id);
+    EnsembleMember member = member(id);
     return member != null
         && member.voter()
         && incarnation != 0
@@ -91,7 +91,7 @@ public record Membership(
   }
 
   public int voterCount() {
-    return (int) members.stream().filter(Member::voter).count();
+    return (int) members.stream().filter(EnsembleMember::voter).count();
   }
 
   /** Smallest number of voters that is a majority of them. */
@@ -105,12 +105,12 @@ public record Membership(
   }
 
   private Map<Integer, Boolean> roles() {
-    return members.stream().collect(Collectors.toMap(Member::id, Member::voter));
+    return members.stream().collect(Collectors.toMap(EnsembleMember::id, EnsembleMember::voter));
   }
 
   /** Each server with its address, for operators. */
   String describe() {
-    return members.stream().map(Member::describe).toList().toString();
+    return members.stream().map(EnsembleMember::describe).toList().toString();
   }
 
   /** Whether the server is a member, or a removed one that the members still connect to. */
@@ -138,16 +138,16 @@ public record Membership(
   }
 
   /** Returns a copy in which a server replaces the member with its id. */
-  Membership with(Member server) {
-    List<Member> changed =
+  Membership with(EnsembleMember server) {
+    List<EnsembleMember> changed =
         members.stream().map(member -> member.id() == server.id() ? server : member).toList();
     return new Membership(zxid, changed, reconfigured, removed);
   }
 
   /**
    * Fixed layout: zxid 8, reconfigured 1, the members and, if reconfigured, the removed servers. A
-   * list is its count 1, then per server its {@linkplain Member#encodeId id}, voter 1, incarnation
-   * 8, port 2, host length 1, host (UTF-8).
+   * list is its count 1, then per server its {@linkplain EnsembleMember#encodeId id}, voter 1,
+   * incarnation 8, port 2, host length 1, host (UTF-8).
    */
   public byte[] encode() {
     ByteWriter out = new ByteWriter(64).putLong(zxid).putBoolean(reconfigured);
@@ -158,16 +158,16 @@ public record Membership(
     return out.toBytes();
   }
 
-  private static void encode(List<Member> members, ByteWriter out) {
+  private static void encode(List<EnsembleMember> members, ByteWriter out) {
     Invariant.check(members.size() <= SERVERS_MAX, "a list of %d servers", members.size());
     out.putByte(members.size());
-    for (Member member : members) {
+    for (EnsembleMember member : members) {
       byte[] host = member.host().getBytes(StandardCharsets.UTF_8);
       if (host.length > HOST_BYTES_MAX) {
         throw new IllegalArgumentException(
             "host name over " + HOST_BYTES_MAX + " bytes: " + member.host());
       }
-      out.putRaw(Member.encodeId(member.id()))
+      out.putRaw(EnsembleMember.encodeId(member.id()))
           .putBoolean(member.voter())
           .putLong(member.incarnation());
       out.putByte(member.peerPort() >>> 8).putByte(member.peerPort());
@@ -184,19 +184,19 @@ public record Membership(
     try {
       long zxid = in.getLong();
       boolean reconfigured = decodeBoolean("reconfigured", in);
-      List<Member> members = decodeMembers(in);
-      List<Member> removed = reconfigured ? decodeMembers(in) : List.of();
+      List<EnsembleMember> members = decodeMembers(in);
+      List<EnsembleMember> removed = reconfigured ? decodeMembers(in) : List.of();
       return new Membership(zxid, members, reconfigured, removed);
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException("membership ends too early", e);
     }
   }
 
-  private static List<Member> decodeMembers(ByteBuffer in) {
+  private static List<EnsembleMember> decodeMembers(ByteBuffer in) {
     int count = in.get() & 0xFF;
-    List<Member> members = new ArrayList<>();
-    for (int i = 0, previous = Member.NOBODY; i < count; i++) {
-      int id = Member.decodeId(in);
+    List<EnsembleMember> members = new ArrayList<>();
+    for (int i = 0, previous = EnsembleMember.NOBODY; i < count; i++) {
+      int id = EnsembleMember.decodeId(in);
       if (id <= previous) {
         throw new IllegalArgumentException("id above " + previous + " expected, found " + id);
       }
@@ -206,7 +206,7 @@ public record Membership(
       int port = in.getShort() & 0xFFFF;
       byte[] host = new byte[in.get() & 0xFF];
       in.get(host);
-      members.add(new Member(id, voter, incarnation, decodeHost(host), port));
+      members.add(new EnsembleMember(id, voter, incarnation, decodeHost(host), port));
     }
     return members;
   }

@@ -37,8 +37,10 @@ final class NodeState {
   /** Room of this server's disk, as measured last. */
   DiskSpace diskSpace = DiskSpace.UNKNOWN;
 
-  /** A stranger whose ensemble still calls this empty server; {@link Member#NOBODY} if none. */
-  int witness = Member.NOBODY;
+  /**
+   * A stranger whose ensemble still calls this empty server; {@link EnsembleMember#NOBODY} if none.
+   */
+  int witness = EnsembleMember.NOBODY;
 
   /** See {@link Input.HandOver}. */
   boolean leaving;

@@ -20,9 +20,9 @@ final class Peers {
   private final TreeMap<Integer, List<Long>> incarnations = new TreeMap<>();
 
   /** The servers that this one connects to. */
-  private List<Member> servers = List.of();
+  private List<EnsembleMember> servers = List.of();
 
-  void know(List<Member> known) {
+  void know(List<EnsembleMember> known) {
     servers = known;
   }
 

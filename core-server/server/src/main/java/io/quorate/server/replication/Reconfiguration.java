@@ -66,14 +66,14 @@ final class Reconfiguration {
   /** Makes all changes that do not affect a majority, which includes new addresses. */
   private static Membership withWantedObservers(
       Membership current, Membership wanted, boolean forgetsRemoved) {
-    List<Member> members = new ArrayList<>();
-    List<Member> removed = new ArrayList<>(forgetsRemoved ? List.of() : current.removed());
-    for (Member server : wanted.members()) {
-      Member member = current.member(server.id());
+    List<EnsembleMember> members = new ArrayList<>();
+    List<EnsembleMember> removed = new ArrayList<>(forgetsRemoved ? List.of() : current.removed());
+    for (EnsembleMember server : wanted.members()) {
+      EnsembleMember member = current.member(server.id());
       members.add(member == null ? server.demoted() : member.withAddressOf(server));
       removed.removeIf(former -> former.id() == server.id());
     }
-    for (Member member : current.members()) {
+    for (EnsembleMember member : current.members()) {
       if (wanted.member(member.id()) == null) {
         // A voter stays until it is demoted.
         (member.voter() ? members : removed).add(member);
@@ -83,7 +83,7 @@ final class Reconfiguration {
     if (room < 0) {
       return current;
     }
-    List<Member> kept = removed.subList(Math.max(0, removed.size() - room), removed.size());
+    List<EnsembleMember> kept = removed.subList(Math.max(0, removed.size() - room), removed.size());
     return new Membership(current.zxid(), members, true, kept);
   }
 
@@ -113,7 +113,7 @@ final class Reconfiguration {
     return working >= next.majority();
   }
 
-  private boolean hasCaughtUp(Member member) {
+  private boolean hasCaughtUp(EnsembleMember member) {
     if (isLeader(member)) {
       return true;
     }
@@ -124,13 +124,13 @@ final class Reconfiguration {
         && node.now() - follower.heardNanos < lagNanosMax();
   }
 
-  private long incarnationOf(Member member) {
+  private long incarnationOf(EnsembleMember member) {
     return isLeader(member)
         ? node.hardState.durable().incarnation()
         : followers.get(member.id()).incarnation;
   }
 
-  private boolean isLeader(Member member) {
+  private boolean isLeader(EnsembleMember member) {
     return member.id() == node.id();
   }
 }

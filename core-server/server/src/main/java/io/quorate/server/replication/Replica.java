@@ -247,9 +247,10 @@ public final class Replica {
     connectedCommitted = committed;
     connectedNewest = newest;
     Membership configured = node.config.configured();
-    List<Member> peers = new ArrayList<>(configured.members());
-    for (List<Member> known : List.of(newest.members(), committed.members(), committed.removed())) {
-      for (Member server : known) {
+    List<EnsembleMember> peers = new ArrayList<>(configured.members());
+    for (List<EnsembleMember> known :
+        List.of(newest.members(), committed.members(), committed.removed())) {
+      for (EnsembleMember server : known) {
         if (newest.reconfigured() || configured.member(server.id()) == null) {
           peers.add(server);
         }
@@ -539,7 +540,7 @@ public final class Replica {
   public List<PeerStatus> peers() {
     Membership membership = node.committed();
     List<PeerStatus> peers = new ArrayList<>();
-    for (Member member : membership.members()) { // no stream, because each turn comes here
+    for (EnsembleMember member : membership.members()) { // no stream, because each turn comes here
       if (member.id() != node.id()) {
         peers.add(peer(member, membership));
       }
@@ -547,7 +548,7 @@ public final class Replica {
     return peers;
   }
 
-  private PeerStatus peer(Member member, Membership membership) {
+  private PeerStatus peer(EnsembleMember member, Membership membership) {
     Message.Hello hello = node.peers.hello(member.id());
     Progress progress = node.role().progressOf(member.id());
     PeerStatus.Sync sync = progress == null ? PeerStatus.Sync.NONE : progress.mode;

@@ -3,7 +3,7 @@ package io.quorate.server.replication;
 /**
  * An immutable snapshot of a replica's status.
  *
- * @param leaderId {@link Member#NOBODY} if none is known
+ * @param leaderId {@link EnsembleMember#NOBODY} if none is known
  * @param epoch the epoch followed, led or last promised
  * @param serving whether proposals and confirmations can be given to it: an established leader, or
  *     a synchronized follower or observer of one

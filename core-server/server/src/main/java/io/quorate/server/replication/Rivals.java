@@ -75,16 +75,16 @@ final class Rivals {
    */
   private boolean isWrongNumber(int peer, Membership rival) {
     Membership own = node.committed();
-    Member called = rival.member(node.id());
-    Member self = own.member(node.id());
+    EnsembleMember called = rival.member(node.id());
+    EnsembleMember self = own.member(node.id());
     if (self == null || own.members().size() == 1) {
       return false;
     }
     if (called != null && areDifferentNames(called.host(), self.host())) {
       return true;
     }
-    Member caller = rival.member(peer);
-    Member namesake = own.member(peer);
+    EnsembleMember caller = rival.member(peer);
+    EnsembleMember namesake = own.member(peer);
     return !rival.isVoter(node.id())
         && caller != null
         && namesake != null
@@ -101,7 +101,7 @@ final class Rivals {
   }
 
   private void dissolve(int peer, Message.Hello rival) {
-    if (node.role().leaderId() == Member.NOBODY) {
+    if (node.role().leaderId() == EnsembleMember.NOBODY) {
       return; // this may be one misplaced disk, which must not stop its ensemble when it returns
     }
     if (isWrongNumber(peer, rival.membership())) {

@@ -14,9 +14,9 @@ sealed interface Role permits Unfounded, Looking, Follower, Leader, Dissolved {
 
   ReplicaStatus.Role name();
 
-  /** The leader, or {@link Member#NOBODY}. */
+  /** The leader, or {@link EnsembleMember#NOBODY}. */
   default int leaderId() {
-    return Member.NOBODY;
+    return EnsembleMember.NOBODY;
   }
 
   /** The epoch led or followed; without a leader the promised one. */

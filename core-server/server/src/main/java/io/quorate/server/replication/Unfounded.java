@@ -100,7 +100,7 @@ final class Unfounded implements Role {
         join(hello, node.peers.isStranger(peer));
         return;
       }
-      if (node.witness == Member.NOBODY && node.peers.isStranger(peer)) {
+      if (node.witness == EnsembleMember.NOBODY && node.peers.isStranger(peer)) {
         node.witness = peer;
         node.notice("this server " + noMember(peer));
       }
@@ -119,7 +119,7 @@ final class Unfounded implements Role {
   }
 
   private boolean mayFound() {
-    return node.now() >= node.config.foundingDelayNanos() && node.witness == Member.NOBODY;
+    return node.now() >= node.config.foundingDelayNanos() && node.witness == EnsembleMember.NOBODY;
   }
 
   /** Explains why no ensemble can begin at this time; null if one can. */
@@ -174,7 +174,11 @@ final class Unfounded implements Role {
   }
 
   private int lowestVoter() {
-    return configured().members().stream().filter(Member::voter).findFirst().orElseThrow().id();
+    return configured().members().stream()
+        .filter(EnsembleMember::voter)
+        .findFirst()
+        .orElseThrow()
+        .id();
   }
 
   private void found() {
@@ -199,7 +203,7 @@ final class Unfounded implements Role {
 
   private void sendOffers() {
     nextOfferNanos = node.now() + node.config.heartbeatNanos();
-    for (Member member : configured().members()) {
+    for (EnsembleMember member : configured().members()) {
       if (member.voter() && !grants.containsKey(member.id())) {
         node.send(
             member.id(),
@@ -262,7 +266,7 @@ final class Unfounded implements Role {
     Invariant.check(node.log.isUnfounded(), "a founder with a history");
     Membership electorate = configured();
     long epoch = node.hardState.current().epoch();
-    for (Member member : configured().members()) {
+    for (EnsembleMember member : configured().members()) {
       Long incarnation = grants.get(member.id());
       if (incarnation != null) {
         electorate = electorate.withIncarnation(member.id(), incarnation);

@@ -69,7 +69,7 @@ final class Voter {
       }
       return;
     }
-    boolean ledHere = role.leaderId() != Member.NOBODY && role.epoch() == epoch;
+    boolean ledHere = role.leaderId() != EnsembleMember.NOBODY && role.epoch() == epoch;
     Invariant.check(
         !ledHere || role.leaderId() == from,
         "servers %d and %d both lead epoch %d",

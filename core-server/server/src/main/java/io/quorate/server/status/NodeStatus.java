@@ -4,7 +4,7 @@ import io.quorate.data.ServerStatus;
 import io.quorate.data.Zxid;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.NodeClock;
-import io.quorate.server.replication.Member;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.PeerStatus;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.statemachine.StateMachine;
@@ -73,7 +73,7 @@ public record NodeStatus(
       long stateBytes,
       long usableBytes,
       List<PeerStatus> peers,
-      List<Member> members,
+      List<EnsembleMember> members,
       long clusterId) {
 
     /** Returns all that an operator must act upon, in one line; empty if nothing. */
@@ -170,7 +170,7 @@ public record NodeStatus(
     return new Vitals(ageMillis, logBusyNanos / NANOS_PER_MILLI, writesHeld, null, 0, List.of());
   }
 
-  private static String addressOf(Member member) {
+  private static String addressOf(EnsembleMember member) {
     String host = member.host().contains(":") ? "[" + member.host() + "]" : member.host();
     return member.id() + "@" + host + ":" + member.peerPort();
   }

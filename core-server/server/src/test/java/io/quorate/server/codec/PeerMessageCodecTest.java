@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.server.replication.DiskSpace;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.EntryKind;
 import io.quorate.server.replication.EpochBoundary;
 import io.quorate.server.replication.LogEntry;
-import io.quorate.server.replication.Member;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.Message;
 import io.quorate.server.replication.SnapshotFile;
@@ -31,10 +31,10 @@ class PeerMessageCodecTest {
         new Membership(
             7L << 32,
             List.of(
-                new Member(1, true, 0x1234_5678_9ABC_DEF0L, "alpha.example", 2888),
-                new Member(0, false, 0, "zero", 1),
-                new Member(Integer.MAX_VALUE, false, 0, "largest", 1),
-                new Member(255, false, -1, "", 65535)));
+                new EnsembleMember(1, true, 0x1234_5678_9ABC_DEF0L, "alpha.example", 2888),
+                new EnsembleMember(0, false, 0, "zero", 1),
+                new EnsembleMember(Integer.MAX_VALUE, false, 0, "largest", 1),
+                new EnsembleMember(255, false, -1, "", 65535)));
     LogEntry first = LogEntry.following(5, 1L << 32, 99, EntryKind.EPOCH, new byte[] {1, 2, 3});
     LogEntry second =
         LogEntry.following(first.chainHash(), (1L << 32) + 1, 100, EntryKind.COMMANDS, new byte[0]);
@@ -148,7 +148,7 @@ class PeerMessageCodecTest {
   @Test
   void hostThatIsNotUtf8_isRefused() {
     Membership membership =
-        new Membership(1, List.of(new Member(1, true, 0, "alpha.example", 2888)));
+        new Membership(1, List.of(new EnsembleMember(1, true, 0, "alpha.example", 2888)));
     byte[] bytes = PeerMessageCodec.encode(new Message.FoundingOffer(11, membership));
     bytes[bytes.length - 1] = (byte) 0xFF;
     assertThatThrownBy(() -> PeerMessageCodec.decode(bytes))

@@ -3,7 +3,7 @@ package io.quorate.server.divergence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.Zxid;
-import io.quorate.server.replication.Member;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.Message;
 import io.quorate.server.replication.ReplicaStatus;
@@ -25,9 +25,9 @@ class DigestExchangeTest {
   private long now;
 
   private static Membership fiveVoters() {
-    List<Member> members = new ArrayList<>();
+    List<EnsembleMember> members = new ArrayList<>();
     for (int id = 1; id <= 5; id++) {
-      members.add(new Member(id, true, 100 + id, "host" + id, 2888));
+      members.add(new EnsembleMember(id, true, 100 + id, "host" + id, 2888));
     }
     return new Membership(Zxid.of(1, 0), members);
   }

@@ -1,7 +1,7 @@
 package io.quorate.server.node;
 
 import io.quorate.server.peer.PeerTransport;
-import io.quorate.server.replication.Member;
+import io.quorate.server.replication.EnsembleMember;
 import java.util.List;
 
 /** The peer transport of a single server. */
@@ -10,7 +10,7 @@ final class NoPeers implements PeerTransport {
   public void send(int peer, byte[] body) {}
 
   @Override
-  public void connect(List<Member> peers) {}
+  public void connect(List<EnsembleMember> peers) {}
 
   @Override
   public void flush() {}

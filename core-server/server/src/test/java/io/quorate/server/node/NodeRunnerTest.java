@@ -11,7 +11,7 @@ import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.FaultHandler;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.replication.Member;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.ReplicaConfig;
 import io.quorate.server.request.ClientConnection;
@@ -57,7 +57,7 @@ class NodeRunnerTest {
     Running(Object... settings) {
       SplittableRandom random = new SplittableRandom(1);
       storage = new FileStorage(disk, 1, StorageOptions.DEFAULT, text -> {});
-      Membership alone = new Membership(0, List.of(new Member(1, true, 0, "localhost", 0)));
+      Membership alone = new Membership(0, List.of(new EnsembleMember(1, true, 0, "localhost", 0)));
       runner =
           new NodeRunner(
               loop,

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.replication.Member;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Membership;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -67,9 +67,9 @@ final class TestEnsemble {
    */
   TestEnsemble(int size, Object... settings) {
     config = DEFAULTS.with(settings);
-    List<Member> members = new ArrayList<>();
+    List<EnsembleMember> members = new ArrayList<>();
     for (int id = 1; id <= size; id++) {
-      members.add(new Member(id, true, 0, "server" + id, 2888));
+      members.add(new EnsembleMember(id, true, 0, "server" + id, 2888));
     }
     membership = new Membership(0, members);
     for (int id = 1; id <= size; id++) {

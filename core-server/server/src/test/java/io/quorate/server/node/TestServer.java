@@ -6,7 +6,7 @@ import io.quorate.server.base.RandomSource;
 import io.quorate.server.divergence.Divergence;
 import io.quorate.server.peer.PeerTransport;
 import io.quorate.server.replication.Effect;
-import io.quorate.server.replication.Member;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Recovered;
 import io.quorate.server.replication.Replica;
 import io.quorate.server.replication.ReplicaConfig;
@@ -250,7 +250,7 @@ final class TestServer {
     }
 
     @Override
-    public void connect(List<Member> peers) {}
+    public void connect(List<EnsembleMember> peers) {}
 
     @Override
     public void flush() {}

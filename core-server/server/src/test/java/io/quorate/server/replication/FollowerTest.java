@@ -16,9 +16,9 @@ class FollowerTest {
       new Membership(
           Zxid.of(1, 0),
           List.of(
-              new Member(1, true, 11, "a", 1),
-              new Member(2, true, INCARNATION, "b", 2),
-              new Member(3, true, 33, "c", 3)));
+              new EnsembleMember(1, true, 11, "a", 1),
+              new EnsembleMember(2, true, INCARNATION, "b", 2),
+              new EnsembleMember(3, true, 33, "c", 3)));
 
   private final List<LogEntry> history = new ArrayList<>();
   private final Replica replica =

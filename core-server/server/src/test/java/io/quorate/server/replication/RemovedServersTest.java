@@ -18,7 +18,7 @@ class RemovedServersTest {
 
   private final TestEnsemble ensemble = new TestEnsemble(1, 1, 7, UnaryOperator.identity());
 
-  private List<Member> removedAfter(long hours) {
+  private List<EnsembleMember> removedAfter(long hours) {
     ensemble.run(hours * HOUR_MILLIS, TICK_MILLIS);
     for (int step = 0; step < 2; step++) {
       ensemble.reconfigure(1, List.of(TestEnsemble.member(1, true)));
@@ -30,12 +30,12 @@ class RemovedServersTest {
   @SeededTest(15)
   void stayingServers_areRemovedAndAddedAgain_betweenCrashes(long seed) {
     TestEnsemble three = new TestEnsemble(3, seed, config -> config.withStayingWhenRemoved(true));
-    List<Member> all = Stream.of(1, 2, 3).map(id -> TestEnsemble.member(id, true)).toList();
+    List<EnsembleMember> all = Stream.of(1, 2, 3).map(id -> TestEnsemble.member(id, true)).toList();
     all.forEach(server -> three.start(server.id()));
     int removals = 0;
     for (int round = 0; round < 6; round++) {
       int leaving = 1 + (int) three.random().nextBelow(3);
-      List<Member> others = all.stream().filter(server -> server.id() != leaving).toList();
+      List<EnsembleMember> others = all.stream().filter(server -> server.id() != leaving).toList();
       moveTowards(three, others, 40, true);
       removals += three.node(leaving).replica().membership().member(leaving) == null ? 1 : 0;
       moveTowards(three, all, 20, true);
@@ -48,7 +48,7 @@ class RemovedServersTest {
   }
 
   private static void moveTowards(
-      TestEnsemble three, List<Member> wanted, int steps, boolean faults) {
+      TestEnsemble three, List<EnsembleMember> wanted, int steps, boolean faults) {
     for (int step = 0; step < steps; step++) {
       int id = 1 + (int) three.random().nextBelow(3);
       three.nodes().forEach(node -> three.reconfigure(node.id(), wanted));
@@ -70,7 +70,7 @@ class RemovedServersTest {
   void removedServer_isForgottenADayAfterItsRemoval() {
     ensemble.start(1);
 
-    assertThat(removedAfter(25)).extracting(Member::id).containsExactly(2);
+    assertThat(removedAfter(25)).extracting(EnsembleMember::id).containsExactly(2);
     assertThat(removedAfter(23)).hasSize(1);
     assertThat(removedAfter(2)).isEmpty();
   }

@@ -13,21 +13,22 @@ import org.junit.jupiter.api.Test;
  */
 class ReplicaStartTest {
   private static final long SEED = 3;
-  private static final Membership ONE = new Membership(0, List.of(new Member(1, true, 0, "a", 1)));
+  private static final Membership ONE =
+      new Membership(0, List.of(new EnsembleMember(1, true, 0, "a", 1)));
   private static final Membership THREE =
       new Membership(
           0,
           List.of(
-              new Member(1, true, 0, "a", 1),
-              new Member(2, true, 0, "b", 2),
-              new Member(3, true, 0, "c", 3)));
+              new EnsembleMember(1, true, 0, "a", 1),
+              new EnsembleMember(2, true, 0, "b", 2),
+              new EnsembleMember(3, true, 0, "c", 3)));
   private static final Membership OTHER =
       new Membership(
           0,
           List.of(
-              new Member(1, true, 0, "a", 1),
-              new Member(2, true, 0, "b", 2),
-              new Member(3, false, 0, "elsewhere", 3)));
+              new EnsembleMember(1, true, 0, "a", 1),
+              new EnsembleMember(2, true, 0, "b", 2),
+              new EnsembleMember(3, false, 0, "elsewhere", 3)));
 
   /** The time of epoch 1. */
   private static final long NOW = EpochClock.ORIGIN_MILLIS + 1_000;
@@ -52,7 +53,7 @@ class ReplicaStartTest {
             new Effect.Connect(THREE.members().subList(1, 3)),
             new Effect.RoleChanged(
                 new ReplicaStatus(
-                    1, ReplicaStatus.Role.UNFOUNDED, Member.NOBODY, 0, false, 0, 0, 0),
+                    1, ReplicaStatus.Role.UNFOUNDED, EnsembleMember.NOBODY, 0, false, 0, 0, 0),
                 "started"));
     assertThat(replica.whyNotServing()).isEqualTo("waits for voters [2, 3] to found the ensemble");
   }
@@ -140,7 +141,7 @@ class ReplicaStartTest {
   @Test
   void changedMembers_addTheirAddressesToTheConfiguredOnes() {
     Replica replica = replica(1, THREE);
-    Member removed = new Member(9, false, 0, "former", 9);
+    EnsembleMember removed = new EnsembleMember(9, false, 0, "former", 9);
     Membership changed = new Membership(1L << 32, OTHER.members(), true, List.of(removed));
     List<Effect> effects =
         start(

@@ -42,8 +42,8 @@ class RivalsTest {
         new Membership(
             9,
             List.of(
-                new Member(2, votes, 0, calledHost, 2888),
-                new Member(caller, true, 1, callerHost, 2888)));
+                new EnsembleMember(2, votes, 0, calledHost, 2888),
+                new EnsembleMember(caller, true, 1, callerHost, 2888)));
 
     ensemble.step(2, new Input.PeerUp(caller));
     for (Message message :

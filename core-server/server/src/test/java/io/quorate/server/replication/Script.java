@@ -118,7 +118,7 @@ final class Script {
   }
 
   private void members(String[] words) {
-    List<Member> wanted = new ArrayList<>();
+    List<EnsembleMember> wanted = new ArrayList<>();
     for (int list = 2; list < words.length; list++) {
       for (String id : words[list].split(",")) {
         wanted.add(TestEnsemble.member(Integer.parseInt(id), list == 2));
@@ -216,7 +216,7 @@ final class Script {
               + status.role()
               + " epoch "
               + status.epoch()
-              + (status.leaderId() == Member.NOBODY ? "" : " of " + status.leaderId())
+              + (status.leaderId() == EnsembleMember.NOBODY ? "" : " of " + status.leaderId())
               + (status.serving() ? " serves" : "")
               + " durable "
               + TestEnsemble.describe(status.durableZxid())

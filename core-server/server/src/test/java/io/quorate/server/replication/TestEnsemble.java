@@ -44,7 +44,7 @@ final class TestEnsemble {
   private final TreeSet<Direction> blocked = new TreeSet<>();
   private final TreeSet<Integer> hung = new TreeSet<>();
   private final TreeSet<Direction> cut = new TreeSet<>();
-  private final Map<Integer, List<Member>> alsoListed = new TreeMap<>();
+  private final Map<Integer, List<EnsembleMember>> alsoListed = new TreeMap<>();
   private final Map<Integer, List<Integer>> known = new TreeMap<>();
 
   /** Links that the transport replaces, because a stranger has become known. */
@@ -76,7 +76,7 @@ final class TestEnsemble {
     int servers = voters + observers;
     this.configuration = configuration;
     random = new SeededRandom(seed);
-    List<Member> members = new ArrayList<>();
+    List<EnsembleMember> members = new ArrayList<>();
     for (int id = 1; id <= servers; id++) {
       members.add(member(id, id <= voters));
     }
@@ -118,7 +118,7 @@ final class TestEnsemble {
   }
 
   /** Asks a leader for one step towards these members. */
-  void reconfigure(int id, List<Member> wanted) {
+  void reconfigure(int id, List<EnsembleMember> wanted) {
     step(id, new Input.Reconfigure(new Membership(0, wanted)));
   }
 
@@ -132,8 +132,8 @@ final class TestEnsemble {
     alsoListed.put(id, List.of(member(other, false)));
   }
 
-  static Member member(int id, boolean voter) {
-    return new Member(id, voter, 0, "host" + id, 2888);
+  static EnsembleMember member(int id, boolean voter) {
+    return new EnsembleMember(id, voter, 0, "host" + id, 2888);
   }
 
   TestNode node(int id) {
@@ -180,7 +180,7 @@ final class TestEnsemble {
 
   void start(int id) {
     TestNode node = node(id);
-    List<Member> listed = new ArrayList<>(configured.members());
+    List<EnsembleMember> listed = new ArrayList<>(configured.members());
     if (configured.member(id) == null) {
       listed.add(member(id, true));
     }
@@ -467,7 +467,7 @@ final class TestEnsemble {
         queue.add(PeerMessageCodec.encode(send.message()));
       }
     } else if (effect instanceof Effect.Connect connect) {
-      List<Integer> peers = connect.peers().stream().map(Member::id).toList();
+      List<Integer> peers = connect.peers().stream().map(EnsembleMember::id).toList();
       for (int peer : peers) {
         Direction link = new Direction(node.id(), peer);
         if (links.containsKey(link) && !known.get(node.id()).contains(peer)) {
@@ -498,7 +498,7 @@ final class TestEnsemble {
               + status.role()
               + " epoch "
               + status.epoch()
-              + (status.leaderId() == Member.NOBODY ? "" : " of " + status.leaderId())
+              + (status.leaderId() == EnsembleMember.NOBODY ? "" : " of " + status.leaderId())
               + (status.serving() ? ", serves" : ""));
     } else if (effect instanceof Effect.Synced synced) {
       plans.merge(synced.plan().kind(), 1, Integer::sum);

@@ -2,10 +2,10 @@ package io.quorate.server.sim;
 
 import io.quorate.server.node.StorageWorker;
 import io.quorate.server.replication.Effect;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.EntryKind;
 import io.quorate.server.replication.EpochBoundary;
 import io.quorate.server.replication.Input;
-import io.quorate.server.replication.Member;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.Replica;
 import io.quorate.server.replication.ReplicaConfig;
@@ -158,7 +158,7 @@ final class BareServer {
     } else if (effect instanceof Effect.Storage work) {
       store(running, work);
     } else if (effect instanceof Effect.Connect connect) {
-      know(connect.peers().stream().map(Member::id).collect(Collectors.toSet()));
+      know(connect.peers().stream().map(EnsembleMember::id).collect(Collectors.toSet()));
     } else if (effect instanceof Effect.Deliver deliver) {
       deliver.entries().stream()
           .filter(entry -> entry.kind() == EntryKind.COMMANDS)

@@ -1,8 +1,8 @@
 package io.quorate.server.sim;
 
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.HardState;
 import io.quorate.server.replication.LogEntry;
-import io.quorate.server.replication.Member;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.Recovered;
 import java.util.List;
@@ -66,7 +66,7 @@ final class DiskRecord {
 
   /** Reimplements the check, so that it cannot share a bug with the server. */
   static boolean names(Membership membership, int id, HardState hardState) {
-    Member member = membership.member(id);
+    EnsembleMember member = membership.member(id);
     return member != null
         && member.voter()
         && hardState.incarnations().contains(member.incarnation());

@@ -2,11 +2,11 @@ package io.quorate.server.sim;
 
 import io.quorate.data.Zxid;
 import io.quorate.server.codec.CommandCodec;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.EntryKind;
 import io.quorate.server.replication.EpochBoundary;
 import io.quorate.server.replication.HardState;
 import io.quorate.server.replication.LogEntry;
-import io.quorate.server.replication.Member;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.statemachine.ApplyResult;
@@ -403,7 +403,7 @@ final class Ghost {
   }
 
   private void readmit(Membership membership) {
-    for (Member member : membership.members()) {
+    for (EnsembleMember member : membership.members()) {
       Machine machine = machines.get(member.id() - 1);
       if (machine.isVoter() && !machine.counts() && machine.record().isNamedIn(membership)) {
         machine.record().readmitted();

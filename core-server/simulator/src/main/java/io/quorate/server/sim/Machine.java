@@ -15,10 +15,10 @@ import io.quorate.server.node.SnapshotPort;
 import io.quorate.server.node.SnapshotThread;
 import io.quorate.server.node.StorageWorker;
 import io.quorate.server.replication.Effect;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.HardState;
 import io.quorate.server.replication.Input;
 import io.quorate.server.replication.LogEntry;
-import io.quorate.server.replication.Member;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.Recovered;
 import io.quorate.server.replication.Replica;
@@ -253,7 +253,7 @@ final class Machine {
     return peers.get(peer);
   }
 
-  void setPeers(List<Member> known) {
+  void setPeers(List<EnsembleMember> known) {
     peers.clear();
     known.forEach(peer -> peers.set(peer.id()));
   }

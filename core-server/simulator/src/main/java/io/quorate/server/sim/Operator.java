@@ -14,7 +14,7 @@ import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerLine;
 import io.quorate.server.config.ServerList;
 import io.quorate.server.members.ConfigZnode;
-import io.quorate.server.replication.Member;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;
@@ -72,7 +72,7 @@ final class Operator extends Checker {
 
   /** Whether the leader listens to a server. It may be removing an unwanted observer. */
   boolean isHeardByLeader(int id) {
-    Member member = simulation.ghost().members().member(id);
+    EnsembleMember member = simulation.ghost().members().member(id);
     return member != null && (member.voter() || wanted.server(id) != null);
   }
 
@@ -92,7 +92,7 @@ final class Operator extends Checker {
   /** Returns what a configuration file should list now: the present and the future members. */
   Membership configuration(int self) {
     ServerList all = wanted.server(self) == null ? wanted.with(line(self, false)) : wanted;
-    for (Member member : simulation.ghost().members().members()) {
+    for (EnsembleMember member : simulation.ghost().members().members()) {
       if (member.voter() || all.server(member.id()) == null) {
         all = all.with(line(member.id(), member.voter()));
       }

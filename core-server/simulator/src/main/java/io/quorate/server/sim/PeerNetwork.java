@@ -1,7 +1,7 @@
 package io.quorate.server.sim;
 
 import io.quorate.server.peer.PeerTransport;
-import io.quorate.server.replication.Member;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.transport.peer.DamagedStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -340,7 +340,7 @@ final class PeerNetwork {
     int id = machine.id();
     return new PeerTransport() {
       @Override
-      public void connect(List<Member> peers) {
+      public void connect(List<EnsembleMember> peers) {
         for (Link link : links[id]) {
           if (link != null && link.up[link.side(id)]) {
             int peer = link.ids[1 - link.side(id)];

@@ -3,9 +3,9 @@ package io.quorate.server.sim;
 import io.quorate.data.Zxid;
 import io.quorate.server.backup.NewEnsemble;
 import io.quorate.server.replication.ClusterId;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Input;
 import io.quorate.server.replication.LogEntry;
-import io.quorate.server.replication.Member;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.storage.file.SimDisk;
 import java.time.Instant;
@@ -194,7 +194,10 @@ final class Successions {
 
   private static Membership listOf(List<BareServer> listed) {
     return new Membership(
-        0, listed.stream().map(one -> new Member(one.id(), true, 0, "host", one.id())).toList());
+        0,
+        listed.stream()
+            .map(one -> new EnsembleMember(one.id(), true, 0, "host", one.id()))
+            .toList());
   }
 
   /** Returns some of the servers, in the order of their ids. */

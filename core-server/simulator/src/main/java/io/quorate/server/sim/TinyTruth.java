@@ -1,11 +1,11 @@
 package io.quorate.server.sim;
 
 import io.quorate.data.Zxid;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.EntryKind;
 import io.quorate.server.replication.HardState;
 import io.quorate.server.replication.LogEntry;
 import io.quorate.server.replication.LogIdentifiers;
-import io.quorate.server.replication.Member;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.Recovered;
 import io.quorate.server.replication.ReplicaStatus;
@@ -116,7 +116,7 @@ final class TinyTruth {
   }
 
   private void readmit(Membership membership) {
-    for (Member member : membership.members()) {
+    for (EnsembleMember member : membership.members()) {
       TinyServer server = servers.get(member.id() - 1);
       HardState hardState = server.hardState();
       if (hardState != null && hardState.incarnations().contains(member.incarnation())) {

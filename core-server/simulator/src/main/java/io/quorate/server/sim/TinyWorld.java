@@ -4,8 +4,8 @@ import io.quorate.data.Zxid;
 import io.quorate.server.base.RandomSource;
 import io.quorate.server.codec.PeerMessageCodec;
 import io.quorate.server.replication.Effect;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Input;
-import io.quorate.server.replication.Member;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.Message;
 import io.quorate.server.replication.ReplicaStatus;
@@ -72,9 +72,9 @@ final class TinyWorld {
   @SuppressWarnings({"unchecked", "rawtypes"})
   TinyWorld(boolean disksFirst) {
     this.disksFirst = disksFirst;
-    List<Member> members = new ArrayList<>();
+    List<EnsembleMember> members = new ArrayList<>();
     for (int id = 1; id <= SERVERS; id++) {
-      members.add(new Member(id, true, 0, "server-" + id, PORT));
+      members.add(new EnsembleMember(id, true, 0, "server-" + id, PORT));
       servers.add(new TinyServer(id, truth));
     }
     configured = new Membership(0, members);

@@ -10,7 +10,7 @@ import io.quorate.data.WriteOp;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.replication.Member;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.ReplicaConfig;
 import io.quorate.server.request.ClientConnection;
@@ -155,7 +155,7 @@ class NodeRunnerStressTest {
             loop,
             ServerConfig.of("snapshot.every.commands", 100),
             ReplicaConfig.defaults(
-                1, new Membership(0, List.of(new Member(1, true, 0, "localhost", 0)))),
+                1, new Membership(0, List.of(new EnsembleMember(1, true, 0, "localhost", 0)))),
             HookedStorage.over(disk, hook),
             new RealClock(),
             random.split()::nextLong,

@@ -8,7 +8,7 @@ import io.quorate.server.config.Secret;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.embedded.CertificateAuthority;
 import io.quorate.server.embedded.FreePorts;
-import io.quorate.server.replication.Member;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.transport.Await;
 import io.quorate.server.transport.RecordedFaults;
@@ -512,8 +512,8 @@ class NettyPeerTransportTest {
           new Membership(
               0,
               List.of(
-                  new Member(1, true, 0, "localhost", one.address.getPort()),
-                  new Member(2, true, 0, "localhost", two.address.getPort())));
+                  new EnsembleMember(1, true, 0, "localhost", one.address.getPort()),
+                  new EnsembleMember(2, true, 0, "localhost", two.address.getPort())));
       one.start(membership);
       two.start(membership);
       one.expect("up 2");
@@ -529,7 +529,7 @@ class NettyPeerTransportTest {
           new Membership(
               0,
               List.of(
-                  new Member(1, true, 0, "no-such-host.invalid", 1),
+                  new EnsembleMember(1, true, 0, "no-such-host.invalid", 1),
                   TestPeer.member(2, two.address.getPort()),
                   TestPeer.member(3, three.address.getPort())));
       two.start(membership);

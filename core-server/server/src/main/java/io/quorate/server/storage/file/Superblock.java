@@ -1,8 +1,8 @@
 package io.quorate.server.storage.file;
 
 import io.quorate.server.base.ByteReader;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.HardState;
-import io.quorate.server.replication.Member;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.storage.StorageException;
 import java.nio.ByteBuffer;
@@ -34,7 +34,7 @@ record Superblock(
   static final int SLOT_BYTES = 128 << 10;
   static final int SLOTS = 2;
   static final int FORMAT_VERSION = 1;
-  static final int NOBODY = Member.NOBODY;
+  static final int NOBODY = EnsembleMember.NOBODY;
   private static final long MAGIC = 0x5152_5355_5045_5242L; // "QRSUPERB"
   private static final int HEADER_BYTES = 48;
   private static final int VERSION_OFFSET = 8;

@@ -18,7 +18,7 @@ import io.quorate.server.config.Secret;
 import io.quorate.server.metrics.ServerMeters;
 import io.quorate.server.peer.PeerInbox;
 import io.quorate.server.peer.PeerTransport;
-import io.quorate.server.replication.Member;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.security.Security;
 import io.quorate.server.security.TlsPort;
 import io.quorate.server.transport.EventLoops;
@@ -151,8 +151,9 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
   }
 
   @Override
-  public void connect(List<Member> peers) {
-    Map<Integer, List<Member>> byId = peers.stream().collect(Collectors.groupingBy(Member::id));
+  public void connect(List<EnsembleMember> peers) {
+    Map<Integer, List<EnsembleMember>> byId =
+        peers.stream().collect(Collectors.groupingBy(EnsembleMember::id));
     for (int id : List.copyOf(links.keySet())) {
       boolean stranger = link(id).isStranger();
       if (stranger == byId.containsKey(id)) { // the host of a stranger has not been checked
@@ -258,13 +259,15 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     Runnable beginTls =
         () ->
             tls.accept(
-                channel, begin, reason -> refused(LinkRefusal.TLS, Member.NOBODY, channel, reason));
+                channel,
+                begin,
+                reason -> refused(LinkRefusal.TLS, EnsembleMember.NOBODY, channel, reason));
     channel.pipeline().addLast(new TlsDetector(beginTls, begin));
-    limitTls(channel, Member.NOBODY);
+    limitTls(channel, EnsembleMember.NOBODY);
   }
 
   /** Begins one attempt. The link is told how it ends. */
-  void dial(Member peer, int attempt, boolean useTls, PeerLink link) {
+  void dial(EnsembleMember peer, int attempt, boolean useTls, PeerLink link) {
     dialler.dial(
         peer, attempt, channel -> dialled(channel, peer.id(), useTls, link), link::unreachable);
   }
@@ -313,7 +316,10 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     meters.refused(why);
     // The log remembers each id, and anybody can claim any.
     log.refused(
-        why, knows(peer) ? peer : Member.NOBODY, String.valueOf(channel.remoteAddress()), reason);
+        why,
+        knows(peer) ? peer : EnsembleMember.NOBODY,
+        String.valueOf(channel.remoteAddress()),
+        reason);
   }
 
   private byte[] nonce() {

@@ -8,7 +8,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
 import io.quorate.protocol.SocketFailure;
-import io.quorate.server.replication.Member;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.threads.Worker;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -44,7 +44,8 @@ final class PeerDialler implements AutoCloseable {
    * @param connection called on the event loop with the new connection, to add its handlers
    * @param failed called on the event loop with the reason if there is no connection
    */
-  void dial(Member peer, int attempt, Consumer<Channel> connection, Consumer<String> failed) {
+  void dial(
+      EnsembleMember peer, int attempt, Consumer<Channel> connection, Consumer<String> failed) {
     lookups.execute(
         () -> {
           try {

@@ -1,6 +1,6 @@
 package io.quorate.server.transport.peer;
 
-import io.quorate.server.replication.Member;
+import io.quorate.server.replication.EnsembleMember;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -91,12 +91,12 @@ final class PeerHandshake {
    * @param isPeer whether a server with that id is known
    */
   static PeerHandshake acceptor(int self, byte[] secret, byte[] nonce, IntPredicate isPeer) {
-    return new PeerHandshake(self, Member.NOBODY, secret, nonce, isPeer, Kind.HELLO);
+    return new PeerHandshake(self, EnsembleMember.NOBODY, secret, nonce, isPeer, Kind.HELLO);
   }
 
   /**
    * The id of the other server, which is only claimed until it is authenticated; or {@link
-   * Member#NOBODY}.
+   * EnsembleMember#NOBODY}.
    */
   int peer() {
     return peer;
@@ -109,7 +109,11 @@ final class PeerHandshake {
   /** The first message of the dialler; null at the acceptor. */
   byte @Nullable [] opening() {
     return expected == Kind.CHALLENGE
-        ? message(Kind.HELLO.number, Member.encodeId(self), Member.encodeId(peer), ownNonce)
+        ? message(
+            Kind.HELLO.number,
+            EnsembleMember.encodeId(self),
+            EnsembleMember.encodeId(peer),
+            ownNonce)
         : null;
   }
 
@@ -156,8 +160,8 @@ final class PeerHandshake {
   private static int bytesOfLongIds(ByteBuffer in) {
     ByteBuffer ids = in.slice();
     try {
-      Member.decodeId(ids);
-      Member.decodeId(ids);
+      EnsembleMember.decodeId(ids);
+      EnsembleMember.decodeId(ids);
       return ids.position() - 2;
     } catch (IllegalArgumentException e) {
       throw new LinkRefusedException(LinkRefusal.MALFORMED, "HELLO: " + e.getMessage());
@@ -165,8 +169,8 @@ final class PeerHandshake {
   }
 
   private byte[] hello(ByteBuffer in) {
-    int from = Member.decodeId(in);
-    int wanted = Member.decodeId(in);
+    int from = EnsembleMember.decodeId(in);
+    int wanted = EnsembleMember.decodeId(in);
     if (from == self) {
       throw new LinkRefusedException(
           LinkRefusal.SELF,
@@ -213,8 +217,8 @@ final class PeerHandshake {
       mac.init(new SecretKeySpec(secret.length == 0 ? new byte[1] : secret, MAC_ALGORITHM));
       mac.update(label.getBytes(StandardCharsets.US_ASCII));
       mac.update(new byte[] {0, PeerFrames.VERSION});
-      mac.update(Member.encodeId(dials ? self : peer));
-      mac.update(Member.encodeId(dials ? peer : self));
+      mac.update(EnsembleMember.encodeId(dials ? self : peer));
+      mac.update(EnsembleMember.encodeId(dials ? peer : self));
       mac.update(dials ? ownNonce : peerNonce);
       mac.update(dials ? peerNonce : ownNonce);
       return mac.doFinal();

@@ -2,7 +2,7 @@ package io.quorate.server.transport.peer;
 
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.Need;
-import io.quorate.server.replication.Member;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.threads.Threads;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +33,7 @@ final class PeerLink {
   private final int peer;
   private final NettyPeerTransport transport;
   private final boolean dials;
-  private List<Member> addresses = List.of();
+  private List<EnsembleMember> addresses = List.of();
   private @Nullable PeerConnection connection;
 
   /** Null or done unless this link waits for its next attempt. */
@@ -56,10 +56,10 @@ final class PeerLink {
     dials = transport.self > peer;
   }
 
-  void setAddresses(List<Member> known) {
+  void setAddresses(List<EnsembleMember> known) {
     addresses =
         known.stream()
-            .map(one -> new Member(peer, false, 0, one.host(), one.peerPort()))
+            .map(one -> new EnsembleMember(peer, false, 0, one.host(), one.peerPort()))
             .distinct()
             .toList();
   }
@@ -91,7 +91,7 @@ final class PeerLink {
       Need tls = transport.tls.mode();
       boolean fallsBack = tls == Need.OPTIONAL && tlsFailed;
       int attempt = fallsBack ? attempts - 1 : attempts++; // the fallback keeps the address
-      Member address = addresses.get(Math.floorMod(attempt, addresses.size()));
+      EnsembleMember address = addresses.get(Math.floorMod(attempt, addresses.size()));
       transport.dial(address, attempt / addresses.size(), tls != Need.OFF && !fallsBack, this);
       tlsFailed = false;
     }
@@ -99,7 +99,7 @@ final class PeerLink {
 
   /** The certificate of the peer must be for one of these hosts. */
   List<String> hosts() {
-    return addresses.stream().map(Member::host).distinct().toList();
+    return addresses.stream().map(EnsembleMember::host).distinct().toList();
   }
 
   /** The attempt has failed in a handshake. If TLS is optional, the next one does without it. */

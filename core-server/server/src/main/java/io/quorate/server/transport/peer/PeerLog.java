@@ -2,7 +2,7 @@ package io.quorate.server.transport.peer;
 
 import io.quorate.protocol.LogLimit;
 import io.quorate.server.base.NodeClock;
-import io.quorate.server.replication.Member;
+import io.quorate.server.replication.EnsembleMember;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -40,13 +40,13 @@ final class PeerLog {
   /**
    * A connection was refused, by this server or by the other one.
    *
-   * @param peer the claimed id; {@link Member#NOBODY} if unknown
+   * @param peer the claimed id; {@link EnsembleMember#NOBODY} if unknown
    */
   void refused(LinkRefusal why, int peer, String address, String reason) {
     if (isDue(why + " " + peer)) {
       LOG.warn(
           "no link with {}: {}; server={} peer={} address={} refusal={}",
-          peer == Member.NOBODY ? "a stranger" : "server " + peer,
+          peer == EnsembleMember.NOBODY ? "a stranger" : "server " + peer,
           reason,
           self,
           peer,

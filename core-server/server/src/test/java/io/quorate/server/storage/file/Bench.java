@@ -1,11 +1,11 @@
 package io.quorate.server.storage.file;
 
 import io.quorate.data.Zxid;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.EntryKind;
 import io.quorate.server.replication.EpochBoundary;
 import io.quorate.server.replication.HardState;
 import io.quorate.server.replication.LogEntry;
-import io.quorate.server.replication.Member;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.Recovered;
 import io.quorate.server.replication.SnapshotMeta;
@@ -27,7 +27,7 @@ final class Bench {
   static final StorageOptions TINY = new StorageOptions(SEGMENT_BYTES, 2);
   static final int NODE = 1;
   static final Membership MEMBERS =
-      new Membership(Zxid.of(1, 0), List.of(new Member(NODE, true, 77, "localhost", 2888)));
+      new Membership(Zxid.of(1, 0), List.of(new EnsembleMember(NODE, true, 77, "localhost", 2888)));
 
   final SimDisk disk;
   final List<String> reports = new ArrayList<>();

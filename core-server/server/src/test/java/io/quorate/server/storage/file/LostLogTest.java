@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.data.Zxid;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.HardState;
 import io.quorate.server.replication.LogEntry;
-import io.quorate.server.replication.Member;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.Recovered;
 import io.quorate.server.storage.StorageException;
@@ -29,9 +29,9 @@ class LostLogTest {
       new Membership(
           Zxid.of(1, 0),
           List.of(
-              new Member(1, true, 77, "a", 2888),
-              new Member(2, true, 78, "b", 2888),
-              new Member(3, true, 79, "c", 2888)));
+              new EnsembleMember(1, true, 77, "a", 2888),
+              new EnsembleMember(2, true, 78, "b", 2888),
+              new EnsembleMember(3, true, 79, "c", 2888)));
 
   private final Bench bench = new Bench(1);
   private final List<LogEntry> entries = bench.entries(90, 90);

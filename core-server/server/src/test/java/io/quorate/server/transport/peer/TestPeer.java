@@ -8,7 +8,7 @@ import io.quorate.server.config.Secret;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.metrics.ServerMeters;
 import io.quorate.server.peer.PeerInbox;
-import io.quorate.server.replication.Member;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.security.Security;
 import io.quorate.server.transport.Await;
@@ -83,7 +83,7 @@ final class TestPeer implements PeerInbox, AutoCloseable {
 
   /** Starts all of them as one ensemble. */
   static Membership start(TestPeer... peers) {
-    List<Member> members = new ArrayList<>();
+    List<EnsembleMember> members = new ArrayList<>();
     for (TestPeer peer : peers) {
       members.add(member(peer.id, peer.address.getPort()));
     }
@@ -95,13 +95,14 @@ final class TestPeer implements PeerInbox, AutoCloseable {
   }
 
   void start(Membership membership) {
-    List<Member> others = membership.members().stream().filter(one -> one.id() != id).toList();
+    List<EnsembleMember> others =
+        membership.members().stream().filter(one -> one.id() != id).toList();
     transport.loop.submit(() -> transport.connect(others)).syncUninterruptibly();
     transport.start(this);
   }
 
-  static Member member(int id, int port) {
-    return new Member(id, true, 0, "127.0.0.1", port);
+  static EnsembleMember member(int id, int port) {
+    return new EnsembleMember(id, true, 0, "127.0.0.1", port);
   }
 
   @Override

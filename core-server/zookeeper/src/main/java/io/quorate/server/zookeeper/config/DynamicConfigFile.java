@@ -11,7 +11,7 @@ import io.quorate.server.config.HostPort;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerLine;
 import io.quorate.server.config.ServerList;
-import io.quorate.server.replication.Member;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.request.ServerView;
 import io.quorate.server.threads.Worker;
@@ -39,13 +39,13 @@ public final class DynamicConfigFile {
   private static final Logger LOG = LoggerFactory.getLogger(DynamicConfigFile.class);
   private static final Duration INTERVAL = Duration.ofMillis(100);
 
-  private record Members(Membership committed, ServerList wanted) {}
+  private record MemberLists(Membership committed, ServerList wanted) {}
 
   private final Path file;
   private final int self;
 
   /** Set by the node's thread. The other fields belong to the worker. */
-  private final AtomicReference<@Nullable Members> newest = new AtomicReference<>();
+  private final AtomicReference<@Nullable MemberLists> newest = new AtomicReference<>();
 
   private ServerList written;
   private boolean hasWarned;
@@ -69,7 +69,7 @@ public final class DynamicConfigFile {
     worker.every(
         INTERVAL,
         () -> {
-          Members members = newest.getAndSet(null);
+          MemberLists members = newest.getAndSet(null);
           if (members != null) {
             update(members);
           }
@@ -82,13 +82,13 @@ public final class DynamicConfigFile {
     // Until a member serves, its tree may contain an old list.
     boolean isCurrent = view.service() == ServerView.Service.ALL || committed.member(self) == null;
     if (committed.reconfigured() && view.hasState() && isCurrent) {
-      newest.set(new Members(committed, view.members()));
+      newest.set(new MemberLists(committed, view.members()));
     }
   }
 
-  private void update(Members members) {
+  private void update(MemberLists members) {
     List<ServerLine> lines = new ArrayList<>();
-    for (Member member : members.committed().members()) {
+    for (EnsembleMember member : members.committed().members()) {
       lines.add(lineOf(member, members.wanted().server(member.id())));
     }
     if (members.committed().member(self) == null) {
@@ -102,7 +102,7 @@ public final class DynamicConfigFile {
   }
 
   /** Keeps those details of the file that the members lack, such as an address to listen on. */
-  private ServerLine lineOf(Member member, @Nullable ServerLine wanted) {
+  private ServerLine lineOf(EnsembleMember member, @Nullable ServerLine wanted) {
     ServerLine old = written.server(member.id());
     HostPort address = new HostPort(member.host(), member.peerPort());
     int electionPort = wanted == null ? 0 : wanted.electionPort();

@@ -3,7 +3,7 @@ package io.quorate.server.zookeeper.config;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerLine;
-import io.quorate.server.replication.Member;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.storage.DirectoryOwner;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ final class FormerIds {
     free.removeIf(this::isWritten);
     List<Integer> unmatched = new ArrayList<>();
     for (ServerLine server : written) {
-      if (!Member.fitsOneByte(server.id()) && !stored.containsKey(server.id())) {
+      if (!EnsembleMember.fitsOneByte(server.id()) && !stored.containsKey(server.id())) {
         free.stream()
             .filter(number -> server.peer().address().equals(stored.get(number)))
             .findFirst()
@@ -85,7 +85,7 @@ final class FormerIds {
   /** Returns the id under which this server runs, given the one in {@code myid}. */
   int ownNumber(int id) {
     // After a change of the members, the dynamic file has the numbers, but myid does not.
-    boolean isStale = id >= 0 && !Member.fitsOneByte(id) && !isWritten(id);
+    boolean isStale = id >= 0 && !EnsembleMember.fitsOneByte(id) && !isWritten(id);
     return owner != null && isStale && owner.id() >= NUMBER_MIN && owner.id() <= NUMBER_MAX
         ? owner.id()
         : numbers.getOrDefault(id, id);

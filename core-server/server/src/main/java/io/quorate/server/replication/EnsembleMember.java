@@ -12,13 +12,13 @@ import java.nio.ByteBuffer;
  * @param host where its peers reach it
  * @param peerPort where its peers reach it
  */
-public record Member(int id, boolean voter, long incarnation, String host, int peerPort) {
+public record EnsembleMember(int id, boolean voter, long incarnation, String host, int peerPort) {
   /** Stands for no server, for example as the id of a missing leader. */
   public static final int NOBODY = -1;
 
   private static final int ONE_BYTE_ID_MAX = 255;
 
-  public Member {
+  public EnsembleMember {
     if (id < 0) {
       throw new IllegalArgumentException("server id must not be negative, found " + id);
     }
@@ -61,22 +61,22 @@ public record Member(int id, boolean voter, long incarnation, String host, int p
   }
 
   /** Returns this server as a voter in that incarnation. */
-  Member promoted(long newIncarnation) {
-    return new Member(id, true, newIncarnation, host, peerPort);
+  EnsembleMember promoted(long newIncarnation) {
+    return new EnsembleMember(id, true, newIncarnation, host, peerPort);
   }
 
   /** Returns this server as an observer. */
-  Member demoted() {
-    return new Member(id, false, 0, host, peerPort);
+  EnsembleMember demoted() {
+    return new EnsembleMember(id, false, 0, host, peerPort);
   }
 
   /** Returns this server with the address of another one. */
-  Member withAddressOf(Member other) {
-    return new Member(id, voter, incarnation, other.host, other.peerPort);
+  EnsembleMember withAddressOf(EnsembleMember other) {
+    return new EnsembleMember(id, voter, incarnation, other.host, other.peerPort);
   }
 
   /** The same server with another incarnation. */
-  public Member withIncarnation(long newIncarnation) {
-    return new Member(id, voter, newIncarnation, host, peerPort);
+  public EnsembleMember withIncarnation(long newIncarnation) {
+    return new EnsembleMember(id, voter, newIncarnation, host, peerPort);
   }
 }
