@@ -92,6 +92,9 @@
     <!-- Tools. Newer formatters than 1.28.0 and newer Error Prones than 2.42.0 do not run on JDK 17. -->
     <google-java-format.version>1.28.0</google-java-format.version>
 
+    <!-- The packages whose public and protected members must have complete Javadoc. None by default. -->
+    <quorate.api>-io.*</quorate.api>
+
     <!-- Surefire -->
     <quorate.tags />
     <quorate.excludedTags>long | programs | (slow &amp; !smoke)</quorate.excludedTags>
@@ -590,11 +593,6 @@
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.11.0</version>
         </plugin>
-        <plugin>
-          <groupId>org.codehaus.mojo</groupId>
-          <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
-        </plugin>
 
         <plugin>
           <groupId>io.github.ascopes</groupId>
@@ -632,6 +630,17 @@
               <arg>-Werror</arg>
             </compilerArgs>
           </configuration>
+          <executions>
+            <execution>
+              <id>default-compile</id>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <arg>-Xdoclint:all/protected</arg>
+                  <arg>-Xdoclint/package:${quorate.api}</arg>
+                </compilerArgs>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
 
         <plugin>

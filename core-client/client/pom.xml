@@ -15,6 +15,10 @@
   <name>Quorate client</name>
   <description>Value types, wire messages, and the low-level asynchronous client.</description>
 
+  <properties>
+    <quorate.api>io.quorate.client,io.quorate.data</quorate.api>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -16,6 +16,7 @@
   <description>Servers inside the JVM of a test, with faults and a clock to control.</description>
 
   <properties>
+    <quorate.api>io.quorate.*</quorate.api>
     <kerby.version>2.1.2</kerby.version>
   </properties>
 

@@ -15,6 +15,10 @@
   <name>Quorate test kit</name>
   <description>The ensemble to embed in tests, for those who use quorate-all.</description>
 
+  <properties>
+    <quorate.api>io.quorate.*</quorate.api>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>

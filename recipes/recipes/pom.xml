@@ -16,6 +16,7 @@
   <description>Locks, election, configuration, queues and discovery, on the public client only.</description>
 
   <properties>
+    <quorate.api>io.quorate,io.quorate.*,-io.quorate.recipes.internal</quorate.api>
     <reactor.version>3.8.5</reactor.version>
     <kotlinx-coroutines.version>1.11.0</kotlinx-coroutines.version>
     <hikaricp.version>6.3.3</hikaricp.version>

@@ -15,6 +15,10 @@
   <name>Quorate Spring Boot auto-configuration</name>
   <description>Locks, leader election, configuration and discovery in a Spring Boot application.</description>
 
+  <properties>
+    <quorate.api>io.quorate.*</quorate.api>
+  </properties>
+
   <dependencyManagement>
     <dependencies>
       <!-- Before Spring Boot's versions, because our servers need these. -->

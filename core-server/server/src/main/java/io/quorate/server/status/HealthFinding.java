@@ -3,7 +3,7 @@ package io.quorate.server.status;
 /**
  * One thing that is wrong with a server or with the ensemble.
  *
- * @param serverId {@link io.quorate.server.replication.Member#NOBODY} if no single member is at
+ * @param serverId {@link io.quorate.server.replication.EnsembleMember#NOBODY} if no single member is at
  *     fault
  * @param text one line that begins in lower case
  * @param advice the next step for an operator, in full sentences

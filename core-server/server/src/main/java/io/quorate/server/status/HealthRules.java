@@ -2,7 +2,7 @@ package io.quorate.server.status;
 
 import io.quorate.data.ServerStatus;
 import io.quorate.data.Zxid;
-import io.quorate.server.replication.Member;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.status.HealthFinding.Kind;
 import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;
@@ -310,6 +310,6 @@ public final class HealthRules {
   }
 
   private void addForEnsemble(Kind kind, String text, String advice) {
-    findings.add(new HealthFinding(kind, Member.NOBODY, text, advice));
+    findings.add(new HealthFinding(kind, EnsembleMember.NOBODY, text, advice));
   }
 }
