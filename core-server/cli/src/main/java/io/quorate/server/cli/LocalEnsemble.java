@@ -1,8 +1,8 @@
 package io.quorate.server.cli;
 
 import io.quorate.client.QuorateClient;
-import io.quorate.server.cli.launcher.ServerProcess;
 import io.quorate.data.ServerStatus;
+import io.quorate.server.cli.launcher.ServerProcess;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.quorate.server.cli;
-import org.junit.jupiter.api.Tag;
 
 import io.quorate.architecture.ArchitectureContract;
+import org.junit.jupiter.api.Tag;
 
 /** The rules, for the packages of this module. */
 @Tag("slow")

@@ -1,11 +1,11 @@
 package io.quorate.server.console;
 
 import io.quorate.data.ServerStatus;
+import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.status.HealthFinding;
 import io.quorate.server.status.HealthRules;
 import io.quorate.server.status.Lag;
 import io.quorate.server.status.Observation;
-import io.quorate.server.replication.EnsembleMember;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

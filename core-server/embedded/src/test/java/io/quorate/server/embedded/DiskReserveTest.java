@@ -1,5 +1,4 @@
 package io.quorate.server.embedded;
-import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,6 +9,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.server.storage.Disk;
 import io.quorate.server.transport.Await;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**

@@ -143,7 +143,7 @@ final class Diagnosis {
     if (!looking.mayStand()) {
       return node.isVoter()
           ? "does not vote yet, because it lost its data. It votes again when a leader has"
-                + " synchronized it and recorded its new incarnation; "
+              + " synchronized it and recorded its new incarnation; "
               + present
           : "is an observer and waits for a leader; " + present;
     }

@@ -3,8 +3,8 @@ package io.quorate.server.status;
 /**
  * One thing that is wrong with a server or with the ensemble.
  *
- * @param serverId {@link io.quorate.server.replication.EnsembleMember#NOBODY} if no single member is at
- *     fault
+ * @param serverId {@link io.quorate.server.replication.EnsembleMember#NOBODY} if no single member
+ *     is at fault
  * @param text one line that begins in lower case
  * @param advice the next step for an operator, in full sentences
  */

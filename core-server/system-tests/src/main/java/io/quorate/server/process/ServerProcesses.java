@@ -1,9 +1,9 @@
 package io.quorate.server.process;
 
 import io.quorate.client.QuorateClient;
+import io.quorate.data.ServerStatus;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.launcher.ServerProcess;
-import io.quorate.data.ServerStatus;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.embedded.FreePorts;

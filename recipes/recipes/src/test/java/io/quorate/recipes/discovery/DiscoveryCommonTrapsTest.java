@@ -1,5 +1,4 @@
 package io.quorate.recipes.discovery;
-import org.junit.jupiter.api.Tag;
 
 import static io.quorate.recipes.discovery.DiscoveryFixture.LONG;
 import static io.quorate.recipes.discovery.DiscoveryFixture.SHORT;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;

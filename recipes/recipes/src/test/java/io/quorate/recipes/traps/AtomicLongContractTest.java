@@ -1,11 +1,11 @@
 package io.quorate.recipes.traps;
-import org.junit.jupiter.api.Tag;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.ZnodeStat;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 
 /** One addition; values of other types are made by the same code. */
 @Tag("slow")

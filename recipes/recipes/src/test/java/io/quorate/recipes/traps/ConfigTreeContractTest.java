@@ -1,5 +1,4 @@
 package io.quorate.recipes.traps;
-import org.junit.jupiter.api.Tag;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
@@ -9,6 +8,7 @@ import io.quorate.recipes.config.ConfigTree;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 
 /** Several values. */
 @Tag("slow")

@@ -1,5 +1,4 @@
 package io.quorate.recipes.traps;
-import org.junit.jupiter.api.Tag;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
@@ -7,6 +6,7 @@ import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 
 /** A registration. */
 @Tag("slow")

@@ -1,5 +1,4 @@
 package io.quorate.recipes.traps;
-import org.junit.jupiter.api.Tag;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
@@ -8,6 +7,7 @@ import io.quorate.recipes.Codec;
 import io.quorate.recipes.group.Group;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Runs the recipe contract by joining a group. A use is in effect while the client lists itself as

@@ -1,5 +1,4 @@
 package io.quorate.recipes.traps;
-import org.junit.jupiter.api.Tag;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
@@ -7,6 +6,7 @@ import io.quorate.recipes.leader.LeaderLatch;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 
 /** The latch. */
 @Tag("slow")

@@ -1,5 +1,4 @@
 package io.quorate.recipes.traps;
-import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +9,7 @@ import io.quorate.recipes.Codec;
 import io.quorate.recipes.queue.Item;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 
 /** An item that is taken. */
 @Tag("slow")

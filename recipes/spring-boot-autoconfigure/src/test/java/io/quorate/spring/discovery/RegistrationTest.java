@@ -1,5 +1,4 @@
 package io.quorate.spring.discovery;
-import org.junit.jupiter.api.Tag;
 
 import static io.quorate.spring.Applications.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +13,7 @@ import io.quorate.server.embedded.QuorateEnsemble;
 import io.quorate.spring.Applications;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.beans.factory.annotation.Autowired;
