@@ -24,8 +24,8 @@ public record QueueZnodes(ZnodeTree tree, String root) {
   /** A queue has nine children. */
   private static final int NAMES_TO_RECOGNIZE = 12;
 
-  /** Consumers delete the empty segments that they pass, so few come before the first item. */
-  private static final int SEGMENTS_MAX = 16;
+  /** Consumers delete the empty segments that they pass, so one page is usually enough. */
+  private static final int SEGMENTS_PER_PAGE = 16;
 
   /** Consumers can take the first items during the read, so we read some more. */
   private static final int HEAD_ITEMS = 3;
@@ -95,10 +95,7 @@ public record QueueZnodes(ZnodeTree tree, String root) {
         .flatMap(
             priority ->
                 Stream.concat(
-                    head(priority, List.of(QueueCore.FRONT)),
-                    head(
-                        priority,
-                        QueueCore.segments(tree.page(priority, QueueCore.SEGMENT, SEGMENTS_MAX)))))
+                    head(priority, Stream.of(QueueCore.FRONT)), head(priority, segments(priority))))
         .min(Comparator.comparingLong(entry -> entry.item().sinceMillis()));
   }
 
@@ -107,9 +104,18 @@ public record QueueZnodes(ZnodeTree tree, String root) {
     return paths(folder(QueueCore.DEAD), "", max).flatMap(this::entry);
   }
 
+  /** Returns the names of the segments of a priority. The stream reads one page at a time. */
+  private Stream<String> segments(String priority) {
+    return Stream.iterate(
+            tree.page(priority, QueueCore.SEGMENT, SEGMENTS_PER_PAGE),
+            page -> !page.isEmpty(),
+            page -> tree.page(priority, page.get(page.size() - 1), SEGMENTS_PER_PAGE))
+        .flatMap(page -> QueueCore.segments(page).stream());
+  }
+
   /** Returns the first item in some folders of a priority, if there is one. */
-  private Stream<Entry> head(String priority, List<String> folders) {
-    return folders.stream()
+  private Stream<Entry> head(String priority, Stream<String> folders) {
+    return folders
         .flatMap(name -> paths(ZnodePath.child(priority, name), QueueCore.ITEM, HEAD_ITEMS))
         .limit(2 * HEAD_ITEMS)
         .flatMap(this::entry)

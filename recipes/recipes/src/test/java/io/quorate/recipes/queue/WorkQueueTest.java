@@ -938,4 +938,21 @@ class WorkQueueTest {
       get(shortened);
     }
   }
+
+  @Test
+  void oldest_isFoundBehindManyEmptySegments() throws Exception {
+    QuorateClient client = client("operator");
+    WorkQueue<String> queue = queue(client);
+    queue.put("first");
+    String priority = path + "/ready/" + queue.oldest().orElseThrow().priority();
+    String segment = priority + "/" + QueueCore.segments(client.children(priority).names()).get(0);
+    // An operator has deleted the older items, and no consumer runs to delete their segments.
+    client.delete(segment + "/" + client.children(segment).names().get(0));
+    for (int i = 0; i < 40; i++) {
+      client.create(priority + "/s-", new byte[0], CreateMode.PERSISTENT_SEQUENTIAL);
+    }
+    queue(client("producer")).put("last");
+
+    assertThat(queue.oldest()).map(item -> Codec.TEXT.decode(item.payload())).contains("last");
+  }
 }
