@@ -128,6 +128,8 @@ final class InstancePayload {
       return fields;
     } catch (JsonProcessingException e) {
       throw new IOException(e.getOriginalMessage(), e); // getMessage has two lines
+    } catch (NumberFormatException e) {
+      throw new IOException("the exponent of a number is too large", e);
     }
   }
 

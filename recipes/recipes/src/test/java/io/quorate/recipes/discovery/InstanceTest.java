@@ -135,4 +135,11 @@ class InstanceTest {
     assertThat(FULL.uri()).isEqualTo(URI.create("https://10.0.0.7:8080"));
     assertThat(Instance.at("fd00::7", 80).uri()).isEqualTo(URI.create("http://[fd00::7]:80"));
   }
+
+  @Test
+  void numberThatIsTooLargeToRead_belongsToNoRegistration() {
+    byte[] foreign = "{\"address\":\"h\",\"x\":1e99999999999}".getBytes(UTF_8);
+
+    assertThat(InstancePayload.isOf("t", foreign)).isFalse();
+  }
 }
