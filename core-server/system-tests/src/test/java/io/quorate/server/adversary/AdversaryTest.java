@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,33 +48,13 @@ class AdversaryTest {
   /** The newest log entries, the history of changes and the journal, each 1/8 of the budget. */
   private static final long CACHE_BYTES = 3 * BUDGET_BYTES / 8 + 2 * MIB;
 
-  /** The attacks that each build runs. They include every operation of both protocols. */
-  private static final Pattern QUICK =
-      Pattern.compile(
-          "each operation on a large ACL.*|a flood of answers.*|many watches on a long path, NATIVE"
-              + "|(ephemerals with|containers below|a flood of (inherited )?ACLs).*NATIVE");
-
-  static Stream<Attacks.Attack> quickAttacks() {
-    return Attacks.all().stream().filter(attack -> QUICK.matcher(attack.name()).matches());
-  }
-
-  static Stream<Attacks.Attack> otherAttacks() {
-    return Attacks.all().stream().filter(attack -> !QUICK.matcher(attack.name()).matches());
+  static Stream<Attacks.Attack> attacks() {
+    return Attacks.all().stream();
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("quickAttacks")
-  void quickAttack_hasBoundedMemoryAndWork(Attacks.Attack attack, @TempDir Path directory) {
-    assertBounded(attack, directory);
-  }
-
-  @ParameterizedTest(name = "{0}")
-  @MethodSource("otherAttacks")
-  void otherAttack_hasBoundedMemoryAndWork(Attacks.Attack attack, @TempDir Path directory) {
-    assertBounded(attack, directory);
-  }
-
-  private static void assertBounded(Attacks.Attack attack, Path directory) {
+  @MethodSource("attacks")
+  void attack_hasBoundedMemoryAndWork(Attacks.Attack attack, @TempDir Path directory) {
     try (Measured arena = new Measured(directory)) {
       arena.run(attack);
 
