@@ -23,7 +23,7 @@ final class Api {
     edits = new Edits(server);
   }
 
-  /** Returns the data of the response, or throws a {@link ApiException}. */
+  /** Returns the data of the response, or throws an {@link ApiException}. */
   Object call(String method, WebConsole.Request request, Budget budget) {
     if (request.headers().getOrDefault("sec-fetch-site", "").endsWith("-site")) {
       throw new ApiException(403, "The console does not answer the pages of other sites.");

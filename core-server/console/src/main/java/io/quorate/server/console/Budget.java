@@ -15,7 +15,7 @@ final class Budget {
   private final long endNanos = System.nanoTime() + TIME.toNanos();
   private long bytesLeft = BYTES;
 
-  /** Throws a {@link ApiException} if the time is over. */
+  /** Throws an {@link ApiException} if the time is over. */
   void checkTime() {
     if (System.nanoTime() - endNanos > 0) {
       throw new ApiException("This view takes too long. Use a filter or a smaller subtree.");
@@ -23,7 +23,7 @@ final class Budget {
   }
 
   /**
-   * Counts names or data that the request keeps. Throws a {@link ApiException} if they are too
+   * Counts names or data that the request keeps. Throws an {@link ApiException} if they are too
    * many.
    */
   void spend(long bytes) {

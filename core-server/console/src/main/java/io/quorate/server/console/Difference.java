@@ -25,7 +25,9 @@ final class Difference {
     }
     List<String> old = linesOf(before);
     List<String> now = linesOf(after);
-    int start = Math.max(0, commonLines(old, now) - CONTEXT_LINES);
+    int mismatch = Arrays.mismatch(old.toArray(), now.toArray());
+    int commonLines = mismatch < 0 ? old.size() : mismatch;
+    int start = Math.max(0, commonLines - CONTEXT_LINES);
     List<String> oldPart = old.subList(start, Math.min(old.size(), start + LINES_MAX));
     List<String> nowPart = now.subList(start, Math.min(now.size(), start + LINES_MAX));
     List<String> diff =
@@ -44,13 +46,5 @@ final class Difference {
   /** Keeps carriage returns and a last empty line, so that their changes show. */
   private static List<String> linesOf(byte[] data) {
     return data.length == 0 ? List.of() : List.of(Value.of(data).text().split("\n", -1));
-  }
-
-  private static int commonLines(List<String> old, List<String> now) {
-    int count = 0;
-    while (count < Math.min(old.size(), now.size()) && old.get(count).equals(now.get(count))) {
-      count++;
-    }
-    return count;
   }
 }

@@ -7,7 +7,6 @@ import io.quorate.client.ClientSpi;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateException;
 import io.quorate.client.connection.ClientPlatform;
-import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
@@ -18,6 +17,7 @@ import io.quorate.recipes.config.ConfigZnodes;
 import io.quorate.recipes.internal.Envelope;
 import io.quorate.recipes.queue.QueueZnodes;
 import io.quorate.server.QuorateServer;
+import io.quorate.server.access.Access;
 import io.quorate.server.access.AclText;
 import io.quorate.server.tree.FoundZnode;
 import java.time.Duration;
@@ -107,9 +107,7 @@ final class Edits {
     if (edit.validAction() == Action.CREATE) {
       FoundZnode parent = parentOf(edit, tree);
       String acl =
-          parent.acl().stream()
-              .map(entry -> AclText.of(new Acl(entry.permissions(), entry.identity().masked())))
-              .collect(Collectors.joining(","));
+          Access.masked(parent.acl()).stream().map(AclText::of).collect(Collectors.joining(","));
       String title = "+znode " + edit.validPath() + " with the ACL of its parent, " + acl;
       return new Preview(
           withTitle(title, Difference.of(new byte[0], edit.newData())), aclVersion(parent));

@@ -3,7 +3,7 @@ package io.quorate.server.console;
 import io.quorate.data.ZnodePath;
 import java.util.Map;
 
-/** The parameters of a request. An invalid one is a {@link ApiException}. */
+/** The parameters of a request. An invalid one is an {@link ApiException}. */
 record Query(Map<String, String> parameters) {
   /** A search takes time in proportion to this length times that of the searched text. */
   private static final int SEARCH_CHARS_MAX = 256;

@@ -30,7 +30,7 @@ record ReadableTree(StateView state, User user, Budget budget) implements ZnodeT
     return znode != null && user.may(Acl.READ, znode.acl()) ? znode : null;
   }
 
-  /** Returns a znode, or throws a {@link ApiException} that says why the user cannot see it. */
+  /** Returns a znode, or throws an {@link ApiException} that says why the user cannot see it. */
   FoundZnode require(String path) {
     FoundZnode znode = at(path);
     if (znode == null) {
@@ -54,22 +54,18 @@ record ReadableTree(StateView state, User user, Budget budget) implements ZnodeT
   }
 
   /** Returns the names of the first children; none if the user cannot see the parent. */
-  List<String> children(String path, int max) {
+  @Override
+  public List<String> children(String path) {
     FoundZnode parent = at(path);
     List<String> names = new ArrayList<>();
-    for (boolean more = true; parent != null && more && names.size() < max; ) {
+    for (boolean more = true; parent != null && more && names.size() < CHILDREN_MAX; ) {
       String after = names.isEmpty() ? "" : names.get(names.size() - 1);
-      OpResult.ChildNames page = parent.children(after, max - names.size());
+      OpResult.ChildNames page = parent.children(after, CHILDREN_MAX - names.size());
       page.names().forEach(name -> budget.spend(name.length()));
       names.addAll(page.names());
       more = page.more();
     }
     return names;
-  }
-
-  @Override
-  public List<String> children(String path) {
-    return children(path, CHILDREN_MAX);
   }
 
   /** A search reads many pages and keeps none, so they do not count against the budget. */

@@ -1,5 +1,6 @@
 package io.quorate.server.console;
 
+import io.quorate.data.WatchEvent;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
@@ -11,6 +12,7 @@ import io.quorate.recipes.queue.QueueSizes;
 import io.quorate.recipes.queue.QueueZnodes;
 import io.quorate.recipes.queue.ReadyItem;
 import io.quorate.server.audit.Journal;
+import io.quorate.server.audit.JournalEntry;
 import io.quorate.server.tree.FoundZnode;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -296,7 +298,7 @@ record Recipes(ReadableTree tree, Journal journal) {
     TreeMap<Long, Changes.Row> writes = new TreeMap<>();
     journal
         .newestFirst(path::equals)
-        .filter(entry -> entry.operation().matches("create|set") && Changes.isVisible(tree, entry))
+        .filter(entry -> storesValue(entry) && Changes.isVisible(tree, entry))
         .limit(VERSIONS_MAX)
         .forEach(entry -> writes.putIfAbsent(entry.zxid(), Changes.row(entry)));
     List<Version> versions = new ArrayList<>();
@@ -323,6 +325,13 @@ record Recipes(ReadableTree tree, Journal journal) {
               data.length <= Value.SHOWN_BYTES_MAX ? data : null));
     }
     return versions;
+  }
+
+  private static boolean storesValue(JournalEntry entry) {
+    JournalEntry.Change change = entry.change();
+    return change != null
+        && (change.type() == WatchEvent.Type.NODE_CREATED
+            || change.type() == WatchEvent.Type.NODE_DATA_CHANGED);
   }
 
   private byte[] dataOf(ConfigZnodes.Version version) {

@@ -112,7 +112,7 @@ final class Timeline {
   }
 
   private static boolean belongsToALock(String path, Predicate<String> wanted) {
-    String name = path.substring(path.lastIndexOf('/') + 1);
+    String name = ZnodePath.name(path);
     return (name.equals(LockQueue.DELAY_MARKER) || LockQueue.Request.parse(name) != null)
         && path.lastIndexOf('/') > 0
         && wanted.test(ZnodePath.parent(path));
