@@ -1,11 +1,10 @@
 package io.quorate.server.cli;
 
+import io.quorate.server.cli.launcher.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -54,16 +53,8 @@ final class DemoCommand implements Callable<Integer> {
         }
       }
     } finally {
-      delete(directory);
+      Directories.delete(directory);
     }
     return ExitCodes.OK;
-  }
-
-  private static void delete(Path directory) throws IOException {
-    try (Stream<Path> paths = Files.walk(directory)) {
-      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
-    }
   }
 }

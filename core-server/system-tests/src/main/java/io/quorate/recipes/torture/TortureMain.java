@@ -1,14 +1,13 @@
 package io.quorate.recipes.torture;
 
 import io.quorate.recipes.torture.Torture.Size;
+import io.quorate.server.cli.launcher.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -68,18 +67,8 @@ public final class TortureMain implements Callable<Integer> {
     problems.forEach(System.out::println);
     System.out.println(problems.isEmpty() ? "PASS" : "FAIL, seed " + seed + ", see " + used);
     if (problems.isEmpty() && given == null) {
-      delete(used);
+      Directories.delete(used);
     }
     return problems.isEmpty() ? 0 : 1;
-  }
-
-  private static void delete(Path directory) throws IOException {
-    List<Path> all;
-    try (Stream<Path> found = Files.walk(directory)) {
-      all = found.sorted(Comparator.reverseOrder()).toList();
-    }
-    for (Path each : all) {
-      Files.delete(each);
-    }
   }
 }

@@ -6,6 +6,7 @@ import io.quorate.client.NoNodeException;
 import io.quorate.client.NotEmptyException;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.ZnodePath;
+import io.quorate.server.cli.launcher.Directories;
 import io.quorate.server.process.ServerProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +24,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /** The program behind {@code samples/bin/dev adversary}, see {@code docs/testing.md}. */
@@ -108,7 +108,7 @@ public final class AdversaryMain implements Callable<Integer> {
     problems.forEach(System.out::println);
     System.out.println(problems.isEmpty() ? "PASS" : "FAIL");
     if (problems.isEmpty()) {
-      delete(directory);
+      Directories.delete(directory);
     }
     return problems.isEmpty() ? 0 : 1;
   }
@@ -289,14 +289,6 @@ public final class AdversaryMain implements Callable<Integer> {
           millis[(int) (millis.length * 0.999)],
           millis[millis.length - 1],
           waits.stream().mapToLong(Bystander.Wait::serverMillis).max().orElseThrow());
-    }
-  }
-
-  private static void delete(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
     }
   }
 

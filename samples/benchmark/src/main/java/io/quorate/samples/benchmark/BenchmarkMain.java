@@ -1,14 +1,13 @@
 package io.quorate.samples.benchmark;
 
 import io.quorate.samples.benchmark.Results.Result;
+import io.quorate.server.cli.launcher.Directories;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,7 +15,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * {@code samples/bin/dev benchmark}: lets all sides work in turn, and compares them round by round.
@@ -164,7 +162,7 @@ final class BenchmarkMain {
   }
 
   private Processes processes(List<String> flags) throws IOException {
-    deleteRecursively(directory.resolve("processes"));
+    Directories.delete(directory.resolve("processes"));
     return new Processes(directory.resolve("processes"), znodes, flags);
   }
 
@@ -225,24 +223,6 @@ final class BenchmarkMain {
   private void fail(Workload workload, IOException e) {
     out.print(" " + workload.id + " FAILED: " + e.getMessage());
     failed.add(workload.id);
-  }
-
-  private static void deleteRecursively(Path directory) throws IOException {
-    if (!Files.exists(directory)) {
-      return;
-    }
-    try (Stream<Path> files = Files.walk(directory)) {
-      files
-          .sorted(Comparator.reverseOrder())
-          .forEach(
-              file -> {
-                try {
-                  Files.delete(file);
-                } catch (IOException e) {
-                  throw new UncheckedIOException("can't empty " + directory, e);
-                }
-              });
-    }
   }
 
   // ---- documentation

@@ -2,8 +2,6 @@ package io.quorate.samples.tour;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.OutputStreamWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.lang.management.ManagementFactory;
@@ -53,16 +51,14 @@ final class ChildProcess {
     } catch (IOException e) {
       throw new UncheckedIOException("can't start " + name, e);
     }
-    input = new OutputStreamWriter(process.getOutputStream(), StandardCharsets.UTF_8);
+    input = process.outputWriter(StandardCharsets.UTF_8);
     Thread reader = new Thread(() -> read(onLine), name + "-output");
     reader.setDaemon(true);
     reader.start();
   }
 
   private void read(Consumer<String> onLine) {
-    try (BufferedReader lines =
-        new BufferedReader(
-            new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
+    try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
       String line = lines.readLine();
       while (line != null) {
         onLine.accept(line);

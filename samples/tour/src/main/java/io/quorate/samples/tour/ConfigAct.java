@@ -10,21 +10,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** One value for all: somebody spoils it by hand, and everybody stays with the last good one. */
-final class ConfigAct implements Act {
+final class ConfigAct {
   private static final String CORRUPT = "{\"max\": many}";
 
-  @Override
-  public String name() {
-    return "config";
-  }
+  private ConfigAct() {}
 
-  @Override
-  public Set<Count> counts() {
-    return Set.of();
-  }
-
-  @Override
-  public void play(Stage stage) throws InterruptedException {
+  static void play(Stage stage) throws InterruptedException {
     int all = stage.apps().all().size();
     try (Config<Limits> operator = Limits.open(stage.recipes())) {
       operator.onProblem(problem -> {}); // what it writes itself below; the application tells

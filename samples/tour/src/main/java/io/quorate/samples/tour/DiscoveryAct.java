@@ -3,28 +3,17 @@ package io.quorate.samples.tour;
 import io.quorate.samples.tour.app.Checkout;
 import io.quorate.samples.tour.app.Mistake;
 import java.io.IOException;
-import java.util.EnumSet;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 
 /** Payments go to three instances in turn; one is killed, and no payment is lost. */
-final class DiscoveryAct implements Act {
+final class DiscoveryAct {
   private static final int PAYMENTS = 60;
   private static final int FAILURES_MAX = 2;
 
-  @Override
-  public String name() {
-    return "discovery";
-  }
+  private DiscoveryAct() {}
 
-  @Override
-  public Set<Count> counts() {
-    return EnumSet.of(Count.EXPIRIES);
-  }
-
-  @Override
-  public void play(Stage stage) throws InterruptedException {
+  static void play(Stage stage) throws InterruptedException {
     stage.apps().tellAll("PLAY discovery");
     try (Checkout checkout = new Checkout(stage.recipes(), stage.makes(Mistake.REST))) {
       checkout.await();

@@ -6,32 +6,21 @@ import io.quorate.samples.tour.Transcript.Line;
 import io.quorate.samples.tour.app.Mistake;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * One report, written by whoever leads: an operator deletes the znode of the first leader, the
  * second is killed, and still no line of an earlier leader follows one of a later.
  */
-final class LeaderAct implements Act {
+final class LeaderAct {
   private static final String ELECTION = "/leaders/report";
   private static final String REPORT = "/report";
   private static final int LINES = 10;
 
-  @Override
-  public String name() {
-    return "leader";
-  }
+  private LeaderAct() {}
 
-  @Override
-  public Set<Count> counts() {
-    return EnumSet.of(Count.GRANTS, Count.EXPIRIES, Count.LOSSES);
-  }
-
-  @Override
-  public void play(Stage stage) throws InterruptedException {
+  static void play(Stage stage) throws InterruptedException {
     stage.client().create(REPORT, null);
     stage.apps().tellAll("PLAY leader");
     stage.hear("STANDS", stage.apps().all().size());

@@ -3,31 +3,19 @@ package io.quorate.samples.tour;
 import io.quorate.samples.tour.Transcript.Line;
 import io.quorate.samples.tour.app.FencedStore;
 import io.quorate.samples.tour.app.Mistake;
-import java.util.EnumSet;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
  * One invoice, one lock: it outlives the leader of the ensemble, and whoever sleeps too long with
  * it writes in vain.
  */
-final class LockAct implements Act {
+final class LockAct {
   private static final int TURNS = 6;
   private static final int WRITES = 5;
 
-  @Override
-  public String name() {
-    return "lock";
-  }
+  private LockAct() {}
 
-  @Override
-  public Set<Count> counts() {
-    return EnumSet.of(
-        Count.GRANTS, Count.EXPIRIES, Count.LOSSES, Count.STALE_TRIED, Count.STALE_REFUSED);
-  }
-
-  @Override
-  public void play(Stage stage) throws InterruptedException {
+  static void play(Stage stage) throws InterruptedException {
     stage.apps().tellAll("PLAY lock");
     Line first = stage.hear("GRANT", 1);
     stage.say(
@@ -88,7 +76,7 @@ final class LockAct implements Act {
     FencedStore store = stage.store();
     frozen.thaw();
     stage.until("the stale write of " + held.who(), () -> store.staleTried() > 0);
-    long taken = store.staleTried() - store.staleRefused();
+    long taken = store.staleTaken();
     stage.say(
         "SIGCONT %s: it writes with token %s: %s",
         held.who(), held.hex(0), taken == 0 ? "REFUSED" : "TAKEN, over the newer one");

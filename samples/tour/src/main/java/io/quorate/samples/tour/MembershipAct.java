@@ -4,28 +4,17 @@ import io.quorate.samples.tour.Transcript.Line;
 import io.quorate.samples.tour.app.Mistake;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Who is there: one leaves and comes back, one is killed together with the leader of the ensemble.
  * All see the same changes in the same order, those of the acts before included.
  */
-final class MembershipAct implements Act {
+final class MembershipAct {
 
-  @Override
-  public String name() {
-    return "membership";
-  }
+  private MembershipAct() {}
 
-  @Override
-  public Set<Count> counts() {
-    return EnumSet.of(Count.EXPIRIES);
-  }
-
-  @Override
-  public void play(Stage stage) throws InterruptedException {
+  static void play(Stage stage) throws InterruptedException {
     int all = stage.apps().all().size();
     stage.until("the dead of before to be gone", () -> stage.membership().members().size() == all);
     int before = changes(stage, Stage.TOUR).size();

@@ -6,8 +6,6 @@ import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.samples.tour.Transcript.Line;
 import io.quorate.samples.tour.app.Mistake;
 import io.quorate.samples.tour.app.Packing;
-import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -16,22 +14,13 @@ import java.util.TreeSet;
  * Orders to be packed: one can't be, and one who packs is killed with an order in his hands. All
  * others are packed nevertheless.
  */
-final class QueueAct implements Act {
+final class QueueAct {
   private static final int ORDERS = 60;
   private static final int PACKED_BEFORE_FAULT = 15;
 
-  @Override
-  public String name() {
-    return "queue";
-  }
+  private QueueAct() {}
 
-  @Override
-  public Set<Count> counts() {
-    return EnumSet.of(Count.GRANTS, Count.REDELIVERIES);
-  }
-
-  @Override
-  public void play(Stage stage) throws InterruptedException {
+  static void play(Stage stage) throws InterruptedException {
     stage.client().create(Packing.PACKED, null);
     Set<String> orders = new TreeSet<>();
     for (int i = 1; i <= ORDERS; i++) {
@@ -79,6 +68,6 @@ final class QueueAct implements Act {
   }
 
   private static List<String> packed(Stage stage) {
-    return new ArrayList<>(stage.client().childrenAsync(Packing.PACKED).join().names());
+    return stage.client().childrenAsync(Packing.PACKED).join().names();
   }
 }

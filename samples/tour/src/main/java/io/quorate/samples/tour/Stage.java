@@ -184,7 +184,7 @@ final class Stage {
   }
 
   long count(Count what) {
-    return what.of(transcript, store.staleTried() - store.staleRefused());
+    return what.of(transcript, store.staleTaken());
   }
 
   /** Checks that failed. */

@@ -1,26 +1,32 @@
 package io.quorate.samples.tour;
 
 import io.quorate.samples.tour.app.Mistake;
+import io.quorate.server.cli.launcher.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Plays the acts, one after the other, and says whether all of it held. */
 final class Tour {
   static final List<Act> ACTS =
       List.of(
-          new LockAct(),
-          new LeaderAct(),
-          new ConfigAct(),
-          new QueueAct(),
-          new DiscoveryAct(),
-          new MembershipAct());
+          new Act(
+              "lock",
+              LockAct::play,
+              Count.GRANTS,
+              Count.EXPIRIES,
+              Count.LOSSES,
+              Count.STALE_TRIED,
+              Count.STALE_REFUSED),
+          new Act("leader", LeaderAct::play, Count.GRANTS, Count.EXPIRIES, Count.LOSSES),
+          new Act("config", ConfigAct::play),
+          new Act("queue", QueueAct::play, Count.GRANTS, Count.REDELIVERIES),
+          new Act("discovery", DiscoveryAct::play, Count.EXPIRIES),
+          new Act("membership", MembershipAct::play, Count.EXPIRIES));
 
   private final Options options;
   private final Narrator narrator;
@@ -41,11 +47,13 @@ final class Tour {
   /** Whether all of it held. */
   boolean run() throws IOException, InterruptedException {
     try (Ports ports = Ports.claim()) {
-      Path directory = emptied(options.directory().resolve("ensemble-" + ports.first()));
+      Path directory = options.directory().resolve("ensemble-" + ports.first());
+      Directories.delete(directory);
+      Files.createDirectories(directory);
       Stage stage = new Stage(directory, ports, options.mistakes(), narrator);
       for (Act act : options.acts()) {
         stage.begin(act);
-        act.play(stage);
+        act.script().play(stage);
         stage.end();
       }
       narrator.begin("end");
@@ -87,16 +95,5 @@ final class Tour {
     }
     wrong.forEach(each -> narrator.say("%s", each));
     return wrong.isEmpty();
-  }
-
-  private static Path emptied(Path directory) throws IOException {
-    if (Files.exists(directory)) {
-      try (Stream<Path> all = Files.walk(directory)) {
-        for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(path);
-        }
-      }
-    }
-    return Files.createDirectories(directory);
   }
 }

@@ -26,7 +26,7 @@ public final class FencedStore implements AutoCloseable {
   private long highest;
   private long accepted;
   private long staleTried;
-  private long staleRefused;
+  private long staleTaken;
 
   /** Listens at a free port. */
   public FencedStore(boolean fencing) throws IOException {
@@ -75,11 +75,11 @@ public final class FencedStore implements AutoCloseable {
     boolean stale = token < highest;
     staleTried += stale ? 1 : 0;
     if (stale && fencing) {
-      staleRefused++;
       return "REFUSED " + highest;
     }
     highest = Math.max(highest, token);
     accepted++;
+    staleTaken += stale ? 1 : 0;
     return "OK";
   }
 
@@ -91,8 +91,8 @@ public final class FencedStore implements AutoCloseable {
     return staleTried;
   }
 
-  public synchronized long staleRefused() {
-    return staleRefused;
+  public synchronized long staleTaken() {
+    return staleTaken;
   }
 
   @Override

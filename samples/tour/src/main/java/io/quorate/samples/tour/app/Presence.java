@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * have been missed), then {@code JOINED zxid member} and {@code LEFT zxid member} for each change.
  * Any thread.
  */
-public final class Presence implements AutoCloseable {
+public final class Presence {
   private static final String ROOT = "/cluster";
 
   private final QuorateClient client;
@@ -130,11 +130,5 @@ public final class Presence implements AutoCloseable {
       out.accept("BYE " + path.substring(ROOT.length() + 1));
       client.delete(path);
     }
-  }
-
-  @Override
-  public void close() {
-    watch.close();
-    reading.cancel(false);
   }
 }
