@@ -25,14 +25,12 @@ final class EnsembleCommand implements Callable<Integer> {
   @Option(
       names = "--servers",
       paramLabel = "N",
-      defaultValue = "3",
       description = "Number of voting servers, from 1 to 9; default ${DEFAULT-VALUE}.")
   private int servers = 3;
 
   @Option(
       names = "--observers",
       paramLabel = "N",
-      defaultValue = "0",
       description = "Number of observers, which do not vote; default ${DEFAULT-VALUE}.")
   private int observers;
 
@@ -46,7 +44,6 @@ final class EnsembleCommand implements Callable<Integer> {
   @Option(
       names = "--base-port",
       paramLabel = "P",
-      defaultValue = "2181",
       description =
           "First client port; default ${DEFAULT-VALUE}. The ports between servers are 707"
               + " higher, the admin ports 7000 higher. A port in use is replaced by the next free"

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
       "Changes that happen while the command runs may or may not be included."
     })
 final class ExportCommand implements Callable<Integer> {
-  private static final String SYSTEM = "/zookeeper/";
+  private static final String SYSTEM = "/zookeeper";
 
   private final QuorateCommand quorate;
 
@@ -53,7 +53,7 @@ final class ExportCommand implements Callable<Integer> {
     for (String path = walk.next();
         path != null && !context.out().checkError();
         path = walk.next()) {
-      if (!root.equals(ZnodePath.ROOT) || !(path + "/").startsWith(SYSTEM)) {
+      if (!root.equals(ZnodePath.ROOT) || !ZnodePath.isInSubtree(path, SYSTEM)) {
         export(client, path, window);
       }
     }

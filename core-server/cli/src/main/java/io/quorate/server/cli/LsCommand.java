@@ -41,7 +41,6 @@ final class LsCommand implements Callable<Integer> {
   @Option(
       names = "--after",
       paramLabel = "NAME",
-      defaultValue = "",
       description = "List only names after this one, to continue after a limit. Not with -R.")
   private String after = "";
 

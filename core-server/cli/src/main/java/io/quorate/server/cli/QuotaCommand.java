@@ -200,7 +200,7 @@ final class QuotaCommand {
       throw new IllegalArgumentException("PATH: " + problem + ": '" + path + "'");
     }
     String resolved = resolve(path);
-    if ((resolved + "/").startsWith("/zookeeper/")) {
+    if (ZnodePath.isInSubtree(resolved, "/zookeeper")) {
       throw new IllegalArgumentException(
           "PATH: nothing below /zookeeper is limited, found '" + path + "'");
     }

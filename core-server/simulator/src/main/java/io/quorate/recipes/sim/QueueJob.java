@@ -22,12 +22,6 @@ final class QueueJob implements Job {
   private static final String PATH = "/queue";
   private static final int TAKERS = 2;
 
-  private static final Codec<String> TEXT =
-      Codec.of(
-          "a text",
-          text -> text.getBytes(StandardCharsets.UTF_8),
-          bytes -> new String(bytes, StandardCharsets.UTF_8));
-
   /** The state that all users of the queue share. */
   static final class Crew {
     private final List<QueueJob> all = new ArrayList<>();
@@ -54,7 +48,7 @@ final class QueueJob implements Job {
     this.queue =
         context
             .recipes()
-            .queue(PATH, TEXT)
+            .queue(PATH, Codec.TEXT)
             .visibility(Duration.ofSeconds(2))
             .maxHold(Duration.ofSeconds(4))
             .maxAttempts(8)

@@ -8,7 +8,6 @@ import io.quorate.recipes.history.Kind;
 import io.quorate.recipes.history.Share;
 import io.quorate.recipes.queue.Item;
 import io.quorate.recipes.queue.WorkQueue;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,11 +17,6 @@ import java.util.concurrent.Executors;
 /** Puts items and consumes the items of all clients. It keeps consuming until the run ends. */
 final class QueueJob implements Job {
   static final String PATH = "/queues/torture";
-  static final Codec<String> TEXT =
-      Codec.of(
-          "a text",
-          text -> text.getBytes(StandardCharsets.UTF_8),
-          bytes -> new String(bytes, StandardCharsets.UTF_8));
   private static final Duration VISIBILITY = Duration.ofSeconds(2);
   private static final int WORKERS = 2;
 
@@ -54,7 +48,7 @@ final class QueueJob implements Job {
 
   static WorkQueue<String> open(Quorate quorate) {
     return quorate
-        .queue(PATH, TEXT)
+        .queue(PATH, Codec.TEXT)
         .visibility(VISIBILITY)
         .maxAttempts(50)
         .backoff(Duration.ofMillis(50), Duration.ofSeconds(1));
