@@ -181,11 +181,6 @@ public final class DigestExchange {
     }
   }
 
-  /** Whether the state may be shown: a rebuilt one only once it was found to agree. */
-  public boolean trusted() {
-    return rebuilt == null;
-  }
-
   /** Newest zxid at which this server's state was the one agreed on; {@link Zxid#NONE} if none. */
   public long agreedZxid() {
     return agreedZxid;

@@ -127,13 +127,7 @@ public sealed interface Command {
       int opIndex,
       long expected,
       long found)
-      implements Command {
-    /** Creates a refusal that is not about a limit. */
-    public RefusedWrite(
-        long sessionId, long attachZxid, long number, long confirmedUpTo, ErrorCode code) {
-      this(sessionId, attachZxid, number, confirmedUpTo, code, 0, 0, 0);
-    }
-  }
+      implements Command {}
 
   /**
    * Deletes expired znodes and empty containers that the leader has found. A znode is deleted only

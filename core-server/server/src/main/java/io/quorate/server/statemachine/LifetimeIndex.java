@@ -85,8 +85,4 @@ final class LifetimeIndex {
     }
     return new OpResult.Paths(paths, paths.size() == max || rest.hasNext());
   }
-
-  int size() {
-    return due.size() + containers.size();
-  }
 }

@@ -258,11 +258,6 @@ public final class StateMachine {
     return version == FIRST_VERSION && sessions.count() == 0 && tree.digest() == emptyTreeDigest;
   }
 
-  /** The newest version that this server knows. */
-  public int supportedVersion() {
-    return supportedVersion;
-  }
-
   /** Number of all znodes, with the root and the built-in ones. */
   public long znodeCount() {
     return tree.znodeCount();

@@ -83,11 +83,6 @@ public final class FoundZnode {
     return inner == null ? 0 : inner.created;
   }
 
-  /** Number of deleted children, as a signed int. */
-  public int deletions() {
-    return inner == null ? 0 : inner.deleted;
-  }
-
   public int childCount() {
     return inner == null ? 0 : inner.childCount;
   }

@@ -83,11 +83,6 @@ public final class WatchRegistry {
     public Firing {
       fired = List.copyOf(fired);
     }
-
-    /** Creates a complete list of events. */
-    public Firing(long connectionId, List<ServerMessage.Fired> fired) {
-      this(connectionId, fired, false);
-    }
   }
 
   /**

@@ -143,16 +143,15 @@ class ExactlyOnceTest {
 
   @Test
   void refusedWrite_usesUpItsNumber_andIsAnsweredAgain() {
-    Command refused = new Command.RefusedWrite(session, session, 1, 0, OVERLOADED);
+    Command refused = overloaded(session, 1);
     ApplyResult first = subject.entry(refused);
     assertThat(first.answer()).isEqualTo(Subject.failure(OVERLOADED));
     ApplyResult again = write(1, 0, create("/a"));
     assertThat(again.answer()).isEqualTo(Subject.failure(OVERLOADED));
     assertThat(again.answerZxid()).isEqualTo(first.answerZxid());
     assertThat(write(2, 0, create("/a")).answer()).isInstanceOf(OpResult.Created.class);
-    assertThat(subject.entry(new Command.RefusedWrite(session, session, 2, 0, OVERLOADED)).answer())
-        .isInstanceOf(OpResult.Created.class);
-    assertThat(subject.entry(new Command.RefusedWrite(session, session, 9, 0, OVERLOADED)).answer())
+    assertThat(subject.entry(overloaded(session, 2)).answer()).isInstanceOf(OpResult.Created.class);
+    assertThat(subject.entry(overloaded(session, 9)).answer())
         .isEqualTo(new OpResult.Failure(WRITE_GAP, 0, 3, 9));
   }
 
@@ -166,7 +165,7 @@ class ExactlyOnceTest {
         List.of(
             new Command.Write(session, session, 1, 0, create("/a")),
             new Command.Write(session, session, 2, 0, create("/a")),
-            new Command.RefusedWrite(session, session, 2, 0, OVERLOADED),
+            overloaded(session, 2),
             new Command.CloseSession(session, session),
             new Command.ExpireSession(session, session))) {
       long digest = subject.machine.digest();
@@ -230,5 +229,9 @@ class ExactlyOnceTest {
     write(2, 0, new WriteOp.Create("/late", null, CreateMode.PERSISTENT));
     assertThat(write(1, 0, new WriteOp.SetData("/late", null, -1)).answer())
         .isEqualTo(Subject.failure(NO_NODE));
+  }
+
+  private static Command overloaded(long session, long number) {
+    return new Command.RefusedWrite(session, session, number, 0, OVERLOADED, 0, 0, 0);
   }
 }

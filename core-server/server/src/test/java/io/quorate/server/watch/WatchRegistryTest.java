@@ -63,7 +63,7 @@ class WatchRegistryTest {
     assertThat(fire(type, "/ab")).isEmpty();
     assertThat(fire(type, "/")).isEmpty();
     List<Firing> wanted =
-        fires ? List.of(new Firing(1, List.of(new Fired(7, type, "/a")))) : List.of();
+        fires ? List.of(new Firing(1, List.of(new Fired(7, type, "/a")), false)) : List.of();
     assertThat(fire(type, "/a")).isEqualTo(wanted);
     boolean stays = !fires || !kind.isOneShot();
     assertThat(registry.count()).isEqualTo(stays ? 1 : 0);
@@ -92,10 +92,12 @@ class WatchRegistryTest {
                     new Fired(4, NODE_CHILDREN_CHANGED, "/"),
                     new Fired(9, NODE_DATA_CHANGED, "/a"),
                     new Fired(3, NODE_DATA_CHANGED, "/a"),
-                    new Fired(3, NODE_DELETED, "/a"))),
+                    new Fired(3, NODE_DELETED, "/a")),
+                false),
             new Firing(
                 5,
-                List.of(new Fired(1, NODE_DATA_CHANGED, "/a"), new Fired(1, NODE_DELETED, "/a"))));
+                List.of(new Fired(1, NODE_DATA_CHANGED, "/a"), new Fired(1, NODE_DELETED, "/a")),
+                false));
     assertThat(registry.count()).isEqualTo(2);
   }
 
@@ -111,9 +113,10 @@ class WatchRegistryTest {
                 List.of(
                     new Fired(3, NODE_CREATED, "/a/b/c"),
                     new Fired(2, NODE_CREATED, "/a/b/c"),
-                    new Fired(1, NODE_CREATED, "/a/b/c"))));
+                    new Fired(1, NODE_CREATED, "/a/b/c")),
+                false));
     assertThat(fire(NODE_DELETED, "/"))
-        .containsExactly(new Firing(1, List.of(new Fired(1, NODE_DELETED, "/"))));
+        .containsExactly(new Firing(1, List.of(new Fired(1, NODE_DELETED, "/")), false));
     registry.remove(1, 1);
     assertThat(fire(NODE_DATA_CHANGED, "/b")).isEmpty();
     registry.dropConnection(1);
@@ -144,7 +147,8 @@ class WatchRegistryTest {
                 1,
                 List.of(
                     new Fired(2, NODE_CHILDREN_CHANGED, "/a"),
-                    new Fired(3, NODE_CHILDREN_CHANGED, "/a"))),
+                    new Fired(3, NODE_CHILDREN_CHANGED, "/a")),
+                false),
             new Firing(
                 2,
                 List.of(
@@ -152,7 +156,8 @@ class WatchRegistryTest {
                     new Fired(3, NODE_DATA_CHANGED, "/a"),
                     new Fired(4, NODE_DATA_CHANGED, "/a"),
                     new Fired(2, NODE_CHILDREN_CHANGED, "/a"),
-                    new Fired(3, NODE_CHILDREN_CHANGED, "/a"))));
+                    new Fired(3, NODE_CHILDREN_CHANGED, "/a")),
+                false));
     assertThat(filtered.watchesOf(1)).hasSize(3);
     assertThat(filtered.watchesOf(2)).hasSize(2);
     // The watch fires for the first change that the client may read.
@@ -165,7 +170,8 @@ class WatchRegistryTest {
                 List.of(
                     new Fired(1, NODE_DELETED, "/a"),
                     new Fired(3, NODE_DELETED, "/a"),
-                    new Fired(4, NODE_DELETED, "/a"))));
+                    new Fired(4, NODE_DELETED, "/a")),
+                false));
   }
 
   @Test
@@ -280,7 +286,7 @@ class WatchRegistryTest {
             }
           }
           List<Firing> firings = new ArrayList<>();
-          wanted.forEach((key, fired) -> firings.add(new Firing(key, fired)));
+          wanted.forEach((key, fired) -> firings.add(new Firing(key, fired, false)));
           assertThat(Firings.of(subject, List.of(new AppliedChange(NODE_DELETED, path, i))))
               .isEqualTo(firings);
         }

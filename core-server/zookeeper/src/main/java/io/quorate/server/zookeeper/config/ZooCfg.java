@@ -152,17 +152,13 @@ public final class ZooCfg {
   }
 
   /**
-   * Reads a file whose data directory is new.
+   * Reads a file with the given properties and host name.
    *
    * @param properties the system properties, which can also contain settings of ZooKeeper
    * @param hostName the name of this machine for other machines; empty if there is none
    * @throws ConfigException with all problems, if the configuration is invalid
    */
-  static Translated read(Path file, Map<String, String> properties, Supplier<String> hostName) {
-    return read(file, properties, hostName, directory -> null);
-  }
-
-  private static Translated read(
+  static Translated read(
       Path file,
       Map<String, String> properties,
       Supplier<String> hostName,

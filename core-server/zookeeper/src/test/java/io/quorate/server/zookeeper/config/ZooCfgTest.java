@@ -30,7 +30,7 @@ class ZooCfgTest {
 
   private ZooCfg.Translated read(String text, Map<String, String> properties) throws IOException {
     Path file = Files.writeString(directory.resolve("zoo.cfg"), text);
-    return ZooCfg.read(file, properties, () -> "zoo2");
+    return ZooCfg.read(file, properties, () -> "zoo2", data -> null);
   }
 
   private ZooCfg.Translated read(String text) throws IOException {
@@ -398,7 +398,7 @@ class ZooCfgTest {
         """;
     Path own = directory.resolve("zoo.cfg");
     Files.writeString(own, file.formatted(directory, "0.0.0.0"));
-    ServerConfig config = ZooCfg.read(own, Map.of(), () -> hostName).config();
+    ServerConfig config = ZooCfg.read(own, Map.of(), () -> hostName, data -> null).config();
     EnsembleConfig others = read(file.formatted(directory, "zoo2.headless")).config().ensemble();
 
     assertThat(config.ensemble().secret()).isEqualTo(others.secret());

@@ -29,7 +29,7 @@ class ZooCfgWordsTest {
     Files.writeString(directory.resolve("myid"), "1");
     String common = "dataDir=%s\nserver.1=n1:2888:3888;2181\n".formatted(directory);
     Path file = Files.writeString(directory.resolve("zoo.cfg"), common + text);
-    return ZooCfg.read(file, properties, () -> "n1").config().zooKeeper();
+    return ZooCfg.read(file, properties, () -> "n1", data -> null).config().zooKeeper();
   }
 
   private Set<FourLetterWord> words(String whitelist) throws IOException {

@@ -54,7 +54,7 @@ class ZooKeeperSettingsTest {
   private ZooCfg.Translated read(String line, Map<String, String> properties) throws IOException {
     Path file = directory.resolve("zoo.cfg");
     Files.writeString(file, "dataDir=" + directory + "\nclientPort=2181\n" + line);
-    return ZooCfg.read(file, properties, () -> "n1");
+    return ZooCfg.read(file, properties, () -> "n1", data -> null);
   }
 
   /** The text constants of a class file. */
