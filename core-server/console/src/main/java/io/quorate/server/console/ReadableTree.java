@@ -5,7 +5,7 @@ import io.quorate.data.Acl;
 import io.quorate.data.OpResult;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
-import io.quorate.recipes.ZnodeTree;
+import io.quorate.recipes.ZnodeReader;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.StateView;
 import io.quorate.server.tree.FoundZnode;
@@ -16,7 +16,8 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The state at one zxid, without the znodes that a user may not read. */
-record ReadableTree(StateView state, User user, Budget budget) implements ZnodeTree, AutoCloseable {
+record ReadableTree(StateView state, User user, Budget budget)
+    implements ZnodeReader, AutoCloseable {
   /** Recipes are not sought at longer paths, and their ancestors are not looked up. */
   static final int PATH_CHARS_MAX = 1 << 10;
 

@@ -2,7 +2,7 @@ package io.quorate.recipes.config;
 
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
-import io.quorate.recipes.ZnodeTree;
+import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.internal.RecipePaths;
 import java.util.List;
 import java.util.NavigableMap;
@@ -27,8 +27,14 @@ public final class ConfigZnodes {
 
   private ConfigZnodes() {}
 
-  /** Returns the stored versions and the present one by their numbers; none if it is missing. */
-  public static NavigableMap<Long, Version> inspect(ZnodeTree tree, String path) {
+  /**
+   * Returns the stored versions and the present one by their numbers; none if it is missing.
+   *
+   * @param tree the znodes to read
+   * @param path the path of the configuration
+   * @return a new map, oldest version first
+   */
+  public static NavigableMap<Long, Version> inspect(ZnodeReader tree, String path) {
     NavigableMap<Long, Version> versions = new TreeMap<>();
     ZnodeStat present = tree.stat(path);
     if (present == null) {
@@ -49,8 +55,14 @@ public final class ConfigZnodes {
     return versions;
   }
 
-  /** Returns the versions in the history of a znode, oldest first. It can have the present one. */
-  public static List<Long> storedVersions(ZnodeTree tree, String path) {
+  /**
+   * Returns the versions in the history of a znode, oldest first. It can have the present one.
+   *
+   * @param tree the znodes to read
+   * @param path the path of the configuration
+   * @return the version numbers
+   */
+  public static List<Long> storedVersions(ZnodeReader tree, String path) {
     ZnodeStat present = path.equals(ZnodePath.ROOT) ? null : tree.stat(path);
     return present == null ? List.of() : versionsAmong(tree.children(historyOf(path)), present);
   }
@@ -68,7 +80,12 @@ public final class ConfigZnodes {
         ZnodePath.child(ZnodePath.parent(path), RecipePaths.HISTORY), ZnodePath.name(path));
   }
 
-  /** Returns whether a path is a folder of histories, or lies below one. */
+  /**
+   * Returns whether a path is a folder of histories, or lies below one.
+   *
+   * @param path any absolute path
+   * @return true for the znodes that store old values
+   */
   public static boolean isHistory(String path) {
     return (path + "/").contains("/" + RecipePaths.HISTORY + "/");
   }
@@ -77,8 +94,13 @@ public final class ConfigZnodes {
    * Returns the paths of the configurations that the first {@code max} children of a folder name. A
    * folder of histories names its siblings, and any other folder its children. Only znodes with
    * data count.
+   *
+   * @param tree the znodes to read
+   * @param folder the absolute path of the folder
+   * @param max the largest number of children to read
+   * @return the paths in name order
    */
-  public static Stream<String> namedIn(ZnodeTree tree, String folder, int max) {
+  public static Stream<String> namedIn(ZnodeReader tree, String folder, int max) {
     String parent = isHistory(folder) ? ZnodePath.parent(folder) : folder;
     return tree.page(folder, "", max).stream()
         .map(name -> ZnodePath.child(parent, name))

@@ -4,7 +4,7 @@ import io.quorate.client.Znode;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.CodecException;
-import io.quorate.recipes.ZnodeTree;
+import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.internal.RecipePaths;
 import java.util.List;
 import java.util.stream.Stream;
@@ -30,8 +30,13 @@ public final class ServiceZnodes {
   /**
    * Returns the instances among the first {@code max} children of a znode. Other JSON can look like
    * an instance, so a persistent znode counts only below {@code /services}.
+   *
+   * @param tree the znodes to read
+   * @param path the path of the service
+   * @param max the largest number of children to read
+   * @return the instances in name order
    */
-  public static List<Entry> inspect(ZnodeTree tree, String path, int max) {
+  public static List<Entry> inspect(ZnodeReader tree, String path, int max) {
     return tree.page(path, "", max + INTERNAL_NAMES_MAX).stream()
         .filter(name -> !RecipePaths.isInternal(name))
         .limit(max)
@@ -39,7 +44,7 @@ public final class ServiceZnodes {
         .toList();
   }
 
-  private static Stream<Entry> entry(ZnodeTree tree, String path) {
+  private static Stream<Entry> entry(ZnodeReader tree, String path) {
     ZnodeStat stat = tree.stat(path);
     boolean isCandidate =
         stat != null

@@ -8,7 +8,7 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.Contender;
 import io.quorate.recipes.Decision;
-import io.quorate.recipes.ZnodeTree;
+import io.quorate.recipes.ZnodeReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -61,7 +61,7 @@ public final class HeldMarker implements QueuePolicy {
    *
    * @param names the children of {@code directory}
    */
-  public static long delayedUntilMillis(ZnodeTree tree, String directory, List<String> names) {
+  public static long delayedUntilMillis(ZnodeReader tree, String directory, List<String> names) {
     ZnodeStat marker = names.contains(NAME) ? tree.stat(ZnodePath.child(directory, NAME)) : null;
     return marker == null ? 0 : marker.expiresAtMillis();
   }

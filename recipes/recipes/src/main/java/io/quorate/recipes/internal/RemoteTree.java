@@ -5,7 +5,7 @@ import io.quorate.client.ChildrenPage;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
-import io.quorate.recipes.ZnodeTree;
+import io.quorate.recipes.ZnodeReader;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,13 +17,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a function of a {@link ZnodeTree} against the ensemble, without blocking a thread.
+ * Runs a function of a {@link ZnodeReader} against the ensemble, without blocking a thread.
  *
  * <p>The function runs in rounds. A new read sends its request and reports a missing znode. When
  * all answers have arrived, the function runs again. The first round without a new read gives the
  * result. So independent reads share one round trip, and the function must have no side effects.
  */
-public final class RemoteTree implements ZnodeTree {
+public final class RemoteTree implements ZnodeReader {
   private final QuorateClient client;
   private final Map<List<?>, CompletableFuture<?>> answered = new HashMap<>();
   private final Map<List<?>, CompletableFuture<?>> pending = new LinkedHashMap<>();
@@ -34,11 +34,11 @@ public final class RemoteTree implements ZnodeTree {
 
   /** Returns the result of {@code inspection}. Fails if one of its reads fails. */
   public static <T> CompletableFuture<T> read(
-      QuorateClient client, Function<ZnodeTree, T> inspection) {
+      QuorateClient client, Function<ZnodeReader, T> inspection) {
     return new RemoteTree(client).run(inspection);
   }
 
-  private <T> CompletableFuture<T> run(Function<ZnodeTree, T> inspection) {
+  private <T> CompletableFuture<T> run(Function<ZnodeReader, T> inspection) {
     answered.putAll(pending);
     pending.clear();
     T result = inspection.apply(this);

@@ -8,7 +8,7 @@ import io.quorate.data.ZnodePath;
 import io.quorate.recipes.Contender;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.LockRequest;
-import io.quorate.recipes.ZnodeTree;
+import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.internal.HeldMarker;
 import io.quorate.recipes.internal.QueueView;
 import io.quorate.recipes.internal.RecipePaths;
@@ -44,19 +44,29 @@ public final class LockQueue {
 
   /** The recipe that a request belongs to. */
   public enum Kind {
+    /** An exclusive lock. */
     LOCK,
+    /** A lock with many readers or one writer. */
     READ_WRITE_LOCK,
+    /** A limited number of permits. */
     SEMAPHORE,
+    /** A leader election. */
     ELECTION
   }
 
   /** A set of names that compete with each other. A client ignores the names of other families. */
   public enum Family {
+    /** The exclusive locks of Quorate, Curator and kazoo, and kazoo's read-write lock. */
     MUTEX(Kind.LOCK, LockQueue::mutexLabel),
+    /** Quorate's read-write lock. */
     READ_WRITE(Kind.READ_WRITE_LOCK, DistributedReadWriteLock.LABELS),
+    /** Curator's {@code InterProcessReadWriteLock}. */
     CURATOR_READ_WRITE(Kind.READ_WRITE_LOCK, curatorLabels(CURATOR_READ, "__WRIT__")),
+    /** Quorate's semaphore. */
     SEMAPHORE(Kind.SEMAPHORE, PermitQueue::labelOf),
+    /** Quorate's election. */
     ELECTION(Kind.ELECTION, QueueView.labels(RecipePaths.PARTICIPANT)),
+    /** Curator's {@code LeaderLatch}. */
     CURATOR_ELECTION(Kind.ELECTION, curatorLabels("latch-"));
 
     private final Kind kind;
@@ -76,9 +86,19 @@ public final class LockQueue {
     }
   }
 
-  /** One request, as the name of its znode describes it. */
+  /**
+   * One request, as the name of its znode describes it.
+   *
+   * @param family the requests that it competes with
+   * @param contender its name, label and sequence number
+   */
   public record Request(Family family, Contender contender) {
-    /** Returns the request with this name, or null if such a znode is no request. */
+    /**
+     * Returns the request with this name, or null if such a znode is no request.
+     *
+     * @param name the name of a znode, without the path
+     * @return the request, or null
+     */
     public static @Nullable Request parse(String name) {
       // The console asks this for each change, and most names end in no number.
       if (!name.isEmpty() && Character.isDigit(name.charAt(name.length() - 1))) {
@@ -93,17 +113,29 @@ public final class LockQueue {
       return null;
     }
 
-    /** Returns the name of its znode. */
+    /**
+     * Returns the name of its znode.
+     *
+     * @return the name, without the path
+     */
     public String name() {
       return contender.name();
     }
 
-    /** Returns the recipe that it belongs to. */
+    /**
+     * Returns the recipe that it belongs to.
+     *
+     * @return the kind of the recipe
+     */
     public Kind kind() {
       return contender.label().equals(READ) ? Kind.READ_WRITE_LOCK : family.kind;
     }
 
-    /** Returns "read", "write", a number of permits, or an empty text. */
+    /**
+     * Returns "read", "write", a number of permits, or an empty text.
+     *
+     * @return an empty text for an exclusive lock or an election
+     */
     public String mode() {
       return switch (kind()) {
         case LOCK, ELECTION -> "";
@@ -130,7 +162,7 @@ public final class LockQueue {
   private Kind kind = Kind.LOCK;
   private boolean isDelayed;
 
-  private LockQueue(ZnodeTree tree, String path) {
+  private LockQueue(ZnodeReader tree, String path) {
     List<String> names = tree.children(path);
     for (Family family : Family.values()) {
       for (Contender found : QueueView.of(names, "", family.labelOf).contenders()) {
@@ -149,13 +181,25 @@ public final class LockQueue {
     permits = stored == null ? 0 : stored.limit();
   }
 
-  /** Reads the requests at {@code path}. There are none if the znode is missing. */
-  public static LockQueue inspect(ZnodeTree tree, String path) {
+  /**
+   * Reads the requests at {@code path}. There are none if the znode is missing.
+   *
+   * @param tree the znodes to read
+   * @param path the path of the lock, semaphore or election
+   * @return a copy that does not follow later changes
+   */
+  public static LockQueue inspect(ZnodeReader tree, String path) {
     return new LockQueue(tree, path);
   }
 
-  /** Returns whether a znode has requests. Reads only a few names, even if it has millions. */
-  public static boolean isAt(ZnodeTree tree, String path) {
+  /**
+   * Returns whether a znode has requests. Reads only a few names, even if it has millions.
+   *
+   * @param tree the znodes to read
+   * @param path any absolute path
+   * @return true if a child has the name of a request
+   */
+  public static boolean isAt(ZnodeReader tree, String path) {
     Stream<String> names = tree.page(path, "", NAMES_TO_RECOGNIZE).stream();
     if (tree.childCount(path) > NAMES_TO_RECOGNIZE) {
       // Other children can come before the requests.
@@ -173,8 +217,14 @@ public final class LockQueue {
     return names.anyMatch(name -> Request.parse(name) != null);
   }
 
-  /** Reads the requests at {@code path} with their clients. Leaves out clients that have left. */
-  public static List<LockRequest> describe(ZnodeTree tree, String path) {
+  /**
+   * Reads the requests at {@code path} with their clients. Leaves out clients that have left.
+   *
+   * @param tree the znodes to read
+   * @param path the path of the lock, semaphore or election
+   * @return an unmodifiable list in the order of the queue
+   */
+  public static List<LockRequest> describe(ZnodeReader tree, String path) {
     LockQueue queue = inspect(tree, path);
     Set<Request> holders = Set.copyOf(queue.holders());
     List<LockRequest> found = new ArrayList<>();
@@ -214,7 +264,11 @@ public final class LockQueue {
     return queues.computeIfAbsent(family, any -> new ArrayList<>());
   }
 
-  /** Puts a request at the place that its number gives it, unless it is there already. */
+  /**
+   * Puts a request at the place that its number gives it, unless it is there already.
+   *
+   * @param request the request to add to this copy
+   */
   public void add(Request request) {
     List<Contender> queue = queueOf(request.family);
     int at = 0;
@@ -228,7 +282,11 @@ public final class LockQueue {
     kind = request.kind();
   }
 
-  /** Removes a request, if it is there. */
+  /**
+   * Removes a request, if it is there.
+   *
+   * @param request the request to remove from this copy
+   */
   public void remove(Request request) {
     List<Contender> queue = queueOf(request.family);
     int at = queue.lastIndexOf(request.contender); // usually the newest one
@@ -237,32 +295,57 @@ public final class LockQueue {
     }
   }
 
-  /** Sets whether a lock delay keeps the first request waiting. */
+  /**
+   * Sets whether a lock delay keeps the first request waiting.
+   *
+   * @param delayed true while the {@link #DELAY_MARKER} exists
+   */
   public void setDelayed(boolean delayed) {
     isDelayed = delayed;
   }
 
-  /** Returns the end of the lock delay that was read, by the leader's wall clock; 0 for none. */
+  /**
+   * Returns the end of the lock delay that was read, by the leader's wall clock; 0 for none.
+   *
+   * @return milliseconds since the epoch, or 0
+   */
   public long delayedUntilMillis() {
     return delayedUntilMillis;
   }
 
-  /** Returns the kind of the request that was added last. */
+  /**
+   * Returns the kind of the request that was added last.
+   *
+   * @return {@link Kind#LOCK} if there was no request
+   */
   public Kind kind() {
     return kind;
   }
 
-  /** Returns the number of holders and waiters, including the {@link #turns}. */
+  /**
+   * Returns the number of holders and waiters, including the {@link #turns}.
+   *
+   * @return the number of requests
+   */
   public int size() {
     return queues.values().stream().mapToInt(List::size).sum() + turns.size();
   }
 
-  /** Returns the paths of the requests that wait for a {@code LockPolicy}, oldest first. */
+  /**
+   * Returns the paths of the requests that wait for a {@code LockPolicy}, oldest first.
+   *
+   * @return the absolute paths
+   */
   public List<String> turns() {
     return turns;
   }
 
-  /** Returns the first requests in the order in which they came, one recipe after the other. */
+  /**
+   * Returns the first requests in the order in which they came, one recipe after the other.
+   *
+   * @param count the largest number of requests
+   * @return a new list
+   */
   public List<Request> first(int count) {
     List<Request> first = new ArrayList<>();
     queues.forEach(
@@ -276,6 +359,8 @@ public final class LockQueue {
   /**
    * Returns the requests that are granted. After the limit of a semaphore became smaller, some of
    * its holders can be missing.
+   *
+   * @return a new list
    */
   public List<Request> holders() {
     List<Request> holders = new ArrayList<>();

@@ -6,7 +6,7 @@ import io.quorate.recipes.Contender;
 import io.quorate.recipes.Decision;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.LockPolicy;
-import io.quorate.recipes.ZnodeTree;
+import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.internal.AcquireRequest;
 import io.quorate.recipes.internal.Ephemeral;
 import io.quorate.recipes.internal.QueuePolicy;
@@ -96,7 +96,7 @@ record Turn(QuorateClient client, String lock, LockPolicy policy) implements Que
    *
    * @param names the children of the lock
    */
-  static List<String> waiting(ZnodeTree tree, String lock, List<String> names) {
+  static List<String> waiting(ZnodeReader tree, String lock, List<String> names) {
     if (!names.contains(FOLDER)) {
       return List.of();
     }

@@ -2,7 +2,7 @@ package io.quorate.recipes.queue;
 
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodePath;
-import io.quorate.recipes.ZnodeTree;
+import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.internal.Envelope;
 import java.util.Comparator;
 import java.util.List;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param tree the znodes to read
  * @param root the path of the queue
  */
-public record QueueZnodes(ZnodeTree tree, String root) {
+public record QueueZnodes(ZnodeReader tree, String root) {
   /** A queue has nine children. */
   private static final int NAMES_TO_RECOGNIZE = 12;
 
@@ -55,27 +55,46 @@ public record QueueZnodes(ZnodeTree tree, String root) {
    */
   public record Entry(String path, ReadyItem item, String reason) {}
 
-  /** Returns whether the znode has the folders of a queue. */
+  /**
+   * Returns whether the znode has the folders of a queue.
+   *
+   * @return false if the znode is missing or is no queue
+   */
   public boolean exists() {
     return tree.page(root, "", NAMES_TO_RECOGNIZE)
         .containsAll(List.of(QueueCore.READY, QueueCore.INFLIGHT));
   }
 
-  /** Returns whether a queue creates and deletes this znode in its normal work. */
-  public static boolean isTraffic(ZnodeTree tree, String path) {
+  /**
+   * Returns whether a queue creates and deletes this znode in its normal work.
+   *
+   * @param tree the znodes to read
+   * @param path any absolute path
+   * @return false for dead letters and for znodes outside a queue
+   */
+  public static boolean isTraffic(ZnodeReader tree, String path) {
     Matcher folder = BUSY_FOLDER.matcher(path);
     return folder.find()
         && tree.stat(path.substring(0, folder.start() + 1) + QueueCore.INFLIGHT) != null;
   }
 
-  /** Returns the path of the queue of a dead letter, or null if no dead letter has such a path. */
+  /**
+   * Returns the path of the queue of a dead letter, or null if no dead letter has such a path.
+   *
+   * @param path any absolute path
+   * @return the path of the queue, or null
+   */
   public static @Nullable String queueOfDeadLetter(String path) {
     return path.matches("/.+/" + QueueCore.DEAD + "/[^/]+")
         ? ZnodePath.parent(ZnodePath.parent(path))
         : null;
   }
 
-  /** Counts the items. */
+  /**
+   * Counts the items.
+   *
+   * @return the number of items in each state
+   */
   public QueueSizes sizes() {
     long ready =
         tree.descendants(folder(QueueCore.READY)) - tree.childCount(folder(QueueCore.READY));
@@ -89,7 +108,11 @@ public record QueueZnodes(ZnodeTree tree, String root) {
         tree.childCount(folder(QueueCore.DEAD)));
   }
 
-  /** Returns the ready item that has waited longest. */
+  /**
+   * Returns the ready item that has waited longest.
+   *
+   * @return the item, or empty if no item is ready
+   */
   public Optional<Entry> oldest() {
     return priorities()
         .flatMap(
@@ -99,7 +122,12 @@ public record QueueZnodes(ZnodeTree tree, String root) {
         .min(Comparator.comparingLong(entry -> entry.item().sinceMillis()));
   }
 
-  /** Returns the first dead letters in the order of their ids. The stream reads one at a time. */
+  /**
+   * Returns the first dead letters in the order of their ids. The stream reads one at a time.
+   *
+   * @param max the largest number of dead letters
+   * @return a lazy stream
+   */
   public Stream<Entry> deadLetters(int max) {
     return paths(folder(QueueCore.DEAD), "", max).flatMap(this::entry);
   }

@@ -1,0 +1,67 @@
+package io.quorate.recipes;
+
+import io.quorate.client.Znode;
+import io.quorate.data.ZnodeStat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Read-only access to znodes, for the functions that inspect a recipe. The console implements it
+ * with the state of its server. Applications do not need it.
+ *
+ * <p>A missing znode looks like one without children. Two reads can see different moments.
+ */
+public interface ZnodeReader {
+  /**
+   * Returns a znode with its data, or null if it is missing.
+   *
+   * @param path the absolute path of the znode
+   * @return the znode, or null
+   */
+  @Nullable Znode get(String path);
+
+  /**
+   * Returns the stat of a znode, or null if it is missing.
+   *
+   * @param path the absolute path of the znode
+   * @return the stat, or null
+   */
+  @Nullable ZnodeStat stat(String path);
+
+  /**
+   * Returns the names of all children, in name order.
+   *
+   * @param path the absolute path of the znode
+   * @return the names, without the path
+   */
+  List<String> children(String path);
+
+  /**
+   * Returns the next names after {@code afterName}. Long names can make the page shorter.
+   *
+   * @param path the absolute path of the znode
+   * @param afterName the last name of the previous page; empty for the first page
+   * @param max the largest number of names
+   * @return the names in name order; empty after the last page
+   */
+  List<String> page(String path, String afterName, int max);
+
+  /**
+   * Returns the number of znodes below a znode, at any depth.
+   *
+   * @param path the absolute path of the znode
+   * @return 0 if the znode is missing
+   */
+  long descendants(String path);
+
+  /**
+   * Returns the number of children of a znode.
+   *
+   * @param path the absolute path of the znode
+   * @return 0 if the znode is missing
+   */
+  default int childCount(String path) {
+    ZnodeStat stat = stat(path);
+    return stat == null ? 0 : stat.numChildren();
+  }
+}
