@@ -658,7 +658,6 @@
             <systemPropertyVariables>
               <io.netty.leakDetection.level>${quorate.test.leakDetection}</io.netty.leakDetection.level>
               <quorate.long>${quorate.long}</quorate.long>
-              <quorate.module>${project.artifactId}</quorate.module>
             </systemPropertyVariables>
             <!-- A module whose tests hang is ended, and so is a single test; a thread dump comes first. -->
             <forkedProcessTimeoutInSeconds>${quorate.test.moduleTimeoutSeconds}</forkedProcessTimeoutInSeconds>
