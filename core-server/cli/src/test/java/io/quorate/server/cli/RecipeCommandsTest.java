@@ -89,7 +89,7 @@ class RecipeCommandsTest {
   void who_knowsTheReadWriteLockOfCurator() throws InterruptedException {
     ann.client().create("/curator", null);
     for (String label : List.of("__READ__", "__READ__", "__WRIT__")) {
-      String path = "/curator/_c_" + UUID.randomUUID() + "-" + label;
+      String path = "/curator/_c_" + new UUID(1, 2) + "-" + label;
       ann.client().create(path, Codec.TEXT.encode("host"), CreateMode.EPHEMERAL_SEQUENTIAL);
     }
 

@@ -50,7 +50,7 @@ class ArchiveClassesTest {
       Path jar = lib.resolve(jars++ + ".jar");
       if (Files.isDirectory(Path.of(entry))) {
         jarTool.run(System.out, System.err, "c0f", jar.toString(), "-C", entry, ".");
-      } else {
+      } else if (Files.exists(Path.of(entry))) { // this module has no classes of its own
         Files.copy(Path.of(entry), jar);
       }
     }

@@ -1,7 +1,8 @@
 package io.quorate.server.replication;
 
 import java.io.IOException;
-import java.nio.file.Files;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 
 /**
  * Runs scripts of {@link ScriptTest} by name. Exits with 0 if all of them fail, as they must with a
@@ -12,7 +13,11 @@ public final class ScriptMain {
 
   public static void main(String[] names) throws IOException {
     for (String name : names) {
-      String written = Files.readString(ScriptTest.SCRIPTS.resolve(name + ".txt"));
+      String written;
+      try (InputStream script =
+          ScriptMain.class.getResourceAsStream("/replication/" + name + ".txt")) {
+        written = new String(script.readAllBytes(), StandardCharsets.UTF_8);
+      }
       String found;
       try {
         found = ScriptTest.run(written).equals(written) ? null : "goes another way";

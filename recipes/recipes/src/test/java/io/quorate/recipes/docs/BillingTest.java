@@ -18,11 +18,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @QuorateEnsemble(servers = 3) // started once for the class, in well under a second
-@Tag("slow")
 class BillingTest {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
