@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorate.server.admin.AdminPages;
 import io.quorate.server.admin.AdminServer;
+import io.quorate.server.admin.MonitorPage;
 import io.quorate.server.admin.WebConsole;
 import io.quorate.server.audit.JournalRecorder;
 import io.quorate.server.backup.LiveBackups;
@@ -44,6 +45,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -142,10 +144,10 @@ public final class QuorateServer implements AutoCloseable {
     security.reportProblemsTo(problems -> post(node -> node.setFileProblems(problems)));
     LiveBackups backups = new LiveBackups(() -> running.node(), recorder, config);
     if (admin != null) {
-      admin.start(pages().behind(path -> running.monitors().atAdminPort(path)), backups);
+      admin.start(pages(path -> running.monitors().atAdminPort(path)), backups);
     }
     if (metricsPort != null) {
-      metricsPort.start(pages().behind(path -> running.monitors().atMetricsPort(path)), backups);
+      metricsPort.start(pages(path -> running.monitors().atMetricsPort(path)), backups);
     }
     LOG.info(
         "started; server={} version={} clients={} peers={} admin={} data={} servers={}",
@@ -215,10 +217,10 @@ public final class QuorateServer implements AutoCloseable {
     return server;
   }
 
-  private AdminPages pages() {
+  private AdminPages pages(Function<String, @Nullable MonitorPage> monitors) {
     Supplier<String> scrape =
         options.meters() instanceof PrometheusMeterRegistry prometheus ? prometheus::scrape : null;
-    return new AdminPages(this::status, this::logBusyNanos, options.clock(), scrape);
+    return new AdminPages(this::status, this::logBusyNanos, options.clock(), scrape, monitors);
   }
 
   /** Opens and starts everything. Closes it again if a part fails. */

@@ -30,16 +30,10 @@ public final class AdminPages {
    * @param status newest status of the node; must not wait for the node
    * @param logBusyNanos duration of the log thread's present operation so far; 0 if it is idle
    * @param metrics in the text format of Prometheus; null without a registry for it
+   * @param monitors returns the page of another system for a path; null leaves the path to this
+   *     server's own pages
    */
   public AdminPages(
-      Supplier<NodeStatus> status,
-      LongSupplier logBusyNanos,
-      NodeClock clock,
-      @Nullable Supplier<String> metrics) {
-    this(status, logBusyNanos, clock, metrics, path -> null);
-  }
-
-  private AdminPages(
       Supplier<NodeStatus> status,
       LongSupplier logBusyNanos,
       NodeClock clock,
@@ -50,15 +44,6 @@ public final class AdminPages {
     this.logBusyNanos = logBusyNanos;
     this.clock = clock;
     this.metrics = metrics;
-  }
-
-  /**
-   * Returns these pages behind those of another system.
-   *
-   * @param others returns the page for a path; null leaves the path to this server's own pages
-   */
-  public AdminPages behind(Function<String, @Nullable MonitorPage> others) {
-    return new AdminPages(status, logBusyNanos, clock, metrics, others);
   }
 
   @Nullable MonitorPage monitorPage(String path) {

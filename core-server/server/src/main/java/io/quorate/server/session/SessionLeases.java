@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers when the leader last heard from each session. A new leader starts with full timeouts.
@@ -68,12 +67,6 @@ public final class SessionLeases {
 
   public int count() {
     return leases.size();
-  }
-
-  /** Nanoseconds until a session expires, negative if it is late; null if it is not known. */
-  public @Nullable Long remainingNanos(long sessionId, long nowNanos) {
-    Lease lease = leases.get(sessionId);
-    return lease == null ? null : lease.deadlineNanos - nowNanos;
   }
 
   /** Removes and returns the sessions whose deadline has come, ordered by deadline and id. */

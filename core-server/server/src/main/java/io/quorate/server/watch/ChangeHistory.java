@@ -124,11 +124,6 @@ public final class ChangeHistory {
     newest = zxid;
   }
 
-  /** The history contains every change above this zxid. */
-  public long floor() {
-    return floor;
-  }
-
   /** Whether the history contains every change after a zxid. */
   public boolean reachesBackTo(long zxid) {
     return floor <= zxid;
@@ -147,11 +142,6 @@ public final class ChangeHistory {
       }
     }
     return commands.subList(low, commands.size()).stream().map(ChangeHistory::unpack);
-  }
-
-  /** Number of changes. */
-  public int changeCount() {
-    return changeCount;
   }
 
   /** Approximate memory of all changes. */

@@ -463,11 +463,6 @@ public final class WatchRegistry {
     return count;
   }
 
-  /** Number of paths and connections, for tests that look for leaks. */
-  int indexSize() {
-    return index.pathCount() + holders.size();
-  }
-
   private void removeFromHolder(Watch watch) {
     WatchHolder holder = watch.holder;
     if (holder.watches.remove(watch.id) != null) {

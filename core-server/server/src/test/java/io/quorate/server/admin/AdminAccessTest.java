@@ -84,12 +84,11 @@ class AdminAccessTest {
     NodeClock clock = new RealClock();
     AdminPages pages =
         new AdminPages(
-                () -> Pictures.serving().at(clock.monotonicNanos()).build(),
-                () -> 0,
-                clock,
-                () -> "a_total 1.0\n")
-            .behind(
-                Map.of("/other", pageOf("user:prometheus"), "/probe", pageOf("ip:10.0.0.7"))::get);
+            () -> Pictures.serving().at(clock.monotonicNanos()).build(),
+            () -> 0,
+            clock,
+            () -> "a_total 1.0\n",
+            Map.of("/other", pageOf("user:prometheus"), "/probe", pageOf("ip:10.0.0.7"))::get);
     BackupPage backups = new BackupPage(new FixedBackups(), new PendingConnections(1, any -> {}));
     ChannelFactory<Channel> remote =
         () -> {

@@ -63,7 +63,7 @@ class AdminServerTest {
     AdminServer server = new AdminServer(options, security, "admin-test");
     servers.add(server);
     server.bind();
-    server.start(new AdminPages(this::picture, () -> 0, clock, metrics), backups);
+    server.start(new AdminPages(this::picture, () -> 0, clock, metrics, path -> null), backups);
     return server.address();
   }
 

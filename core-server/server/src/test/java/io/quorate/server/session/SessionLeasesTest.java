@@ -20,10 +20,8 @@ class SessionLeasesTest {
   void lease_endsExactlyAtItsDeadline_andOnce() {
     leases.touch(1, SECOND, 100);
     assertThat(leases.expired(100 + SECOND - 1)).isEmpty();
-    assertThat(leases.remainingNanos(1, 100 + SECOND - 1)).isEqualTo(1);
     assertThat(leases.expired(100 + SECOND)).containsExactly(1L);
     assertThat(leases.expired(100 + 9 * SECOND)).isEmpty();
-    assertThat(leases.remainingNanos(1, 0)).isNull();
   }
 
   @Test

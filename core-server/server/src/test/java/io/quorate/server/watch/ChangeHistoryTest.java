@@ -7,6 +7,7 @@ import io.quorate.data.WatchEvent;
 import io.quorate.server.tree.AppliedChange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** The history keeps the right changes and reports exactly how far back it reaches. */
@@ -25,16 +26,25 @@ class ChangeHistoryTest {
     return zxids;
   }
 
+  /** Returns the oldest zxid that the history reaches back to. */
+  private static long floor(ChangeHistory history) {
+    return LongStream.rangeClosed(0, 1_000).filter(history::reachesBackTo).min().orElseThrow();
+  }
+
+  private static int changeCount(ChangeHistory history) {
+    return history.after(0).mapToInt(List::size).sum();
+  }
+
   @Test
   void fullHistory_dropsWholeEntriesAndRaisesTheFloorToTheNewestDropped() {
     ChangeHistory history = new ChangeHistory(5, 1 << 20);
     history.add(10, changes(10, 2));
     history.add(20, List.of()); // an entry without changes takes no room
     history.add(30, changes(30, 3));
-    assertThat(history.floor()).isZero();
+    assertThat(floor(history)).isZero();
     history.add(40, changes(40, 1));
-    assertThat(history.floor()).isEqualTo(10);
-    assertThat(history.changeCount()).isEqualTo(4);
+    assertThat(floor(history)).isEqualTo(10);
+    assertThat(changeCount(history)).isEqualTo(4);
     assertThat(history.reachesBackTo(9)).isFalse();
     assertThat(history.reachesBackTo(10)).isTrue();
     assertThat(zxidsAfter(history, 10)).containsExactly(30L, 40L);
@@ -47,8 +57,8 @@ class ChangeHistoryTest {
     ChangeHistory history = new ChangeHistory(5, 1 << 20);
     history.add(10, changes(10, 2));
     history.add(20, changes(20, 6));
-    assertThat(history.floor()).isEqualTo(20);
-    assertThat(history.changeCount()).isZero();
+    assertThat(floor(history)).isEqualTo(20);
+    assertThat(changeCount(history)).isZero();
     assertThat(history.bytes()).isZero();
     assertThat(history.reachesBackTo(20)).isTrue();
   }
@@ -60,8 +70,8 @@ class ChangeHistoryTest {
       history.add(zxid, changes(zxid, 1));
       assertThat(history.bytes()).isLessThanOrEqualTo(1_000);
     }
-    assertThat(history.changeCount()).isBetween(3, 20);
-    assertThat(history.floor()).isEqualTo(100 - history.changeCount());
+    assertThat(changeCount(history)).isBetween(3, 20);
+    assertThat(floor(history)).isEqualTo(100 - changeCount(history));
   }
 
   @Test
@@ -84,7 +94,7 @@ class ChangeHistoryTest {
 
     history.add(20, changes(20, 100));
 
-    assertThat(history.floor()).isEqualTo(20);
+    assertThat(floor(history)).isEqualTo(20);
     assertThat(history.after(0)).isEmpty();
   }
 
@@ -99,8 +109,8 @@ class ChangeHistoryTest {
     assertThat(zxidsAfter(history, 70)).containsExactly(71L);
     history.restart(50); // back to a snapshot
     history.add(51, changes(51, 1));
-    assertThat(history.changeCount()).isEqualTo(1);
-    assertThat(history.floor()).isEqualTo(50);
+    assertThat(changeCount(history)).isEqualTo(1);
+    assertThat(floor(history)).isEqualTo(50);
     assertThat(zxidsAfter(history, 50)).containsExactly(51L); // undone changes are not reported
   }
 

@@ -115,7 +115,7 @@ class WatchFiringTest {
     for (long connection = 0; connection < 6; connection++) {
       subject.dropConnection(connection);
     }
-    assertThat(subject.count() + subject.indexSize()).isZero();
+    assertThat(subject.count() + subject.pathCount() + subject.holderCount()).isZero();
   }
 
   @Test
@@ -127,7 +127,7 @@ class WatchFiringTest {
     assertThat(registry.fireSome(100)).isFalse();
     registry.dropConnection(1);
     assertThat(taken(registry)).containsOnlyKeys(2L);
-    assertThat(registry.count() + registry.indexSize()).isZero();
+    assertThat(registry.count() + registry.pathCount() + registry.holderCount()).isZero();
   }
 
   /** Three connections get four changes each, but at most eleven firings are kept. */
@@ -200,7 +200,7 @@ class WatchFiringTest {
     assertThat(Firings.of(registry, List.of(new AppliedChange(NODE_DATA_CHANGED, "/a", 10))))
         .hasSize(1);
     registry.dropConnection(1);
-    assertThat(registry.count() + registry.indexSize()).isZero();
+    assertThat(registry.count() + registry.pathCount() + registry.holderCount()).isZero();
   }
 
   /** A replay exactly at the limit succeeds. One more firing causes a resync. */

@@ -92,7 +92,9 @@ class WatchMovesTest {
         .isEqualTo((int) held.values().stream().filter(this::isLeft).count());
     at.registry.dropConnection(lastConnection);
     for (Server server : servers) {
-      assertThat(server.registry.count() + server.registry.indexSize()).isZero();
+      assertThat(
+              server.registry.count() + server.registry.pathCount() + server.registry.holderCount())
+          .isZero();
     }
   }
 

@@ -67,7 +67,7 @@ class WatchRegistryTest {
     assertThat(fire(type, "/a")).isEqualTo(wanted);
     boolean stays = !fires || !kind.isOneShot();
     assertThat(registry.count()).isEqualTo(stays ? 1 : 0);
-    assertThat(registry.indexSize()).isEqualTo(stays ? 2 : 0);
+    assertThat(registry.pathCount() + registry.holderCount()).isEqualTo(stays ? 2 : 0);
     assertThat(fire(type, "/a")).isEqualTo(kind.isOneShot() ? List.of() : wanted);
   }
 
@@ -120,7 +120,7 @@ class WatchRegistryTest {
     registry.remove(1, 1);
     assertThat(fire(NODE_DATA_CHANGED, "/b")).isEmpty();
     registry.dropConnection(1);
-    assertThat(registry.count() + registry.indexSize()).isZero();
+    assertThat(registry.count() + registry.pathCount() + registry.holderCount()).isZero();
   }
 
   private static final List<Acl> SECRET =
@@ -217,7 +217,7 @@ class WatchRegistryTest {
         List<Fired> fired = firing == null ? List.of() : firing.fired();
         assertThat(fired).extracting(Fired::watchId).isEqualTo(kept);
         registry.dropConnection(1);
-        assertThat(registry.indexSize()).isZero();
+        assertThat(registry.pathCount() + registry.holderCount()).isZero();
       }
     }
   }
@@ -228,7 +228,7 @@ class WatchRegistryTest {
       registry.add(1, 1, "/a" + i, WatchKind.DATA);
     }
     assertThat(registry.count()).isEqualTo(1);
-    assertThat(registry.indexSize()).isEqualTo(2);
+    assertThat(registry.pathCount() + registry.holderCount()).isEqualTo(2);
     assertThat(fire(NODE_DELETED, "/a8")).isEmpty();
     assertThat(fire(NODE_DELETED, "/a9")).hasSize(1);
   }
@@ -242,7 +242,7 @@ class WatchRegistryTest {
     registry.dropConnection(1);
     assertThat(registry.count()).isEqualTo(1);
     assertThat(fire(NODE_CREATED, "/a")).extracting(Firing::connectionId).containsExactly(2L);
-    assertThat(registry.indexSize()).isZero();
+    assertThat(registry.pathCount() + registry.holderCount()).isZero();
   }
 
   /** Compares the registry with a plain list of watches. */
@@ -298,7 +298,8 @@ class WatchRegistryTest {
               .distinct()
               .count();
       long connections = twin.stream().map(Watch::connection).distinct().count();
-      assertThat(subject.indexSize()).isEqualTo((int) (paths + connections));
+      assertThat(subject.pathCount() + subject.holderCount())
+          .isEqualTo((int) (paths + connections));
     }
   }
 }
