@@ -2,8 +2,6 @@ package io.quorate.server.admin;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpObjectAggregator;
@@ -94,18 +92,7 @@ public final class AdminServer implements AutoCloseable {
 
   /** Opens the port like {@link #bind()}, with another name and advice in the message. */
   public void bind(String name, String advice) {
-    ServerBootstrap bootstrap =
-        new ServerBootstrap()
-            .group(loops.group())
-            .channel(loops.serverChannelType())
-            .option(ChannelOption.AUTO_READ, false)
-            .childHandler(
-                new ChannelInitializer<SocketChannel>() {
-                  @Override
-                  protected void initChannel(SocketChannel channel) {
-                    accept(channel);
-                  }
-                });
+    ServerBootstrap bootstrap = ListeningPort.bootstrap(loops, this::accept).group(loops.group());
     listener = ListeningPort.open(bootstrap, name, options.bind(), options.port(), advice);
   }
 

@@ -114,8 +114,7 @@ public final class MemberChanges {
    * write comes first, because it would bring the old list back.
    */
   private WriteOp keepingTheList(WriteOp op, int shownVersion) {
-    List<WriteOp> ops =
-        new ArrayList<>(op instanceof WriteOp.Multi multi ? multi.ops() : List.of(op));
+    List<WriteOp> ops = new ArrayList<>(op.ops());
     int[] changes =
         IntStream.range(0, ops.size()).filter(i -> indexOfChange(ops.get(i)) == 0).toArray();
     int version = configZnode.znode().stat().version();

@@ -2,6 +2,7 @@ package io.quorate.server.node;
 
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Zxid;
+import io.quorate.server.base.ByteWriter;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.divergence.DigestExchange;
 import io.quorate.server.divergence.Divergence;
@@ -134,16 +135,12 @@ final class ReplicaDriver {
           && (next == first || bytes + commands.get(next).length <= BATCH_BYTES_MAX)) {
         bytes += commands.get(next++).length;
       }
-      byte[] payload = new byte[bytes];
-      int at = 0;
-      for (byte[] command : commands.subList(first, next)) {
-        System.arraycopy(command, 0, payload, at, command.length);
-        at += command.length;
-      }
+      ByteWriter payload = new ByteWriter(bytes);
+      commands.subList(first, next).forEach(payload::putRaw);
       int count = next - first;
       proposals.logged(bytes);
       ports.observers().forEach(each -> each.proposed(count));
-      step(new Input.Propose(count, payload, endsSessions));
+      step(new Input.Propose(count, payload.toBytes(), endsSessions));
     }
   }
 

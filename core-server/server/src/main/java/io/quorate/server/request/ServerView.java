@@ -11,6 +11,7 @@ import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.status.AppliedState;
 import io.quorate.server.status.ServerState;
 import io.quorate.server.watch.WatchRegistry;
+import java.util.Collection;
 import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -187,7 +188,11 @@ public final class ServerView {
 
   /** Returns up to {@code max} sessions of this server that watch a path. */
   public List<Long> watchersOf(String path, int max) {
-    return watches.watchersOf(path, max).stream()
+    return sessionsOf(watches.watchersOf(path, max));
+  }
+
+  private List<Long> sessionsOf(Collection<Long> connectionIds) {
+    return connectionIds.stream()
         .map(connections::withId)
         .filter(Objects::nonNull)
         .map(ClientState::sessionId)
@@ -208,17 +213,7 @@ public final class ServerView {
     Map<String, Set<Long>> sessions = new LinkedHashMap<>();
     watches
         .watchers(max)
-        .forEach(
-            (path, ids) -> {
-              Set<Long> ofPath = new LinkedHashSet<>();
-              for (long id : ids) {
-                ClientState connection = connections.withId(id);
-                if (connection != null) {
-                  ofPath.add(connection.sessionId());
-                }
-              }
-              sessions.put(path, ofPath);
-            });
+        .forEach((path, ids) -> sessions.put(path, new LinkedHashSet<>(sessionsOf(ids))));
     return sessions;
   }
 }

@@ -3,7 +3,9 @@ package io.quorate.server.transport;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.SocketChannel;
 import io.quorate.protocol.SocketFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /**
  * Opens ports.
@@ -25,6 +28,23 @@ public final class ListeningPort {
   private static final long PAUSE_MILLIS = 50;
 
   private ListeningPort() {}
+
+  /**
+   * Returns a bootstrap that passes each new connection to {@code accept}. Its port accepts nothing
+   * until the caller turns auto-read on. The caller also sets the event loops.
+   */
+  public static ServerBootstrap bootstrap(EventLoops loops, Consumer<SocketChannel> accept) {
+    return new ServerBootstrap()
+        .channel(loops.serverChannelType())
+        .option(ChannelOption.AUTO_READ, false)
+        .childHandler(
+            new ChannelInitializer<SocketChannel>() {
+              @Override
+              protected void initChannel(SocketChannel channel) {
+                accept.accept(channel);
+              }
+            });
+  }
 
   /**
    * Opens a port. Blocks while it waits for the port.

@@ -107,8 +107,7 @@ final class HeldWatches {
   private void spend(long id) {
     Held held = byId.get(id);
     if (held != null && held.key.kind.isOneShot()) {
-      held.set = false;
-      dropIfGone(held);
+      removed(id);
     }
   }
 }

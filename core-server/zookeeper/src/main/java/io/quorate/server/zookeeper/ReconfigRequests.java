@@ -8,7 +8,6 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.config.PeerAddress;
-import io.quorate.server.config.ServerLine;
 import io.quorate.server.config.ServerList;
 import io.quorate.server.members.ConfigZnode;
 import io.quorate.server.members.MemberChanges;
@@ -17,8 +16,6 @@ import io.quorate.server.zookeeper.protocol.ZooKeeperRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * Handles the requests that write {@code /zookeeper/config}: {@code reconfig}, which changes the
@@ -106,16 +103,14 @@ final class ReconfigRequests {
     if (reconfig.joining().isBlank() && reconfig.leaving().isBlank()) {
       throw new IllegalArgumentException("expected a server that joins or leaves");
     }
-    Map<Integer, ServerLine> servers = new TreeMap<>();
-    current.servers().forEach(server -> servers.put(server.id(), server));
+    ServerList changed = current;
     for (String id : ServerList.items(reconfig.leaving(), ',')) {
-      servers.remove(PeerAddress.parseId(id));
+      changed = changed.without(PeerAddress.parseId(id));
     }
     for (String line : ServerList.items(reconfig.joining(), ',')) {
-      ServerLine server = ServerList.parseLine(line);
-      servers.put(server.id(), server);
+      changed = changed.with(ServerList.parseLine(line));
     }
-    return new ServerList(List.copyOf(servers.values()), current.version());
+    return changed;
   }
 
   private void written(

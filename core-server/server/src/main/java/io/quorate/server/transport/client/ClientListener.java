@@ -4,7 +4,6 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
@@ -99,11 +98,9 @@ public final class ClientListener implements AutoCloseable {
 
   private InetSocketAddress bind(String host, int port, Need tls) {
     ServerBootstrap bootstrap =
-        new ServerBootstrap()
+        ListeningPort.bootstrap(loops, channel -> accept(channel, tls))
             .group(loops.group())
-            .channel(loops.serverChannelType())
             .option(ChannelOption.SO_BACKLOG, BACKLOG)
-            .option(ChannelOption.AUTO_READ, false)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(
                 ChannelOption.RECVBUF_ALLOCATOR,
@@ -111,14 +108,7 @@ public final class ClientListener implements AutoCloseable {
             .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
             // The default allocator does not pool buffers of a megabyte, and fills them with zeros.
-            .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
-            .childHandler(
-                new ChannelInitializer<SocketChannel>() {
-                  @Override
-                  protected void initChannel(SocketChannel channel) {
-                    accept(channel, tls);
-                  }
-                });
+            .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT);
     Channel opened = ListeningPort.open(bootstrap, "client port", host, port, "");
     listeners.add(opened);
     channels.add(opened);

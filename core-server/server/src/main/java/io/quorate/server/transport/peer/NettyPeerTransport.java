@@ -2,7 +2,6 @@ package io.quorate.server.transport.peer;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
@@ -33,7 +32,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -125,13 +123,10 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
    */
   public InetSocketAddress bind() {
     ServerBootstrap bootstrap =
-        new ServerBootstrap()
+        ListeningPort.bootstrap(loops, this::accept)
             .group(loop, loop)
-            .channel(loops.serverChannelType())
-            .option(ChannelOption.AUTO_READ, false)
             .childOption(ChannelOption.TCP_NODELAY, true)
-            .childOption(ChannelOption.SO_KEEPALIVE, true)
-            .childHandler(initializer(this::accept));
+            .childOption(ChannelOption.SO_KEEPALIVE, true);
     Channel opened = ListeningPort.open(bootstrap, "peer port", config.bind(), config.port(), "");
     listener = opened;
     channels.add(opened);
@@ -237,15 +232,6 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
   }
 
   // --- connections -------------------------------------------------------------------------------
-
-  private static ChannelInitializer<SocketChannel> initializer(Consumer<SocketChannel> begin) {
-    return new ChannelInitializer<>() {
-      @Override
-      protected void initChannel(SocketChannel channel) {
-        begin.accept(channel);
-      }
-    };
-  }
 
   private void accept(SocketChannel channel) {
     channels.add(channel);

@@ -1,5 +1,6 @@
 package io.quorate.server.transport.peer;
 
+import io.quorate.server.base.ByteWriter;
 import io.quorate.server.replication.EnsembleMember;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -251,14 +252,10 @@ final class PeerHandshake {
   }
 
   private static byte[] message(byte kind, byte[]... parts) {
-    int length = 1;
+    ByteWriter out = new ByteWriter(0).putByte(kind);
     for (byte[] part : parts) {
-      length += part.length;
+      out.putRaw(part);
     }
-    ByteBuffer out = ByteBuffer.allocate(length).put(kind);
-    for (byte[] part : parts) {
-      out.put(part);
-    }
-    return out.array();
+    return out.toBytes();
   }
 }

@@ -229,6 +229,14 @@ public final class ZooCfg {
     }
   }
 
+  boolean isTrue(String name) {
+    return "true".equalsIgnoreCase(take(name));
+  }
+
+  void mapSwitch(String name, String setting) {
+    map(name, setting, value -> isTrue(name) ? "on" : "off");
+  }
+
   private void mapNumber(String name, String setting, String unit, LongUnaryOperator conversion) {
     if (take(name) != null) {
       giveNumber(setting, conversion.applyAsLong(number(name, 0)), unit, name);
@@ -397,19 +405,9 @@ public final class ZooCfg {
     mapNumber("autopurge.snapRetainCount", "snapshots.kept", "", same);
     readLifetimes();
     map("4lw.commands.whitelist", "zookeeper.words", ZooCfg::words);
-    map(
-        READ_ONLY_MODE,
-        "zookeeper.read.only",
-        value -> value.equalsIgnoreCase("true") ? "on" : "off");
-    map(
-        "reconfigEnabled",
-        "zookeeper.reconfig",
-        value -> value.equalsIgnoreCase("true") ? "on" : "off");
-    String enforceQuota = take("enforceQuota");
-    give(
-        "zookeeper.enforce.quota",
-        enforceQuota != null && enforceQuota.equalsIgnoreCase("true") ? "on" : "off",
-        "enforceQuota");
+    mapSwitch(READ_ONLY_MODE, "zookeeper.read.only");
+    mapSwitch("reconfigEnabled", "zookeeper.reconfig");
+    give("zookeeper.enforce.quota", isTrue("enforceQuota") ? "on" : "off", "enforceQuota");
   }
 
   /** ZooKeeper has one interval for containers and times to live, and keeps unused containers. */

@@ -26,17 +26,13 @@ final class ZooCfgSecurity {
     translateSasl();
     translateIdentities();
     translateSkipAcl();
-    if (isTrue("audit.enable")) {
+    if (cfg.isTrue("audit.enable")) {
       Path file = Path.of(String.valueOf(cfg.given("data.dir"))).resolveSibling("audit.log");
       cfg.give("audit.file", file.toString(), "audit.enable");
       cfg.note(
           "audit.enable",
           "writes lines of JSON to " + file + ", unless quorate.audit.file names another file");
     }
-  }
-
-  private boolean isTrue(String name) {
-    return "true".equalsIgnoreCase(cfg.take(name));
   }
 
   private void map(String name, String setting) {
@@ -57,14 +53,10 @@ final class ZooCfgSecurity {
     }
   }
 
-  private void mapSwitch(String name, String setting) {
-    cfg.map(name, setting, value -> value.equalsIgnoreCase("true") ? "on" : "off");
-  }
-
   // ---- TLS
 
   private void translateClientTls() {
-    boolean unified = isTrue("client.portUnification");
+    boolean unified = cfg.isTrue("client.portUnification");
     boolean hasSecurePort = cfg.take("secureClientPort") != null;
     if (!unified && !hasSecurePort) {
       return;
@@ -94,8 +86,8 @@ final class ZooCfgSecurity {
 
   /** The admin port has the certificate of the client port, or else that of the servers. */
   private void translateAdminTls() {
-    boolean forced = isTrue("admin.forceHttps");
-    boolean unified = isTrue("admin.portUnification");
+    boolean forced = cfg.isTrue("admin.forceHttps");
+    boolean unified = cfg.isTrue("admin.portUnification");
     boolean clientsUseTls = cfg.given("client.tls") != null;
     if (!clientsUseTls && (forced || unified)) {
       translateStore("ssl.quorum.keyStore", "tls.certificate", "tls.password");
@@ -108,8 +100,8 @@ final class ZooCfgSecurity {
   }
 
   private void translatePeerTls() {
-    boolean unified = isTrue("portUnification");
-    boolean on = isTrue("sslQuorum");
+    boolean unified = cfg.isTrue("portUnification");
+    boolean on = cfg.isTrue("sslQuorum");
     if (on || unified) {
       translateStore("ssl.quorum.keyStore", "peer.tls.certificate", "peer.tls.password");
       translateStore("ssl.quorum.trustStore", "peer.tls.trust", "peer.tls.trust.password");
@@ -155,16 +147,16 @@ final class ZooCfgSecurity {
     mapPath(JAAS_FILE, "zookeeper.sasl.jaas");
     map("sasl.serverconfig", "zookeeper.sasl.section");
     map("SASLAuthenticationProvider.superPassword", "zookeeper.sasl.super.password");
-    mapSwitch("allowSaslFailedClients", "zookeeper.sasl.allow.failed");
-    mapSwitch("kerberos.removeHostFromPrincipal", "zookeeper.kerberos.remove.host");
-    mapSwitch("kerberos.removeRealmFromPrincipal", "zookeeper.kerberos.remove.realm");
+    cfg.mapSwitch("allowSaslFailedClients", "zookeeper.sasl.allow.failed");
+    cfg.mapSwitch("kerberos.removeHostFromPrincipal", "zookeeper.kerberos.remove.host");
+    cfg.mapSwitch("kerberos.removeRealmFromPrincipal", "zookeeper.kerberos.remove.realm");
   }
 
   private void translateIdentities() {
     map("DigestAuthenticationProvider.superDigest", "auth.super.digest");
-    mapSwitch("enforce.auth.enabled", "auth.required");
+    cfg.mapSwitch("enforce.auth.enabled", "auth.required");
     map("enforce.auth.schemes", "auth.required.schemes");
-    if (isTrue("sessionRequireClientSASLAuth")) {
+    if (cfg.isTrue("sessionRequireClientSASLAuth")) {
       cfg.give("auth.required", "on", "sessionRequireClientSASLAuth");
       cfg.give("auth.required.schemes", "sasl", "sessionRequireClientSASLAuth");
     }

@@ -142,7 +142,7 @@ final class ZooCfgServers {
   /** Sets the addresses for other servers. Returns the client address in the own line, if any. */
   @Nullable HostPort readPlaces() {
     String id = Invariant.present(cfg.given("server.id"), "readId gives it");
-    boolean everywhere = "true".equalsIgnoreCase(cfg.take("quorumListenOnAllIPs"));
+    boolean everywhere = cfg.isTrue("quorumListenOnAllIPs");
     ServerLine self = null;
     List<ServerLine> reachable = new ArrayList<>();
     for (ServerLine server : servers) {
@@ -153,7 +153,7 @@ final class ZooCfgServers {
       reachable.add(named);
     }
     servers = reachable;
-    String all = join(servers.stream().map(server -> server.peer().toString()).toList());
+    String all = PeerAddress.print(servers.stream().map(ServerLine::peer).toList());
     if (self == null) {
       // A single server needs no port for others. An invalid id was reported before.
       cfg.give("ensemble.servers", all.isEmpty() ? "1@127.0.0.1:0" : all, "server.*");
@@ -161,19 +161,13 @@ final class ZooCfgServers {
     } else {
       HostPort place = self.peer().address();
       // A single server needs no remote connections, unless it can grow.
-      everywhere &=
-          servers.size() > 1
-              || ("true".equalsIgnoreCase(cfg.take("reconfigEnabled")) && !place.isLoopback());
+      everywhere &= servers.size() > 1 || (cfg.isTrue("reconfigEnabled") && !place.isLoopback());
       cfg.give("ensemble.servers", all, "server.*");
       cfg.give("peer.bind", everywhere ? ZooCfg.ALL_ADDRESSES : place.host(), keyOf(self));
       cfg.give("peer.port", String.valueOf(place.port()), keyOf(self));
       cfg.note("each server uses only the first of its two ports for other servers: " + place);
     }
     return self == null ? null : self.client();
-  }
-
-  private static String join(List<String> servers) {
-    return String.join(", ", servers);
   }
 
   /**
@@ -187,7 +181,7 @@ final class ZooCfgServers {
     if (!servers.isEmpty() && all && (local == 0 || local == servers.size())) {
       List<String> places =
           servers.stream().map(one -> one.id() + "@" + one.reachableClient()).toList();
-      cfg.give("zookeeper.client.addresses", join(places), "server.*");
+      cfg.give("zookeeper.client.addresses", String.join(", ", places), "server.*");
     }
   }
 

@@ -6,6 +6,7 @@ import io.quorate.data.Identity;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
+import io.quorate.server.config.ServerList;
 import io.quorate.server.request.SecretHash;
 import io.quorate.server.session.SessionImage;
 import io.quorate.server.session.SessionInfo;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateImport {
   private static final int PROBLEMS_SHOWN = 10;
-  private static final String CONFIG = "/zookeeper/config";
+
   private static final String QUOTA = "/zookeeper/quota";
   private static final String LIMITS = "/zookeeper_limits";
 
@@ -89,12 +90,12 @@ public final class StateImport {
     tree.builtIn(ZnodePath.ROOT);
     tree.builtIn("/zookeeper");
     tree.builtIn(QUOTA);
-    if (tree.get(CONFIG) == null) {
-      SourceZnode config = tree.builtIn(CONFIG);
+    if (tree.get(ServerList.PATH) == null) {
+      SourceZnode config = tree.builtIn(ServerList.PATH);
       config.acl = Acl.READ_ONLY;
       config.aversion = -1; // as in ZooKeeper
     }
-    tree.builtIn(CONFIG).data = new byte[0]; // it contained the servers of ZooKeeper
+    tree.builtIn(ServerList.PATH).data = new byte[0]; // it contained the servers of ZooKeeper
     add(ZnodePath.ROOT);
     if (!problems.isEmpty()) {
       throw new ImportException("unsupported znodes: " + String.join("; ", problems));

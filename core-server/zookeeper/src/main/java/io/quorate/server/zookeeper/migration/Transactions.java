@@ -1,6 +1,8 @@
 package io.quorate.server.zookeeper.migration;
 
 import io.quorate.data.Acl;
+import io.quorate.server.config.ServerList;
+import io.quorate.server.zookeeper.protocol.OpCode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,20 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Transactions {
   private static final int ERROR = -1;
-  private static final int CREATE = 1;
-  private static final int DELETE = 2;
-  private static final int SET_DATA = 5;
-  private static final int SET_ACL = 7;
-  private static final int CHECK = 13;
-  private static final int MULTI = 14;
-  private static final int CREATE_2 = 15;
-  private static final int RECONFIG = 16;
-  private static final int CREATE_CONTAINER = 19;
-  private static final int DELETE_CONTAINER = 20;
-  private static final int CREATE_TTL = 21;
-  private static final int CLOSE_SESSION = -11;
-  private static final int CREATE_SESSION = -10;
-  private static final String CONFIG = "/zookeeper/config";
 
   private final SourceTree tree;
 
@@ -82,8 +70,12 @@ final class Transactions {
   }
 
   private void apply(Header header, int type, RecordInput in) throws IOException, DamageException {
-    switch (type) {
-      case CREATE, CREATE_2, CREATE_CONTAINER, CREATE_TTL -> create(header, type, in);
+    OpCode code = OpCode.ofNumber(type);
+    if (code == null) {
+      throw unknown(type, in);
+    }
+    switch (code) {
+      case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL -> create(header, code, in);
       case DELETE, DELETE_CONTAINER -> tree.delete(in.string(), header.zxid());
       case SET_DATA, RECONFIG -> setData(header, in);
       case SET_ACL -> setAcl(in);
@@ -93,24 +85,27 @@ final class Transactions {
       case CHECK -> {
         // It does not change the tree.
       }
-      default ->
-          throw new DamageException(
-              in.offset(), "expected a known type of transaction, found %d", type);
+      default -> throw unknown(type, in);
     }
   }
 
-  private void create(Header header, int type, RecordInput in) throws IOException, DamageException {
+  private static DamageException unknown(int type, RecordInput in) {
+    return new DamageException(in.offset(), "expected a known type of transaction, found %d", type);
+  }
+
+  private void create(Header header, OpCode type, RecordInput in)
+      throws IOException, DamageException {
     String path = in.string();
     SourceZnode znode = new SourceZnode();
     znode.data = in.buffer();
     znode.acl = in.acl();
-    if (type == CREATE_CONTAINER) {
+    if (type == OpCode.CREATE_CONTAINER) {
       znode.owner = SourceZnode.CONTAINER;
-    } else if (type != CREATE_TTL) {
+    } else if (type != OpCode.CREATE_TTL) {
       znode.owner = in.bytes(1)[0] == 0 ? 0 : header.session();
     }
     int creationsOfParent = in.peek(1).hasRemaining() ? in.int32() : -1;
-    if (type == CREATE_TTL) {
+    if (type == OpCode.CREATE_TTL) {
       znode.owner = SourceZnode.ownerOfTtl(in.int64());
     }
     znode.czxid = header.zxid();
@@ -145,7 +140,7 @@ final class Transactions {
     String path = in.string();
     byte[] data = in.buffer();
     int version = in.int32();
-    SourceZnode znode = path.equals(CONFIG) ? tree.builtIn(path) : tree.get(path);
+    SourceZnode znode = path.equals(ServerList.PATH) ? tree.builtIn(path) : tree.get(path);
     if (znode != null) {
       znode.data = data;
       znode.version = version;

@@ -39,8 +39,7 @@ record ZooKeeperFiles(List<Numbered> snapshots, List<Numbered> logs) {
 
   /** Returns the newest epoch that the server has accepted; 0 for a standalone server. */
   static long acceptedEpoch(Path dataDirectory) throws IOException {
-    Path inner = dataDirectory.resolve(VERSION_DIRECTORY);
-    Path file = (Files.isDirectory(inner) ? inner : dataDirectory).resolve("acceptedEpoch");
+    Path file = versionDirectory(dataDirectory).resolve("acceptedEpoch");
     String text = Files.exists(file) ? Files.readString(file, ISO_8859_1).strip() : "0";
     if (!text.matches("[0-9]{1,9}")) {
       throw new ImportException(file + ": expected the number of an epoch, found \"" + text + "\"");
@@ -53,19 +52,22 @@ record ZooKeeperFiles(List<Numbered> snapshots, List<Numbered> logs) {
   }
 
   private static List<Numbered> numbered(Path directory, String prefix) throws IOException {
-    Path below = directory.resolve(VERSION_DIRECTORY);
-    TreeMap<Long, Path> found = new TreeMap<>();
-    try (Stream<Path> files = Files.list(Files.isDirectory(below) ? below : directory)) {
+    TreeMap<Long, Numbered> found = new TreeMap<>();
+    try (Stream<Path> files = Files.list(versionDirectory(directory))) {
       for (Path file : files.toList()) {
         String name = String.valueOf(file.getFileName());
         String zxid = name.startsWith(prefix) ? name.substring(prefix.length()) : "";
         if (zxid.matches("[0-9a-f]{1,16}(\\.(gz|snappy))?")) {
-          found.put(Long.parseUnsignedLong(zxid.replaceFirst("\\..*", ""), 16), file);
+          long number = Long.parseUnsignedLong(zxid.replaceFirst("\\..*", ""), 16);
+          found.put(number, new Numbered(number, file));
         }
       }
     }
-    List<Numbered> files = new ArrayList<>();
-    found.forEach((zxid, file) -> files.add(new Numbered(zxid, file)));
-    return files;
+    return new ArrayList<>(found.values());
+  }
+
+  private static Path versionDirectory(Path directory) {
+    Path below = directory.resolve(VERSION_DIRECTORY);
+    return Files.isDirectory(below) ? below : directory;
   }
 }

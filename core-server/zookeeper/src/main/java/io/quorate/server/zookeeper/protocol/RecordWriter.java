@@ -5,8 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodeStat;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
+import io.quorate.server.base.ByteWriter;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class RecordWriter {
   private static final int INITIAL_BYTES = 128;
 
-  private ByteBuffer out;
+  private final ByteWriter out;
 
   RecordWriter() {
     this(INITIAL_BYTES);
@@ -25,38 +24,26 @@ final class RecordWriter {
    * @param bytes the expected size of the frame
    */
   RecordWriter(int bytes) {
-    out = ByteBuffer.allocate(bytes).putInt(0);
-  }
-
-  private ByteBuffer room(int bytes) {
-    if (out.remaining() < bytes) {
-      int size = Math.max(out.capacity() * 2, out.position() + bytes);
-      out = ByteBuffer.allocate(size).put(out.flip());
-    }
-    return out;
+    out = new ByteWriter(bytes).putInt(0);
   }
 
   RecordWriter int32(int value) {
-    room(Integer.BYTES).putInt(value);
+    out.putInt(value);
     return this;
   }
 
   RecordWriter int64(long value) {
-    room(Long.BYTES).putLong(value);
+    out.putLong(value);
     return this;
   }
 
   RecordWriter bool(boolean value) {
-    room(1).put((byte) (value ? 1 : 0));
+    out.putBoolean(value);
     return this;
   }
 
   RecordWriter buffer(byte @Nullable [] bytes) {
-    if (bytes == null) {
-      return int32(-1);
-    }
-    int32(bytes.length);
-    room(bytes.length).put(bytes);
+    out.putBytes(bytes);
     return this;
   }
 
@@ -65,8 +52,7 @@ final class RecordWriter {
   }
 
   <T> RecordWriter list(List<T> elements, Consumer<T> element) {
-    int32(elements.size());
-    elements.forEach(element);
+    out.putList(elements, element);
     return this;
   }
 
@@ -91,8 +77,7 @@ final class RecordWriter {
 
   /** Returns the complete frame. */
   byte[] frame() {
-    out.putInt(0, out.position() - Integer.BYTES);
-    byte[] bytes = out.array();
-    return out.hasRemaining() ? Arrays.copyOf(bytes, out.position()) : bytes;
+    out.setInt(0, out.length() - Integer.BYTES);
+    return out.toBytes();
   }
 }
