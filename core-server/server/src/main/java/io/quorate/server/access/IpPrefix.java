@@ -2,6 +2,7 @@ package io.quorate.server.access;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,14 +146,8 @@ final class IpPrefix {
 
   /** Reads one to four hexadecimal digits; -1 for any other text. */
   private static int hexadecimal(String text) {
-    int value = 0;
-    for (int i = 0; i < text.length(); i++) {
-      int digit = text.charAt(i) < 0x80 ? Character.digit(text.charAt(i), 16) : -1;
-      if (digit < 0 || i == 4) {
-        return -1;
-      }
-      value = value << 4 | digit;
-    }
-    return text.isEmpty() ? -1 : value;
+    boolean legal =
+        !text.isEmpty() && text.length() <= 4 && text.chars().allMatch(HexFormat::isHexDigit);
+    return legal ? HexFormat.fromHexDigits(text) : -1;
   }
 }

@@ -2,7 +2,6 @@ package io.quorate.server.base;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -136,10 +135,10 @@ public final class ByteReader {
 
   private String decodeUtf8(int from, int count) {
     try {
+      // Unlike the constructor of String, a new decoder reports malformed input.
+
       return StandardCharsets.UTF_8
           .newDecoder()
-          .onMalformedInput(CodingErrorAction.REPORT)
-          .onUnmappableCharacter(CodingErrorAction.REPORT)
           .decode(ByteBuffer.wrap(bytes, from, count))
           .toString();
     } catch (CharacterCodingException e) {
@@ -153,11 +152,7 @@ public final class ByteReader {
     if (units * 2 > left()) {
       throw malformed(units + " code units, but " + left() + " bytes are left");
     }
-    StringBuilder value = new StringBuilder((int) units);
-    for (long i = 0; i < units; i++) {
-      value.append((char) ((readByte() & 0xFF) << 8 | (readByte() & 0xFF)));
-    }
-    String string = value.toString();
+    String string = ByteBuffer.wrap(readRaw((int) units * 2)).asCharBuffer().toString();
     if (ByteWriter.isWellFormed(string)) {
       throw malformed("code units for a string that UTF-8 expresses");
     }

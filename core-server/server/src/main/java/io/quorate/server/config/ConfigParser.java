@@ -57,12 +57,19 @@ public final class ConfigParser {
 
   /** Reads a file; throws {@link ConfigException} with every problem if it can't be used. */
   public static ServerConfig read(Path file) {
-    ConfigParser parser = new ConfigParser(file);
-    String text = parser.load();
-    if (text == null) {
-      throw new ConfigException(parser.problems);
+    try {
+      long size = Files.size(file);
+      if (size > FILE_BYTES_MAX) {
+        throw ConfigException.ofFile(file, "at most " + FILE_BYTES_MAX + " bytes", size + " bytes");
+      }
+      return parse(file, Files.readString(file));
+    } catch (CharacterCodingException e) {
+      throw ConfigException.ofFile(file, "a text in UTF-8", "bytes that are not");
+    } catch (NoSuchFileException e) {
+      throw ConfigException.ofFile(file, "a configuration file", "none of that name");
+    } catch (IOException e) {
+      throw ConfigException.ofFile(file, "a readable configuration file", e.toString());
     }
-    return parse(file, text);
   }
 
   /** As {@link #read}, for a text that was already read from {@code file}. */
@@ -85,24 +92,6 @@ public final class ConfigParser {
     parser.problems.addAll(problems);
     settings.forEach(parser::add);
     return parser.finish();
-  }
-
-  private @Nullable String load() {
-    try {
-      long size = Files.size(file);
-      if (size > FILE_BYTES_MAX) {
-        report(0, "file", "at most " + FILE_BYTES_MAX + " bytes", size + " bytes");
-        return null;
-      }
-      return Files.readString(file);
-    } catch (CharacterCodingException e) {
-      report(0, "file", "a text in UTF-8", "bytes that are not");
-    } catch (NoSuchFileException e) {
-      report(0, "file", "a configuration file", "none of that name");
-    } catch (IOException e) {
-      report(0, "file", "a readable configuration file", e.toString());
-    }
-    return null;
   }
 
   // ---- one setting -----------------------------------------------------------------------------

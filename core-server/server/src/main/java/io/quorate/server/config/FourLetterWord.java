@@ -64,12 +64,7 @@ public enum FourLetterWord {
 
   /** Returns the word with these letters; null if there is none. */
   public static @Nullable FourLetterWord of(String text) {
-    for (FourLetterWord word : values()) {
-      if (word.text().equals(text)) {
-        return word;
-      }
-    }
-    return null;
+    return Stream.of(values()).filter(word -> word.text().equals(text)).findFirst().orElse(null);
   }
 
   /**

@@ -73,7 +73,7 @@ public final class SnapshotThread implements SnapshotPort, AutoCloseable {
         () -> {
           pacer.calm();
           long startNanos = clock.monotonicNanos();
-          StateMachine state = loadNow(storage, meta);
+          StateMachine state = loadNow(storage, meta, StateMachine.VERSION);
           if (state != null) {
             long nanos = clock.monotonicNanos() - startNanos;
             observers.forEach(each -> each.snapshotLoaded(nanos));
@@ -170,12 +170,9 @@ public final class SnapshotThread implements SnapshotPort, AutoCloseable {
   /**
    * Loads a stored snapshot on the calling thread, and checks its digest. Returns null if its
    * history was replaced meanwhile; the node then asks for the new one.
+   *
+   * @param stateMachineVersionMax the newest version of the state machine that the server supports
    */
-  public static @Nullable StateMachine loadNow(Storage storage, SnapshotMeta meta) {
-    return loadNow(storage, meta, StateMachine.VERSION);
-  }
-
-  /** As above, for a server that supports the state machine up to that version. */
   public static @Nullable StateMachine loadNow(
       Storage storage, SnapshotMeta meta, int stateMachineVersionMax) {
     SnapshotLoader loader = new SnapshotLoader(stateMachineVersionMax);

@@ -210,11 +210,7 @@ public final class Connections {
 
   /** Unanswered requests of all connections. */
   long waiting() {
-    long waiting = 0;
-    for (ClientState connection : byConnection.values()) {
-      waiting += connection.requestCount();
-    }
-    return waiting;
+    return byConnection.values().stream().mapToLong(ClientState::requestCount).sum();
   }
 
   /** Traffic of all connections, including closed ones. */

@@ -186,17 +186,12 @@ final class ReadPath {
   /** Sets a watch and returns the result, or a refusal if there is not enough memory. */
   private OpResult leave(
       ClientState connection, long watchId, String path, WatchKind kind, OpResult result) {
-    OpResult refusal = refusedWatch(connection);
-    if (refusal != null) {
-      return refusal;
+    Shortage shortage = resources.shortageForWatches(connection);
+    if (shortage != null) {
+      return shortage.refusal();
     }
     watches.add(connection.connectionId(), watchId, path, kind);
     return result;
-  }
-
-  private @Nullable OpResult refusedWatch(ClientState connection) {
-    Shortage shortage = resources.shortageForWatches(connection);
-    return shortage == null ? null : shortage.refusal();
   }
 
   /**

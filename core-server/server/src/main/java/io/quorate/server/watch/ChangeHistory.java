@@ -46,7 +46,10 @@ public final class ChangeHistory {
   private final ArrayList<byte[]> commands = new ArrayList<>();
 
   private int first;
+
+  /** The history contains every change above this zxid. */
   private long floor;
+
   private long newest;
   private int changeCount;
   private long bytes;

@@ -166,15 +166,10 @@ public final class ZooCfg {
     try {
       return new ZooCfg(ZooCfgFile.read(file), properties, hostName).translate(owners);
     } catch (NoSuchFileException e) {
-      throw problem(file, "none of that name");
+      throw ConfigException.ofFile(file, "a zoo.cfg", "none of that name");
     } catch (IOException e) {
-      throw problem(file, String.valueOf(e.getMessage()));
+      throw ConfigException.ofFile(file, "a zoo.cfg", String.valueOf(e.getMessage()));
     }
-  }
-
-  private static ConfigException problem(Path file, String found) {
-    return new ConfigException(
-        List.of(new ConfigProblem(file.toString(), 0, "file", "a zoo.cfg", found)));
   }
 
   private Translated translate(Function<Path, @Nullable DirectoryOwner> owners) {

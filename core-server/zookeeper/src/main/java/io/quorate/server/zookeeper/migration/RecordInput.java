@@ -53,29 +53,18 @@ final class RecordInput {
       throw new DamageException(
           offset, "expected %d bytes, found %d at the end of the file", count, bytes.length);
     }
-    return take(bytes);
-  }
 
-  private byte[] take(byte[] bytes) {
     offset += bytes.length;
     checksum.update(bytes);
     return bytes;
   }
 
   int int32() throws IOException, DamageException {
-    return (int) number(Integer.BYTES);
+    return ByteBuffer.wrap(bytes(Integer.BYTES)).getInt();
   }
 
   long int64() throws IOException, DamageException {
-    return number(Long.BYTES);
-  }
-
-  private long number(int bytes) throws IOException, DamageException {
-    long value = 0;
-    for (byte next : bytes(bytes)) {
-      value = value << Byte.SIZE | (next & 0xFF);
-    }
-    return value;
+    return ByteBuffer.wrap(bytes(Long.BYTES)).getLong();
   }
 
   byte @Nullable [] buffer() throws IOException, DamageException {

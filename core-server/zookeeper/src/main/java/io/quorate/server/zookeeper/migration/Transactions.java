@@ -36,12 +36,8 @@ final class Transactions {
   }
 
   /** Returns the zxid of a record. */
-  static long zxid(byte[] record) throws DamageException {
-    try {
-      return Header.read(input(record)).zxid();
-    } catch (IOException e) {
-      throw new IllegalStateException("reading from memory failed", e);
-    }
+  static long zxid(byte[] record) throws IOException, DamageException {
+    return Header.read(input(record)).zxid();
   }
 
   private static RecordInput input(byte[] record) {
@@ -55,18 +51,14 @@ final class Transactions {
    * @return the digest of the tree after the record; null if it is unknown
    */
   @Nullable SourceDigest apply(byte[] record, @Nullable SourceDigest before)
-      throws DamageException {
+      throws IOException, DamageException {
     RecordInput in = input(record);
-    try {
-      Header header = Header.read(in);
-      if (header.type() == ERROR) {
-        return before; // a failed request changes nothing, and has no digest
-      }
-      apply(header, header.type(), in);
-      return hasOnlyDigestLeft(in) ? SourceDigest.read(header.zxid(), in) : null;
-    } catch (IOException e) {
-      throw new IllegalStateException("reading from memory failed", e);
+    Header header = Header.read(in);
+    if (header.type() == ERROR) {
+      return before; // a failed request changes nothing, and has no digest
     }
+    apply(header, header.type(), in);
+    return hasOnlyDigestLeft(in) ? SourceDigest.read(header.zxid(), in) : null;
   }
 
   private void apply(Header header, int type, RecordInput in) throws IOException, DamageException {

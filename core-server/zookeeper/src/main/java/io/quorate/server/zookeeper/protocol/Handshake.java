@@ -68,10 +68,8 @@ public final class Handshake {
   /** Returns the first frame of a server. */
   public static byte[] write(Welcome welcome) {
     RecordWriter out = new RecordWriter().int32(0).int32(welcome.timeoutMillis());
-    return readOnly(out.int64(welcome.sessionId()).buffer(welcome.password()), welcome.readOnly());
-  }
-
-  private static byte[] readOnly(RecordWriter out, @Nullable Boolean readOnly) {
+    out.int64(welcome.sessionId()).buffer(welcome.password());
+    Boolean readOnly = welcome.readOnly();
     return readOnly == null ? out.frame() : out.bool(readOnly).frame();
   }
 }
