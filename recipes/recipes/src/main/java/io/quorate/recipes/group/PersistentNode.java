@@ -16,15 +16,12 @@ import io.quorate.data.CreateMode;
 import io.quorate.data.DataLimits;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
-import io.quorate.data.Zxid;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.Backoff;
 import io.quorate.recipes.internal.Ephemeral;
-import io.quorate.recipes.internal.ObservableValue;
 import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.Problem;
-import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.Removal;
 import io.quorate.recipes.internal.Settled;
@@ -38,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -72,8 +70,7 @@ public class PersistentNode<T> implements AutoCloseable {
   private final AtomicReference<Wanted<T>> wanted;
   private final Executor executor;
   private final Backoff pause;
-  private final RecipeMeters meters;
-  private final ObservableValue<Boolean> present;
+  private final Presence presence;
   private final Problem problem;
   private final CompletableFuture<Void> gone = new CompletableFuture<>();
 
@@ -105,11 +102,6 @@ public class PersistentNode<T> implements AutoCloseable {
   /** Futures that complete when the znode has the newest value. */
   private final List<CompletableFuture<Void>> waiters = new ArrayList<>();
 
-  /** Counts the time with the znode, or without it. */
-  private Subscription counted = () -> {};
-
-  private long missingSinceNanos;
-
   /**
    * Use {@code Quorate.persistentNode}.
    *
@@ -140,9 +132,8 @@ public class PersistentNode<T> implements AutoCloseable {
     this.wanted = new AtomicReference<>(wanted(value));
     this.executor = this.client.spi().executor();
     this.pause = new Backoff(this.client.spi(), RETRY_FIRST, RETRY_MAX);
-    this.meters = new RecipeMeters(client.spi().meters(), recipe);
     Executor callbacks = client.spi().newCallbackExecutor("a listener of " + path);
-    this.present = new ObservableValue<>(callbacks, false);
+    this.presence = new Presence(client.spi(), recipe, callbacks);
     this.problem = new Problem(path, callbacks);
   }
 
@@ -167,8 +158,7 @@ public class PersistentNode<T> implements AutoCloseable {
           if (end != null) {
             return;
           }
-          missingSinceNanos = client.spi().nanoTime();
-          count(meters.waiting());
+          presence.startWaiting();
           losses =
               client.onSessionLost(loss -> executor.execute(() -> onSessionLost(loss.sessionId())));
           watch = client.watch(path, event -> executor.execute(() -> onEvent(event)));
@@ -196,7 +186,9 @@ public class PersistentNode<T> implements AutoCloseable {
    * may have deleted it with its session}
    */
   public boolean isPresent() {
-    return present.get() && client.sessionId() == ownerSession && !client.safeUntil().hasPassed();
+    return presence.value.get()
+        && client.sessionId() == ownerSession
+        && !client.safeUntil().hasPassed();
   }
 
   /**
@@ -207,7 +199,7 @@ public class PersistentNode<T> implements AutoCloseable {
    * @return this
    */
   public PersistentNode<T> onPresenceChange(Consumer<Boolean> listener) {
-    present.listen(listener);
+    presence.value.listen(listener);
     return this;
   }
 
@@ -401,7 +393,9 @@ public class PersistentNode<T> implements AutoCloseable {
   }
 
   /** Sends operations. The last one writes the newest value. */
-  private void store(List<Op> ops, byte[] data, Consumer<Throwable> onFailure) {
+  private void store(Function<byte[], List<Op>> opsFor, Consumer<Throwable> onFailure) {
+    byte[] data = now().data();
+    List<Op> ops = opsFor.apply(data);
     List<CompletableFuture<Void>> served = List.copyOf(waiters);
     send(
         patient.multiAsync(ops),
@@ -423,15 +417,13 @@ public class PersistentNode<T> implements AutoCloseable {
     pause.reset();
     if (end == null) {
       problem.set(null);
-      setPresent(true);
+      presence.gained();
     }
   }
 
   private void create() {
-    byte[] data = now().data();
     store(
-        List.of(Op.create(path, data, CreateMode.EPHEMERAL)),
-        data,
+        data -> List.of(Op.create(path, data, CreateMode.EPHEMERAL)),
         failure -> {
           if (failure instanceof NoNodeException) {
             send(Parents.create(patient, ZnodePath.parent(path)), done -> {}, this::onFailure);
@@ -451,37 +443,26 @@ public class PersistentNode<T> implements AutoCloseable {
           if (found.stat().ephemeralOwner() != 0 && isOwn(found)) {
             replace(found.stat().czxid());
           } else {
-            retryAfter(RETRY_MAX, taken(found.stat()));
+            retryAfter(RETRY_MAX, ZnodeTakenException.of(path, found.stat()));
           }
         },
         this::onFailureUnlessGone);
   }
 
-  private ZnodeTakenException taken(ZnodeStat stat) {
-    long owner = stat.ephemeralOwner();
-    String who =
-        owner == 0
-            ? "%s is a persistent znode, which does not end with a session"
-            : "%s belongs to session " + Zxid.format(owner);
-    return new ZnodeTakenException(
-        (who + ", since %s").formatted(path, Zxid.format(stat.czxid())), path, owner);
-  }
-
   /** Replaces the znode in one transaction, so that other clients never see it missing. */
   private void replace(long old) {
-    byte[] data = now().data();
     store(
-        List.of(
-            Op.checkCzxid(path, old), Op.delete(path), Op.create(path, data, CreateMode.EPHEMERAL)),
-        data,
+        data ->
+            List.of(
+                Op.checkCzxid(path, old),
+                Op.delete(path),
+                Op.create(path, data, CreateMode.EPHEMERAL)),
         this::onFailureUnlessGone);
   }
 
   private void write() {
-    byte[] data = now().data();
     store(
-        List.of(Op.checkCzxid(path, czxid), Op.set(path, data, version)),
-        data,
+        data -> List.of(Op.checkCzxid(path, czxid), Op.set(path, data, version)),
         failure -> {
           if (Settled.isGone(failure)) {
             onGone();
@@ -496,7 +477,7 @@ public class PersistentNode<T> implements AutoCloseable {
 
   private void onGone() {
     czxid = 0;
-    setPresent(false);
+    presence.lost();
   }
 
   private void onEvent(ZnodeEvent event) {
@@ -596,8 +577,7 @@ public class PersistentNode<T> implements AutoCloseable {
       watch.close();
       watch = null;
     }
-    setPresent(false);
-    counted.close();
+    presence.close();
     if (!busy) {
       remove();
     }
@@ -611,26 +591,5 @@ public class PersistentNode<T> implements AutoCloseable {
     } else {
       new Removal(client, new Ephemeral(path, czxid, ownerSession), List.of(), removed).begin();
     }
-  }
-
-  private void setPresent(boolean now) {
-    if (present.get() == now) {
-      return;
-    }
-    present.set(now);
-    long nanos = client.spi().nanoTime();
-    if (now) {
-      meters.attempted(null, nanos - missingSinceNanos);
-      count(meters.held());
-    } else if (end == null) {
-      meters.lost();
-      count(meters.waiting());
-      missingSinceNanos = nanos;
-    }
-  }
-
-  private void count(Subscription next) {
-    counted.close();
-    counted = next;
   }
 }

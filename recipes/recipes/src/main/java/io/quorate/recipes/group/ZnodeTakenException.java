@@ -1,6 +1,8 @@
 package io.quorate.recipes.group;
 
 import io.quorate.client.QuorateException;
+import io.quorate.data.ZnodeStat;
+import io.quorate.data.Zxid;
 
 /**
  * The path has another owner. This can be another process, another object of this process, or a
@@ -26,5 +28,16 @@ public final class ZnodeTakenException extends QuorateException {
   /** {@return the session that owns the other znode; 0 if that is persistent} */
   public long ownerSession() {
     return ownerSession;
+  }
+
+  /** Describes the owner of the znode that occupies {@code path}. */
+  static ZnodeTakenException of(String path, ZnodeStat stat) {
+    long owner = stat.ephemeralOwner();
+    String who =
+        owner == 0
+            ? "%s is a persistent znode, which does not end with a session"
+            : "%s belongs to session " + Zxid.format(owner);
+    return new ZnodeTakenException(
+        (who + ", since %s").formatted(path, Zxid.format(stat.czxid())), path, owner);
   }
 }
