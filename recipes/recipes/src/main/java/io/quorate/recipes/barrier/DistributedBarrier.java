@@ -1,6 +1,5 @@
 package io.quorate.recipes.barrier;
 
-import io.quorate.client.Children;
 import io.quorate.client.Consistency;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
@@ -159,9 +158,7 @@ public final class DistributedBarrier {
    * because its server does not know that yet.
    */
   private CompletableFuture<Optional<String>> obstacle(QuorateClient patient) {
-    return Settled.<List<String>>orIfGone(
-            patient.childrenAsync(path, Consistency.LINEARIZABLE).thenApply(Children::names),
-            List.of())
+    return Settled.names(patient.childrenAsync(path, Consistency.LINEARIZABLE))
         .thenApply(
             names ->
                 names.contains(ZnodePath.name(fixed))

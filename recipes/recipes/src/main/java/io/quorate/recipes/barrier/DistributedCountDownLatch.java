@@ -1,6 +1,5 @@
 package io.quorate.recipes.barrier;
 
-import io.quorate.client.Children;
 import io.quorate.client.NodeExistsException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
@@ -172,7 +171,7 @@ public final class DistributedCountDownLatch {
 
   /** {@return the result of {@link #counted} as a future} */
   public CompletableFuture<List<String>> countedAsync() {
-    return Settled.orIfGone(client.childrenAsync(counted).thenApply(Children::names), List.of());
+    return Settled.names(client.childrenAsync(counted));
   }
 
   /**

@@ -266,16 +266,12 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
     if (data != null) {
       return found.thenApply(stat -> store(path, data, stat));
     }
-    return found
-        .<List<Op>>thenApply(
-            stat ->
-                stat.isPresent() ? List.of() : List.of(Op.create(path, null, CreateMode.CONTAINER)))
-        .exceptionallyCompose(
-            // A client may write a key without the permission to read its folder.
-            failure ->
-                Settled.unwrap(failure) instanceof NoAuthException
-                    ? CompletableFuture.completedFuture(List.of())
-                    : CompletableFuture.failedFuture(failure));
+    List<Op> create = List.of(Op.create(path, null, CreateMode.CONTAINER));
+    // A client may write a key without the permission to read its folder.
+    return Settled.orIf(
+        NoAuthException.class,
+        found.thenApply(stat -> stat.isPresent() ? List.<Op>of() : create),
+        List.of());
   }
 
   private static List<Op> store(String path, byte[] data, Optional<ZnodeStat> found) {

@@ -120,11 +120,7 @@ record HistoryFolder(QuorateClient client, String config, String path) {
   }
 
   private static CompletableFuture<Boolean> falseIfDenied(CompletableFuture<Boolean> answer) {
-    return answer.exceptionallyCompose(
-        failure ->
-            Settled.unwrap(failure) instanceof NoAuthException
-                ? CompletableFuture.completedFuture(false)
-                : CompletableFuture.failedFuture(Settled.unwrap(failure)));
+    return Settled.orIf(NoAuthException.class, answer, false);
   }
 
   /** Exactly the clients that may write the configuration may add and delete entries. */

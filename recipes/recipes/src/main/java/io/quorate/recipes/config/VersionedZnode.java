@@ -1,6 +1,5 @@
 package io.quorate.recipes.config;
 
-import io.quorate.client.Children;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
@@ -44,10 +43,6 @@ final class VersionedZnode {
   /** Returns null if the znode does not exist. */
   CompletableFuture<@Nullable Znode> read(QuorateClient client) {
     return Settled.orIfGone(client.getAsync(path), null);
-  }
-
-  private CompletableFuture<List<String>> entries(QuorateClient client) {
-    return Settled.orIfGone(client.childrenAsync(history).thenApply(Children::names), List.of());
   }
 
   /**
@@ -131,7 +126,7 @@ final class VersionedZnode {
     return client
         .getAsync(path)
         .thenCombine(
-            entries(client),
+            Settled.names(client.childrenAsync(history)),
             (current, names) ->
                 ConfigZnodes.versionsAmong(names, current.stat()).stream()
                     .filter(version -> version != current.stat().version())

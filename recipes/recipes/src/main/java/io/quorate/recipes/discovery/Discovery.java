@@ -1,6 +1,5 @@
 package io.quorate.recipes.discovery;
 
-import io.quorate.client.Children;
 import io.quorate.client.OperationException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.UnavailableException;
@@ -198,18 +197,15 @@ public final class Discovery extends LocalCopy<Instances> {
 
   /** A service that this client may not read can have instances. */
   private static CompletableFuture<Optional<String>> ifUsed(QuorateClient client, String service) {
-    return children(client, ZnodePath.child(ROOT, service))
-        .thenApply(instances -> Optional.of(service).filter(used -> !instances.isEmpty()))
-        .exceptionallyCompose(
-            failure ->
-                Settled.unwrap(failure) instanceof OperationException
-                    ? CompletableFuture.completedFuture(Optional.of(service))
-                    : CompletableFuture.failedFuture(failure));
+    return Settled.orIf(
+        OperationException.class,
+        children(client, ZnodePath.child(ROOT, service))
+            .thenApply(instances -> Optional.of(service).filter(used -> !instances.isEmpty())),
+        Optional.of(service));
   }
 
   private static CompletableFuture<List<String>> children(QuorateClient client, String path) {
-    return Settled.<List<String>>orIfGone(
-            client.childrenAsync(path).thenApply(Children::names), List.of())
+    return Settled.names(client.childrenAsync(path))
         .thenApply(names -> names.stream().filter(name -> !RecipePaths.isInternal(name)).toList());
   }
 }

@@ -1,12 +1,8 @@
 package io.quorate.recipes.group;
 
 import io.quorate.recipes.internal.RecipePaths;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HexFormat;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -29,22 +25,11 @@ record ItemSet(SortedSet<String> names, String summary) {
       throw new IllegalArgumentException(
           "expected 1 to %d items to divide, found %d".formatted(ITEMS_MAX, items.size()));
     }
-    MessageDigest digest = sha256();
-    for (String item : items) {
-      RecipePaths.validName(item, "name of an item");
-      digest.update(item.getBytes(StandardCharsets.UTF_8));
-      digest.update((byte) '/'); // in no name
-    }
+    items.forEach(item -> RecipePaths.validName(item, "name of an item"));
+    // No name contains a slash.
+    String hash = RecipePaths.sha256(String.join("/", items) + "/");
     return new ItemSet(
         Collections.unmodifiableSortedSet(items),
-        "%d items, SHA-256 %s".formatted(items.size(), HexFormat.of().formatHex(digest.digest())));
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
+        "%d items, SHA-256 %s".formatted(items.size(), hash));
   }
 }

@@ -123,11 +123,10 @@ public final class Parents {
     for (String path : paths.subList(1, paths.size())) {
       all = after(all, createOne(client, path, data, mode));
     }
-    return all.exceptionallyCompose(
-        failure ->
-            Settled.unwrap(failure) instanceof NoNodeException && attempts > 1
-                ? attempt(client, paths, data, mode, attempts - 1)
-                : CompletableFuture.failedFuture(Settled.unwrap(failure)));
+    return attempts == 1
+        ? all
+        : Settled.recover(
+            NoNodeException.class, all, () -> attempt(client, paths, data, mode, attempts - 1));
   }
 
   /**
@@ -140,9 +139,7 @@ public final class Parents {
         failure ->
             Settled.unwrap(failure) instanceof NoNodeException
                 ? after(parent, child)
-                : parent
-                    .exceptionallyCompose(
-                        first -> Settled.unwrap(first) instanceof NoAuthException ? child : parent)
+                : Settled.recover(NoAuthException.class, parent, () -> child)
                     .thenCompose(created -> child));
   }
 
@@ -164,17 +161,10 @@ public final class Parents {
 
   private static CompletableFuture<@Nullable Void> createOne(
       QuorateClient client, String path, byte @Nullable [] data, CreateMode mode) {
-    return client
-        .createAsync(path, data, mode)
-        .<@Nullable Void>thenApply(created -> null)
-        .exceptionallyCompose(
-            failure -> {
-              Throwable cause = Settled.unwrap(failure);
-              if (!(cause instanceof NodeExistsException)) {
-                return CompletableFuture.failedFuture(cause);
-              }
-              return data == null || data.length == 0 ? done() : fill(client, path, data);
-            });
+    return Settled.recover(
+        NodeExistsException.class,
+        client.createAsync(path, data, mode).<@Nullable Void>thenApply(created -> null),
+        () -> data == null || data.length == 0 ? done() : fill(client, path, data));
   }
 
   /** Writes the first data to a znode that was created as a parent. */

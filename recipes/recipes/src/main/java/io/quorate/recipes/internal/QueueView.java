@@ -1,6 +1,5 @@
 package io.quorate.recipes.internal;
 
-import io.quorate.client.Children;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
 import io.quorate.recipes.Contender;
@@ -70,8 +69,7 @@ public record QueueView(
       String directory,
       String ownName,
       Function<String, @Nullable String> labelOf) {
-    return Settled.<List<String>>orIfGone(
-            client.childrenAsync(directory).thenApply(Children::names), List.of())
+    return Settled.names(client.childrenAsync(directory))
         .thenApply(names -> of(names, ownName, labelOf));
   }
 

@@ -1,6 +1,10 @@
 package io.quorate.recipes.internal;
 
 import io.quorate.data.ZnodePath;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.Objects;
 
 /** Checks paths and names that recipes are given; what they refuse says why. */
@@ -62,5 +66,16 @@ public final class RecipePaths {
       throw new IllegalArgumentException(what + ": " + problem + ": '" + name + "'");
     }
     return name;
+  }
+
+  /** Returns the SHA-256 hash of a path or of names, in hexadecimal digits. */
+  public static String sha256(String text) {
+    try {
+      return HexFormat.of()
+          .formatHex(
+              MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java platform has SHA-256", e);
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.recipes.internal;
 
+import io.quorate.client.Children;
 import io.quorate.client.CzxidMismatchException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.OutcomeUnknownException;
@@ -9,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,6 +67,26 @@ public final class Settled {
             isGone(failure)
                 ? CompletableFuture.completedFuture(instead)
                 : CompletableFuture.failedFuture(unwrap(failure)));
+  }
+
+  /** Returns the names of the children; empty if their parent {@link #isGone}. */
+  public static CompletableFuture<List<String>> names(CompletableFuture<Children> children) {
+    return orIfGone(children.thenApply(Children::names), List.of());
+  }
+
+  /** Returns the answer, or {@code instead} if it fails with an exception of this type. */
+  public static <T> CompletableFuture<T> orIf(
+      Class<? extends Throwable> type, CompletableFuture<T> answer, T instead) {
+    return recover(type, answer, () -> CompletableFuture.completedFuture(instead));
+  }
+
+  /** Returns the answer, or continues with {@code next} after an exception of this type. */
+  public static <T> CompletableFuture<T> recover(
+      Class<? extends Throwable> type,
+      CompletableFuture<T> answer,
+      Supplier<CompletableFuture<T>> next) {
+    return answer.exceptionallyCompose(
+        failure -> type.isInstance(unwrap(failure)) ? next.get() : answer);
   }
 
   /** Returns whether the znode of an operation does not exist, or was created anew. */

@@ -1,9 +1,6 @@
 package io.quorate.recipes.jdbc;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.quorate.recipes.internal.RecipePaths;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -12,7 +9,6 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.Savepoint;
 import java.sql.Statement;
-import java.util.HexFormat;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
@@ -54,16 +50,8 @@ record FenceTable(Connection connection, Dialect dialect) {
     if (readable.equals(path) && path.length() <= KEY_LENGTH) {
       return path;
     }
-    String hash = "#" + HexFormat.of().formatHex(sha256(path));
+    String hash = "#" + RecipePaths.sha256(path);
     return readable.substring(0, Math.min(readable.length(), KEY_LENGTH - hash.length())) + hash;
-  }
-
-  private static byte[] sha256(String text) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("Every JDK has SHA-256.", e);
-    }
   }
 
   /**

@@ -143,12 +143,12 @@ public abstract class Acquirable<G extends AutoCloseable> {
     G acquired = acquire(timeout);
     try {
       T result = work.call(acquired);
-      if (!isHeld(acquired)) {
+      if (!grants(acquired).isHeld()) {
         throw lost(acquired);
       }
       return result;
     } finally {
-      Waits.forEnsemble(client, release(acquired));
+      Waits.forEnsemble(client, grants(acquired).releaseAsync());
     }
   }
 
@@ -209,8 +209,8 @@ public abstract class Acquirable<G extends AutoCloseable> {
             .<T>thenCompose(work)
             .whenComplete(
                 (value, failure) -> {
-                  boolean held = isHeld(acquired);
-                  var unused = release(acquired);
+                  boolean held = grants(acquired).isHeld();
+                  var unused = grants(acquired).releaseAsync();
                   if (failure == null && !held) {
                     throw lost(acquired);
                   }
@@ -219,21 +219,12 @@ public abstract class Acquirable<G extends AutoCloseable> {
   }
 
   /** Returns the grants that an owner has: one, or one for each lock. */
-  List<Grant> grants(G acquired) {
-    return List.of((Grant) acquired);
-  }
-
-  private boolean isHeld(G acquired) {
-    return grants(acquired).stream().allMatch(Grant::isHeld);
-  }
-
-  private CompletableFuture<Void> release(G acquired) {
-    return CompletableFuture.allOf(
-        grants(acquired).stream().map(Grant::releaseAsync).toArray(CompletableFuture<?>[]::new));
+  MultiGrant grants(G acquired) {
+    return new MultiGrant(List.of((Grant) acquired));
   }
 
   private void giveBack(G acquired) {
-    var unused = release(acquired);
+    var unused = grants(acquired).releaseAsync();
   }
 
   private static GrantLostException lost(Object acquired) {

@@ -1,7 +1,6 @@
 package io.quorate.recipes.lock;
 
 import io.quorate.client.QuorateClient;
-import io.quorate.recipes.Grant;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,11 +27,8 @@ public final class MultiLock extends Acquirable<MultiGrant> {
     if (paths.isEmpty()) {
       throw new IllegalArgumentException("at least one path is needed");
     }
-    List<DistributedLock> all = new ArrayList<>();
-    for (String path : new TreeSet<>(paths)) {
-      all.add(new DistributedLock(client, path));
-    }
-    this.locks = List.copyOf(all);
+    this.locks =
+        new TreeSet<>(paths).stream().map(path -> new DistributedLock(client, path)).toList();
   }
 
   /** {@return the paths of the locks, in the order in which they are acquired} */
@@ -49,8 +45,8 @@ public final class MultiLock extends Acquirable<MultiGrant> {
   }
 
   @Override
-  List<Grant> grants(MultiGrant acquired) {
-    return acquired.grants();
+  MultiGrant grants(MultiGrant acquired) {
+    return acquired;
   }
 
   @Override

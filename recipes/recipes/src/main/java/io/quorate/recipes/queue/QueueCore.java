@@ -191,12 +191,10 @@ final class QueueCore {
 
   /** If a folder is missing, creates the folders and tries once more. */
   CompletableFuture<MultiResult> multi(QuorateClient with, int priority, List<Op> ops) {
-    return with.multiAsync(ops)
-        .exceptionallyCompose(
-            failure ->
-                Settled.unwrap(failure) instanceof NoNodeException
-                    ? ensureFolders(priority).thenCompose(done -> with.multiAsync(ops))
-                    : CompletableFuture.failedFuture(Settled.unwrap(failure)));
+    return Settled.recover(
+        NoNodeException.class,
+        with.multiAsync(ops),
+        () -> ensureFolders(priority).thenCompose(done -> with.multiAsync(ops)));
   }
 
   // ---- what happened
