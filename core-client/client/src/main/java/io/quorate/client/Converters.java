@@ -38,11 +38,6 @@ final class Converters {
     return new ChildrenPage(names.names(), names.more(), names.stat());
   }
 
-  static PathsPage pathsPage(OpResult result, long zxid) {
-    OpResult.Paths paths = (OpResult.Paths) result;
-    return new PathsPage(paths.paths(), paths.more());
-  }
-
   static ZnodeAcl acl(OpResult result, long zxid) {
     OpResult.AclRead read = (OpResult.AclRead) result;
     return new ZnodeAcl(read.acl(), read.stat());

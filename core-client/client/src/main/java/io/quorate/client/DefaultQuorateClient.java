@@ -279,19 +279,22 @@ final class DefaultQuorateClient extends QuorateClient {
     List<String> paths = new ArrayList<>();
     return forEachPage(
             after -> ephemeralsPage(after, deadline),
-            page -> page.more() ? page.last() : "",
+            page ->
+                page.more() && !page.paths().isEmpty()
+                    ? page.paths().get(page.paths().size() - 1)
+                    : "",
             page -> paths.addAll(page.paths()),
             "")
         .thenApply(last -> List.copyOf(paths));
   }
 
-  private CompletableFuture<PathsPage> ephemeralsPage(String afterPath, long deadline) {
+  private CompletableFuture<OpResult.Paths> ephemeralsPage(String afterPath, long deadline) {
     ReadOp op =
         new ReadOp.Ephemerals(
             paths.insidePrefix(""),
             afterPath.isEmpty() ? "" : paths.insidePrefix(afterPath),
             PAGE_NAMES);
-    return read("", op, Consistency.SESSION, null, deadline, Converters::pathsPage);
+    return read("", op, Consistency.SESSION, null, deadline, (page, zxid) -> (OpResult.Paths) page);
   }
 
   private <T> CompletableFuture<T> read(

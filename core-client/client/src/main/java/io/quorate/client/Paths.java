@@ -39,15 +39,6 @@ final class Paths {
     return valid(path);
   }
 
-  /** Checks the common start of several paths. It may end inside a name. */
-  static String validPrefix(String prefix) {
-    if ((!prefix.isEmpty() && prefix.charAt(0) != '/') || prefix.length() > CHARS_MAX) {
-      throw new IllegalArgumentException(
-          "expected an empty prefix or one that starts with /, found '%s'".formatted(prefix));
-    }
-    return prefix;
-  }
-
   /** Checks the size of a page. */
   static int validLimit(int limit) {
     if (limit < 1 || limit > QuorateClient.PAGE_MAX) {

@@ -65,11 +65,7 @@ public enum CreateMode {
    * @throws IllegalArgumentException if there is none
    */
   public static CreateMode ofWireNumber(int number) {
-    for (CreateMode mode : values()) {
-      if (mode.wireNumber == number) {
-        return mode;
-      }
-    }
-    throw new IllegalArgumentException("expected a create mode from 0 to 6, found " + number);
+    return WireNumbers.find(
+        values(), CreateMode::wireNumber, number, "expected a create mode from 0 to 6, found");
   }
 }

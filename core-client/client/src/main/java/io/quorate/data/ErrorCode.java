@@ -95,11 +95,6 @@ public enum ErrorCode {
    * @throws IllegalArgumentException if there is none
    */
   public static ErrorCode ofWireNumber(int number) {
-    for (ErrorCode code : values()) {
-      if (code.wireNumber == number) {
-        return code;
-      }
-    }
-    throw new IllegalArgumentException("unknown error code " + number);
+    return WireNumbers.find(values(), ErrorCode::wireNumber, number, "unknown error code");
   }
 }

@@ -38,12 +38,7 @@ public record WatchEvent(Type type, String path, long zxid) {
      * @throws IllegalArgumentException if there is none
      */
     public static Type ofWireNumber(int number) {
-      for (Type type : values()) {
-        if (type.wireNumber == number) {
-          return type;
-        }
-      }
-      throw new IllegalArgumentException("unknown event type " + number);
+      return WireNumbers.find(values(), Type::wireNumber, number, "unknown event type");
     }
   }
 }

@@ -72,11 +72,6 @@ public enum WatchKind {
    * @throws IllegalArgumentException if there is none
    */
   public static WatchKind ofWireNumber(int number) {
-    for (WatchKind kind : values()) {
-      if (kind.wireNumber == number) {
-        return kind;
-      }
-    }
-    throw new IllegalArgumentException("unknown watch kind " + number);
+    return WireNumbers.find(values(), WatchKind::wireNumber, number, "unknown watch kind");
   }
 }

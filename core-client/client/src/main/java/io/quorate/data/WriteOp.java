@@ -87,12 +87,7 @@ public sealed interface WriteOp {
      * @throws IllegalArgumentException if there is none
      */
     public static Kind ofWireNumber(int number) {
-      for (Kind kind : values()) {
-        if (kind.wireNumber == number) {
-          return kind;
-        }
-      }
-      throw new IllegalArgumentException("unknown operation kind " + number);
+      return WireNumbers.find(values(), Kind::wireNumber, number, "unknown operation kind");
     }
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.protocol;
 
 import io.quorate.data.DataLimits;
+import java.nio.ByteBuffer;
 
 /**
  * The framing of messages on a connection.
@@ -50,8 +51,6 @@ public final class Framing {
 
   /** Returns the magic as bytes. */
   public static byte[] magic() {
-    return new byte[] {
-      (byte) (MAGIC >>> 24), (byte) (MAGIC >>> 16), (byte) (MAGIC >>> 8), (byte) MAGIC
-    };
+    return ByteBuffer.allocate(MAGIC_BYTES).putInt(MAGIC).array();
   }
 }

@@ -1,8 +1,8 @@
 package io.quorate.client.connection;
 
 import io.netty.util.NetUtil;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The address of a server's client port.
@@ -18,14 +18,7 @@ public record ServerAddress(String host, int port) {
 
   /** Parses a list such as {@code "host:port,[::1]:port,host"}, and drops duplicates. */
   public static List<ServerAddress> parseList(String text) {
-    List<ServerAddress> addresses = new ArrayList<>();
-    for (String part : text.split(",", -1)) {
-      ServerAddress address = parse(part.strip());
-      if (!addresses.contains(address)) {
-        addresses.add(address);
-      }
-    }
-    return addresses;
+    return Stream.of(text.split(",", -1)).map(part -> parse(part.strip())).distinct().toList();
   }
 
   /** Parses {@code "host:port"} or {@code "[ipv6]:port"}. The port is optional. */
@@ -55,9 +48,7 @@ public record ServerAddress(String host, int port) {
   }
 
   private static int port(String digits, String text) {
-    boolean number = !digits.isEmpty() && digits.length() <= 5;
-    int port =
-        number && digits.chars().allMatch(c -> c >= '0' && c <= '9') ? Integer.parseInt(digits) : 0;
+    int port = digits.matches("[0-9]{1,5}") ? Integer.parseInt(digits) : 0;
     if (port < 1 || port > PORT_MAX) {
       throw new IllegalArgumentException("expected a port from 1 to 65535, found '" + text + "'");
     }

@@ -2,6 +2,7 @@ package io.quorate.client.session;
 
 import io.quorate.data.ErrorCode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,10 +44,7 @@ final class ServerRotation {
     this.random = random;
     this.order = new ArrayList<>(servers);
     for (int i = order.size() - 1; i > 0; i--) {
-      int j = (int) Math.floorMod(random.getAsLong(), i + 1L);
-      String moved = order.get(i);
-      order.set(i, order.get(j));
-      order.set(j, moved);
+      Collections.swap(order, i, Math.floorMod(random.getAsLong(), i + 1));
     }
     for (String server : servers) {
       results.put(server, "not tried yet");

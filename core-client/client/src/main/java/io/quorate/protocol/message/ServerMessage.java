@@ -35,19 +35,8 @@ public sealed interface ServerMessage {
       long clusterId,
       boolean inheritsAcls)
       implements ServerMessage {
-    /** For a server of this release. */
-    public SessionOpened(
-        long sessionId,
-        byte[] secret,
-        long timeoutMillis,
-        long zxid,
-        int maxInFlight,
-        int serverId,
-        long clusterId) {
-      this(sessionId, secret, timeoutMillis, zxid, maxInFlight, serverId, clusterId, true);
-    }
 
-    /** For a session that does not name its ensemble. */
+    /** For a server of this release that does not name its ensemble. */
     public SessionOpened(
         long sessionId,
         byte[] secret,
@@ -55,7 +44,7 @@ public sealed interface ServerMessage {
         long zxid,
         int maxInFlight,
         int serverId) {
-      this(sessionId, secret, timeoutMillis, zxid, maxInFlight, serverId, 0);
+      this(sessionId, secret, timeoutMillis, zxid, maxInFlight, serverId, 0, true);
     }
   }
 

@@ -194,7 +194,7 @@ final class SessionMachineTest {
 
   private void openIn(long clusterId, long at) {
     connected();
-    receive(new ServerMessage.SessionOpened(at, SECRET, 10_000, at, 3, 1, clusterId));
+    receive(new ServerMessage.SessionOpened(at, SECRET, 10_000, at, 3, 1, clusterId, true));
   }
 
   private void expire() {

@@ -214,7 +214,8 @@ final class SessionGate {
             zxid,
             limits.writesInFlightMax(),
             nodeId,
-            server.clusterId()));
+            server.clusterId(),
+            /* inheritsAcls= */ true));
   }
 
   /** Closes the sessions that no client will ever attach, because none knows their secret. */
