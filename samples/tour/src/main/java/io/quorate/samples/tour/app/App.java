@@ -99,9 +99,9 @@ final class App {
 
   private static Part part(String act) {
     return switch (act) {
-      case "lock" -> new Billing();
+      case "lock" -> new Invoicing();
       case "leader" -> new Reporting();
-      case "config" -> new Shop();
+      case "config" -> new Configuring();
       case "queue" -> new Packing();
       case "discovery" -> new PayService();
       default -> throw new IllegalArgumentException("no part in act " + act);

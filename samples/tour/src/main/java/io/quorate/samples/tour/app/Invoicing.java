@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * grant. On purpose it does not ask before a write whether the lock is still held: a process can be
  * stopped between asking and writing, so asking protects nothing.
  */
-final class Billing implements Part {
+final class Invoicing implements Part {
   private static final Duration ACQUIRE_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration HOLD = Duration.ofMillis(80);
   private static final Duration ONE_WRITE = Duration.ofMillis(10);

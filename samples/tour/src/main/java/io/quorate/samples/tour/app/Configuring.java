@@ -3,7 +3,7 @@ package io.quorate.samples.tour.app;
 import io.quorate.recipes.config.Config;
 
 /** Applies its configuration, and each change of it. */
-final class Shop implements Part {
+final class Configuring implements Part {
 
   @Override
   public void play(App app) throws InterruptedException {
