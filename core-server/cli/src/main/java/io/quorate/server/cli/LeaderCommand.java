@@ -1,10 +1,12 @@
 package io.quorate.server.cli;
 
 import io.quorate.Quorate;
+import io.quorate.client.QuorateClient;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.leader.Participant;
+import io.quorate.recipes.lock.LockQueue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -90,15 +92,28 @@ final class LeaderCommand {
       description = {
         "Asks the leader of an election to step down, and prints its id. It becomes a candidate"
             + " again.",
-        "The exit code is 1 if there is no leader."
+        "The exit code is 1 if there is no leader, or if it uses Curator's leader latch."
       })
   void depose(@Parameters(paramLabel = "PATH") String path) throws InterruptedException {
-    Participant asked =
-        quorate
-            .recipes()
-            .leader(path, "quorate")
-            .depose()
-            .orElseThrow(() -> new CommandFailure(ExitCodes.FAILED, "nobody leads " + path));
-    quorate.print("asked " + TextTable.printable(asked.id()));
+    Optional<Participant> asked = quorate.recipes().leader(path, "quorate").depose();
+    if (asked.isEmpty()) {
+      throw new CommandFailure(
+          ExitCodes.FAILED,
+          isCuratorLatch(path)
+              ? "the leader of "
+                  + path
+                  + " uses Curator's leader latch, which cannot be asked to"
+                  + " step down; close the latch in its application instead"
+              : "nobody leads " + path);
+    }
+    quorate.print("asked " + TextTable.printable(asked.get().id()));
+  }
+
+  private boolean isCuratorLatch(String path) throws InterruptedException {
+    QuorateClient client = quorate.client.connect();
+    return client.exists(path).isPresent()
+        && client.children(path).names().stream()
+            .map(LockQueue.Request::parse)
+            .anyMatch(each -> each != null && each.family() == LockQueue.Family.CURATOR_ELECTION);
   }
 }

@@ -141,6 +141,21 @@ class RecipeCommandsTest {
     assertThat(succeed("leader", "depose", "/leaders/eu/billing")).isEqualTo("asked a\n");
     second.await(PATIENCE);
     assertThat(run("leader", "depose", "/leaders/none").exitCode()).isEqualTo(ExitCodes.FAILED);
+    assertThat(run("leader", "depose", "/leaders/none").err()).contains("nobody leads");
+    assertThat(run("leader", "depose", "/leaders/lock").err()).contains("nobody leads");
+  }
+
+  @Test
+  void depose_explainsThatCuratorsLeaderCannotBeAsked() throws InterruptedException {
+    ann.client().create("/latch", null);
+    String path = "/latch/_c_" + new UUID(1, 2) + "-latch-";
+    ann.client().create(path, Codec.TEXT.encode("host"), CreateMode.EPHEMERAL_SEQUENTIAL);
+
+    var depose = run("leader", "depose", "/latch");
+
+    assertThat(depose.exitCode()).isEqualTo(ExitCodes.FAILED);
+    assertThat(depose.err()).contains("Curator's leader latch").doesNotContain("nobody leads");
+    assertThat(succeed("leader", "ls", "/latch")).containsPattern("\n/latch +host +0x");
   }
 
   @Test
