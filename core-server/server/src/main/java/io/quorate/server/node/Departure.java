@@ -4,7 +4,7 @@ import io.quorate.server.replication.Input;
 import io.quorate.server.replication.Replica;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.request.RequestAdmission;
-import io.quorate.server.status.ServerState;
+import io.quorate.server.serving.ServerState;
 
 /**
  * Prepares a planned stop: the leader hands over, and then the clients move to other servers.

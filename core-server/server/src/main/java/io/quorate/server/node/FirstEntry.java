@@ -2,10 +2,10 @@ package io.quorate.server.node;
 
 import io.quorate.server.divergence.DigestExchange;
 import io.quorate.server.replication.Input;
+import io.quorate.server.serving.AppliedState;
+import io.quorate.server.serving.ServerState;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.statemachine.StateMachine;
-import io.quorate.server.status.AppliedState;
-import io.quorate.server.status.ServerState;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,10 +2,10 @@ package io.quorate.server.request;
 
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.server.base.NodeClock;
+import io.quorate.server.serving.AppliedState;
+import io.quorate.server.serving.ServerState;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.WriteCost;
-import io.quorate.server.status.AppliedState;
-import io.quorate.server.status.ServerState;
 import java.util.HashMap;
 import java.util.Map;
 

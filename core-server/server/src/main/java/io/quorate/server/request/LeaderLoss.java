@@ -2,7 +2,7 @@ package io.quorate.server.request;
 
 import io.quorate.data.ErrorCode;
 import io.quorate.server.base.NodeClock;
-import io.quorate.server.status.ServerState;
+import io.quorate.server.serving.ServerState;
 import io.quorate.server.status.Shortage;
 
 /**

@@ -8,9 +8,9 @@ import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.RandomSource;
 import io.quorate.server.config.ClientConfig;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.serving.AppliedState;
+import io.quorate.server.serving.ServerState;
 import io.quorate.server.session.SessionInfo;
-import io.quorate.server.status.AppliedState;
-import io.quorate.server.status.ServerState;
 
 /**
  * Serves clients that can only read, because this server cannot write to the log. Only this server

@@ -6,7 +6,7 @@ import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.ClientConfig;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UserRole;
-import io.quorate.server.status.ServerState;
+import io.quorate.server.serving.ServerState;
 import io.quorate.server.status.Shortage;
 
 /**

@@ -1,8 +1,7 @@
 /**
- * What a server knows about itself: whether it can serve its clients, and how it tells clients,
- * probes and operators.
+ * What a server reports about itself to clients, probes and operators.
  *
- * <p>Starting points: {@link io.quorate.server.status.ServerState}, and {@link
+ * <p>Starting points: {@link io.quorate.server.status.NodeStatus}, and {@link
  * io.quorate.server.status.HealthRules} for all decisions about health.
  */
 @NullMarked

@@ -1,4 +1,4 @@
-package io.quorate.server.status;
+package io.quorate.server.serving;
 
 import io.quorate.data.Zxid;
 import io.quorate.server.base.Invariant;
@@ -8,8 +8,10 @@ import io.quorate.server.replication.Membership;
 import io.quorate.server.replication.Replica;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.replication.ReplicaStatus.Role;
+import io.quorate.server.serving.Availability.Joined;
 import io.quorate.server.statemachine.StateMachine;
-import io.quorate.server.status.Availability.Joined;
+import io.quorate.server.status.NodeStatus;
+import io.quorate.server.status.Shortage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,4 +1,4 @@
-package io.quorate.server.status;
+package io.quorate.server.serving;
 
 import io.quorate.data.Zxid;
 import io.quorate.server.replication.ReplicaStatus;

@@ -1,4 +1,4 @@
-package io.quorate.server.status;
+package io.quorate.server.serving;
 
 import io.quorate.server.base.Invariant;
 import io.quorate.server.statemachine.StateMachine;
