@@ -14,6 +14,8 @@ import java.util.concurrent.TimeUnit;
  * not affected.
  */
 final class ClientFreeze {
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
   private ClientFreeze() {}
 
   /**
@@ -22,39 +24,25 @@ final class ClientFreeze {
    * @param client a client from {@link QuorateClient#builder}
    * @return a subscription; close it to let the client continue
    * @throws IllegalStateException if a callback is still running after 10 s
-   * @throws InterruptedException if the thread is interrupted while it waits
-   */
-  static Subscription freeze(QuorateClient client) throws InterruptedException {
-    return freeze(client, Duration.ofSeconds(10));
-  }
-
-  /**
-   * Freezes a client.
-   *
-   * @param client a client from {@link QuorateClient#builder}
-   * @param patience how long to wait for callbacks that are still running
-   * @return a subscription; close it to let the client continue
-   * @throws IllegalStateException if a callback takes longer
    * @throws IllegalArgumentException if the client has another origin
    * @throws InterruptedException if the thread is interrupted while it waits
    */
-  static Subscription freeze(QuorateClient client, Duration patience) throws InterruptedException {
+  static Subscription freeze(QuorateClient client) throws InterruptedException {
     CountDownLatch thaw = new CountDownLatch(1);
     // The I/O thread is first, because it lets other callbacks overtake the one that blocks.
     for (Executor thread : client.spi().allExecutors("the freeze of a client")) {
-      if (!block(thread, thaw, patience)) {
+      if (!block(thread, thaw)) {
         thaw.countDown();
         throw new IllegalStateException(
             "a callback of client '%s' is still running after %s"
-                .formatted(client.clientName(), patience));
+                .formatted(client.clientName(), PATIENCE));
       }
     }
     return thaw::countDown;
   }
 
   /** Blocks a thread until {@code thaw}. Returns whether it was blocked in time. */
-  private static boolean block(Executor thread, CountDownLatch thaw, Duration patience)
-      throws InterruptedException {
+  private static boolean block(Executor thread, CountDownLatch thaw) throws InterruptedException {
     CountDownLatch blocked = new CountDownLatch(1);
     thread.execute(
         () -> {
@@ -65,6 +53,6 @@ final class ClientFreeze {
             Thread.currentThread().interrupt();
           }
         });
-    return blocked.await(patience.toNanos(), TimeUnit.NANOSECONDS);
+    return blocked.await(PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
   }
 }

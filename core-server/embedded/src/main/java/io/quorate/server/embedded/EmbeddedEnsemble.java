@@ -9,15 +9,11 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.status.NodeStatus;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
@@ -61,40 +57,27 @@ public final class EmbeddedEnsemble implements AutoCloseable {
    */
   public static final Duration SESSION_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
-
-  /** Interval at which the servers look for expired znodes. */
-  static final Duration DUE_INTERVAL = Duration.ofMillis(20);
-
-  private static final int ANSWER_SECONDS_MAX = 5;
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
   private static final int SERVERS_MAX = 9;
 
-  private final FakeClock clock;
-  private final ServerClock serverClock;
+  private final FakeClock clock = new FakeClock();
+  private final ServerClock serverClock = new ServerClock(clock);
   private final List<EmbeddedServer> servers;
   private final EnsembleDirectory directory;
-
-  /** Null without TLS. */
-  private final @Nullable EnsembleTls tls;
+  private final EnsembleClients clients;
 
   /** Ids of the servers that {@link #isolate} has disconnected. */
   private final Set<Integer> isolated = new TreeSet<>();
 
-  private final List<QuorateClient> clients = new CopyOnWriteArrayList<>();
-  private final Set<QuorateClient> frozen = ConcurrentHashMap.newKeySet();
-
-  private EmbeddedEnsemble(
-      FakeClock clock,
-      ServerClock serverClock,
-      List<EmbeddedServer> servers,
-      EnsembleDirectory directory,
-      @Nullable EnsembleTls tls) {
-    this.tls = tls;
-    this.clock = clock;
-    this.serverClock = serverClock;
-    this.servers = servers;
-    this.directory = directory;
+  private EmbeddedEnsemble(Builder wanted) {
+    directory = EnsembleDirectory.open(wanted.directory);
+    EnsembleTls tls = wanted.tls ? new EnsembleTls(directory) : null;
+    clients = new EnsembleClients(clock, tls);
+    ServerConfig base = tls == null ? wanted.config : tls.secure(wanted.config);
+    servers =
+        directory.configs(base, wanted.servers, wanted.observers).stream()
+            .map(own -> new EmbeddedServer(own, wanted.fsync, serverClock, wanted.starter))
+            .toList();
   }
 
   /**
@@ -145,7 +128,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
    * @param name the name of the client
    */
   public QuorateClient clientOf(int id, String name) {
-    return client(clientBuilder(connectString(id), name));
+    return client(clients.builder(connectString(id), name));
   }
 
   /**
@@ -154,7 +137,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
    * @param name the name of the client
    */
   public QuorateClientBuilder clientBuilder(String name) {
-    return clientBuilder(connectString(), name);
+    return clients.builder(connectString(), name);
   }
 
   /**
@@ -163,19 +146,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
    * @param builder usually from {@link #clientBuilder(String)}
    */
   public QuorateClient client(QuorateClientBuilder builder) {
-    QuorateClient client = builder.build();
-    clients.add(client);
-    return client;
-  }
-
-  QuorateClientBuilder clientBuilder(String connect, String name) {
-    QuorateClientBuilder builder =
-        clock
-            .clientBuilder(connect)
-            .clientName(name)
-            .sessionTimeout(SESSION_TIMEOUT)
-            .requestTimeout(REQUEST_TIMEOUT);
-    return tls == null ? builder : builder.tls(certificate("CN=client"));
+    return clients.open(builder);
   }
 
   /**
@@ -186,11 +157,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
    * @throws IllegalStateException without {@link Builder#tls}
    */
   public Path certificate(String subject) {
-    if (tls == null) {
-      throw new IllegalStateException(
-          "This ensemble has no certificates. Start it with tls(true).");
-    }
-    return tls.ofClient(subject);
+    return clients.certificate(subject);
   }
 
   // ---- servers ---------------------------------------------------------------------------------
@@ -329,33 +296,11 @@ public final class EmbeddedEnsemble implements AutoCloseable {
    */
   public void expireSession(long sessionId) {
     String end = "the end of session 0x%x".formatted(sessionId);
-    await(end, () -> expired(sessionId));
-    long appliedZxid = servers.stream().mapToLong(EmbeddedEnsemble::appliedBy).max().orElse(0);
+    await(end, () -> server(leader()).expire(sessionId));
+    long appliedZxid = servers.stream().mapToLong(EmbeddedServer::appliedZxid).max().orElse(0);
     await(
         end + " at every server",
-        () -> servers.stream().noneMatch(s -> s.serves() && appliedBy(s) < appliedZxid));
-  }
-
-  /** Whether the leader has ended the session; asks it to otherwise. */
-  private boolean expired(long sessionId) {
-    QuorateServer leader = server(leader()).running();
-    // The id is the zxid of the opening. A client can know it before the leader has applied it.
-    if (leader.status().appliedZxid() < sessionId) {
-      return false;
-    }
-    CompletableFuture<Boolean> open = new CompletableFuture<>();
-    leader.post(
-        node -> {
-          open.complete(node.isSessionOpen(sessionId));
-          node.expireSession(sessionId);
-        });
-    // A server that does not answer has ended, and its sessions are not open there.
-    return !open.completeOnTimeout(false, ANSWER_SECONDS_MAX, TimeUnit.SECONDS).join();
-  }
-
-  private static long appliedBy(EmbeddedServer server) {
-    NodeStatus status = server.status();
-    return status == null ? 0 : status.appliedZxid();
+        () -> servers.stream().noneMatch(s -> s.serves() && s.appliedZxid() < appliedZxid));
   }
 
   /**
@@ -368,12 +313,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
    * @throws InterruptedException if the thread is interrupted while it waits
    */
   public Subscription freeze(QuorateClient client) throws InterruptedException {
-    Subscription freeze = ClientFreeze.freeze(client);
-    frozen.add(client);
-    return () -> {
-      frozen.remove(client);
-      freeze.close();
-    };
+    return clients.freeze(client);
   }
 
   // ---- time ------------------------------------------------------------------------------------
@@ -393,7 +333,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     if (duration.isNegative()) {
       throw new IllegalArgumentException("time can only move forward, found " + duration);
     }
-    new TimeLapse(clock, serverClock, servers, clients, frozen).pass(duration);
+    new TimeLapse(clock, serverClock, servers, clients).pass(duration);
   }
 
   /**
@@ -507,6 +447,10 @@ public final class EmbeddedEnsemble implements AutoCloseable {
         + (isolated.isEmpty() ? "" : "; isolated: " + isolated);
   }
 
+  EnsembleClients clients() {
+    return clients;
+  }
+
   EmbeddedServer server(int id) {
     return servers.stream()
         .filter(server -> server.id() == id)
@@ -522,28 +466,9 @@ public final class EmbeddedEnsemble implements AutoCloseable {
   /** Closes the clients, then the servers, and deletes the temporary directory. */
   @Override
   public void close() {
-    closeClients();
+    clients.close();
     servers.forEach(EmbeddedServer::close);
     directory.close();
-  }
-
-  /** Closes all clients at once, because each may wait for servers that do not answer. */
-  void closeClients() {
-    List<Thread> closing = new ArrayList<>();
-    for (QuorateClient client : clients) {
-      Thread thread = new Thread(client::close, "close " + client.clientName());
-      thread.setDaemon(true);
-      thread.start();
-      closing.add(thread);
-    }
-    clients.clear();
-    try {
-      for (Thread thread : closing) {
-        thread.join(PATIENCE.toMillis());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   /** Settings of a new ensemble. */
@@ -554,14 +479,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     private boolean fsync;
     private boolean tls;
     private BiFunction<ServerConfig, ServerOptions, QuorateServer> starter = QuorateServer::start;
-    private ServerConfig config =
-        ServerConfig.of(
-            "admin.port", "off",
-            "election.timeout", "250ms",
-            "ensemble.founding.delay", "0s",
-            "heartbeat.interval", "40ms",
-            "session.timeout.min", SESSION_TIMEOUT_MIN,
-            "sweep.due.interval", DUE_INTERVAL);
+    private ServerConfig config = EmbeddedServer.DEFAULTS;
 
     private Builder() {}
 
@@ -573,11 +491,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
      * @throws IllegalArgumentException if {@code count} is out of range
      */
     public Builder servers(int count) {
-      if (count < 1 || count > SERVERS_MAX) {
-        throw new IllegalArgumentException(
-            "expected 1 to " + SERVERS_MAX + " servers, found " + count);
-      }
-      this.servers = count;
+      this.servers = checked(count, 1, "servers");
       return this;
     }
 
@@ -589,12 +503,16 @@ public final class EmbeddedEnsemble implements AutoCloseable {
      * @throws IllegalArgumentException if {@code count} is out of range
      */
     public Builder observers(int count) {
-      if (count < 0 || count > SERVERS_MAX) {
-        throw new IllegalArgumentException(
-            "expected 0 to " + SERVERS_MAX + " observers, found " + count);
-      }
-      this.observers = count;
+      this.observers = checked(count, 0, "observers");
       return this;
+    }
+
+    private static int checked(int count, int min, String what) {
+      if (count < min || count > SERVERS_MAX) {
+        throw new IllegalArgumentException(
+            "expected " + min + " to " + SERVERS_MAX + " " + what + ", found " + count);
+      }
+      return count;
     }
 
     /**
@@ -659,16 +577,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
      * @throws IllegalStateException if they do not serve within {@link EmbeddedEnsemble#PATIENCE}
      */
     public EmbeddedEnsemble start() {
-      EnsembleDirectory root = EnsembleDirectory.open(directory);
-      FakeClock clock = new FakeClock();
-      ServerClock serverClock = new ServerClock(clock);
-      EnsembleTls certificates = tls ? new EnsembleTls(root) : null;
-      ServerConfig base = certificates == null ? config : certificates.secure(config);
-      List<EmbeddedServer> all =
-          root.configs(base, servers, observers).stream()
-              .map(own -> new EmbeddedServer(own, fsync, serverClock, starter))
-              .toList();
-      EmbeddedEnsemble ensemble = new EmbeddedEnsemble(clock, serverClock, all, root, certificates);
+      EmbeddedEnsemble ensemble = new EmbeddedEnsemble(this);
       boolean started = false;
       try {
         ensemble.servers.forEach(EmbeddedServer::start);

@@ -9,13 +9,31 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.status.NodeStatus;
 import io.quorate.server.zookeeper.ZooKeeperProtocol;
+import java.time.Duration;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A server of the ensemble, which can be stopped and started again. Not thread-safe. */
 final class EmbeddedServer {
+  /** Interval at which the servers look for expired znodes. */
+  static final Duration DUE_INTERVAL = Duration.ofMillis(20);
+
+  /** The settings that differ from those in production, so that tests wait less. */
+  static final ServerConfig DEFAULTS =
+      ServerConfig.of(
+          "admin.port", "off",
+          "election.timeout", "250ms",
+          "ensemble.founding.delay", "0s",
+          "heartbeat.interval", "40ms",
+          "session.timeout.min", EmbeddedEnsemble.SESSION_TIMEOUT_MIN,
+          "sweep.due.interval", DUE_INTERVAL);
+
+  private static final int ANSWER_SECONDS_MAX = 5;
+
   private final ServerConfig config;
   private final boolean fsync;
   private final NodeClock clock;
@@ -104,6 +122,28 @@ final class EmbeddedServer {
   boolean leads() {
     NodeStatus status = status();
     return status != null && status.leads();
+  }
+
+  long appliedZxid() {
+    NodeStatus status = status();
+    return status == null ? 0 : status.appliedZxid();
+  }
+
+  /** Asks this server, which must lead, to end a session. Returns whether it had ended before. */
+  boolean expire(long sessionId) {
+    QuorateServer leader = running();
+    // The id is the zxid of the opening. A client can know it before the leader has applied it.
+    if (leader.status().appliedZxid() < sessionId) {
+      return false;
+    }
+    CompletableFuture<Boolean> open = new CompletableFuture<>();
+    leader.post(
+        node -> {
+          open.complete(node.isSessionOpen(sessionId));
+          node.expireSession(sessionId);
+        });
+    // A server that does not answer has ended, and its sessions are not open there.
+    return !open.completeOnTimeout(false, ANSWER_SECONDS_MAX, TimeUnit.SECONDS).join();
   }
 
   /** Describes the state of the server for messages. */

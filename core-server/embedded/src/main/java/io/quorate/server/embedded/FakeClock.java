@@ -4,12 +4,12 @@ import io.quorate.client.ClientSpi;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.Subscription;
-import io.quorate.client.connection.ClientIo;
 import io.quorate.client.connection.ClientPlatform;
 import io.quorate.client.connection.ConnectionSecurity;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -51,11 +51,6 @@ public final class FakeClock extends Clock {
   }
 
   @Override
-  public long millis() {
-    return instant().toEpochMilli();
-  }
-
-  @Override
   public Instant instant() {
     return Instant.now().plusNanos(aheadNanos.get());
   }
@@ -67,23 +62,8 @@ public final class FakeClock extends Clock {
 
   @Override
   public Clock withZone(ZoneId zone) {
-    FakeClock utc = this;
-    return new Clock() {
-      @Override
-      public ZoneId getZone() {
-        return zone;
-      }
-
-      @Override
-      public Clock withZone(ZoneId other) {
-        return utc.withZone(other);
-      }
-
-      @Override
-      public Instant instant() {
-        return utc.instant();
-      }
-    };
+    InstantSource time = this::instant;
+    return time.withZone(zone);
   }
 
   /**
@@ -97,7 +77,7 @@ public final class FakeClock extends Clock {
 
   private ClientPlatform platform(ConnectionSecurity security) {
     long origin = nanoTime();
-    SkippingIo io = new SkippingIo(new ClientIo("quorate-client", security), this);
+    SkippingIo io = new SkippingIo(security, this);
     return new ClientPlatform(
         () -> nanoTime() - origin, () -> ThreadLocalRandom.current().nextLong(), io, null);
   }

@@ -2,7 +2,6 @@ package io.quorate.server.embedded;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,15 +88,7 @@ public final class FreePorts {
   /** Returns null if the port is in use. */
   private static @Nullable ServerSocket listen(int port) {
     try {
-      ServerSocket socket = new ServerSocket();
-      try {
-        socket.setReuseAddress(true);
-        socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-        return socket;
-      } catch (IOException e) {
-        socket.close();
-        return null;
-      }
+      return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
     } catch (IOException e) {
       return null;
     }

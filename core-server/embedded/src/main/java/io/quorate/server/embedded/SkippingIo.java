@@ -1,7 +1,8 @@
 package io.quorate.server.embedded;
 
 import io.quorate.client.Subscription;
-import io.quorate.client.connection.SessionIo;
+import io.quorate.client.connection.ClientIo;
+import io.quorate.client.connection.ConnectionSecurity;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -9,14 +10,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** An I/O thread with timers that follow a {@link FakeClock}. */
-final class SkippingIo implements SessionIo {
-  private final SessionIo io;
+final class SkippingIo extends ClientIo {
   private final FakeClock clock;
   private final Set<Timer> timers = ConcurrentHashMap.newKeySet();
   private final Subscription skips;
 
-  SkippingIo(SessionIo io, FakeClock clock) {
-    this.io = io;
+  SkippingIo(ConnectionSecurity security, FakeClock clock) {
+    super("quorate-client", security);
     this.clock = clock;
     this.skips = clock.onSkip(() -> timers.forEach(Timer::runIfDue));
   }
@@ -36,7 +36,7 @@ final class SkippingIo implements SessionIo {
     void runIfDue() {
       if (clock.nanoTime() - dueNanos >= 0 && handedOver.compareAndSet(false, true)) {
         try {
-          io.execute(this);
+          execute(this);
         } catch (RejectedExecutionException e) {
           timers.remove(this); // the thread has ended
         }
@@ -65,40 +65,15 @@ final class SkippingIo implements SessionIo {
   public Runnable schedule(long delayNanos, Runnable task) {
     Timer timer = new Timer(clock.nanoTime() + delayNanos, task);
     timers.add(timer);
-    timer.cancelOwn = io.schedule(delayNanos, timer);
+    timer.cancelOwn = super.schedule(delayNanos, timer);
     // The clock may have skipped before the timer was in the set.
     timer.runIfDue();
     return timer::end;
   }
 
   @Override
-  public Link connect(String server, Events events) {
-    return io.connect(server, events);
-  }
-
-  @Override
-  public void execute(Runnable task) {
-    io.execute(task);
-  }
-
-  @Override
-  public Runnable keepJvmAlive(String why) {
-    return io.keepJvmAlive(why);
-  }
-
-  @Override
-  public boolean inThread() {
-    return io.inThread();
-  }
-
-  @Override
-  public boolean isEnding() {
-    return io.isEnding();
-  }
-
-  @Override
   public void shutDown() {
     skips.close();
-    io.shutDown();
+    super.shutDown();
   }
 }

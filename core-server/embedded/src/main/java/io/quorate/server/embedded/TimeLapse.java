@@ -50,20 +50,16 @@ final class TimeLapse {
   /** Clients that did not answer. */
   private final Set<QuorateClient> silent;
 
-  /**
-   * @param frozen clients that are paused
-   */
   TimeLapse(
       FakeClock clock,
       ServerClock serverClock,
       List<EmbeddedServer> servers,
-      List<QuorateClient> clients,
-      Set<QuorateClient> frozen) {
+      EnsembleClients clients) {
     this.clock = clock;
     this.serverClock = serverClock;
     this.serving = new ArrayList<>(servers.stream().filter(EmbeddedServer::serves).toList());
-    this.clients = clients;
-    this.silent = new HashSet<>(frozen);
+    this.clients = clients.all;
+    this.silent = new HashSet<>(clients.frozen);
   }
 
   /** Returns when the clients can see the results. */
@@ -84,27 +80,23 @@ final class TimeLapse {
       }
       clients.forEach(this::awaitAnswer);
     }
-    LockSupport.parkNanos(EmbeddedEnsemble.DUE_INTERVAL.toNanos());
+    LockSupport.parkNanos(EmbeddedServer.DUE_INTERVAL.toNanos());
     awaitServers();
     // The answer comes after everything that the leader had appended before.
     clients.forEach(this::awaitSync);
   }
 
   private Duration longestTimeout() {
-    Duration longest = Duration.ZERO;
-    for (QuorateClient client : clients) {
-      Duration timeout = client.sessionTimeout();
-      longest = longest.compareTo(timeout) < 0 ? timeout : longest;
-    }
-    return longest;
+    return clients.stream()
+        .map(QuorateClient::sessionTimeout)
+        .max(Duration::compareTo)
+        .orElse(Duration.ZERO);
   }
 
   private Duration longStep() {
-    Duration longest = LONG_STEP;
-    for (QuorateClient client : clients) {
-      longest = shorter(longest, client.sessionTimeout().dividedBy(4));
-    }
-    return longest;
+    return clients.stream()
+        .map(client -> client.sessionTimeout().dividedBy(4))
+        .reduce(LONG_STEP, TimeLapse::shorter);
   }
 
   private static Duration shorter(Duration one, Duration other) {

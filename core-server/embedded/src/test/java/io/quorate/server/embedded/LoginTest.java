@@ -274,7 +274,7 @@ class LoginTest extends SecurityFixture {
               ensemble.server(1).running().adminAddress(),
               "GET " + page + " HTTP/1.1\r\n\r\n"));
     }
-    ensemble.closeClients();
+    ensemble.clients().close();
     ensemble.stop(1);
     seen.append(log.text()).append(Files.readString(audit));
 

@@ -165,7 +165,8 @@ abstract class ServerFixture {
   }
 
   private QuorateClient client(String connect) {
-    return ensemble.client(ensemble.clientBuilder(connect, "test").requestTimeout(REQUEST_TIMEOUT));
+    return ensemble.client(
+        ensemble.clients().builder(connect, "test").requestTimeout(REQUEST_TIMEOUT));
   }
 
   // --- roles -------------------------------------------------------------------------------------

@@ -178,7 +178,7 @@ class StorageFaultsTest extends ServerFixture {
    * victim does not.
    */
   private void assertHasNoVote(int victim) {
-    ensemble.closeClients();
+    ensemble.clients().close();
     int stopped = third(victim, ensemble.leader());
     ensemble.stop(stopped);
     assertNobodyLeads();
@@ -296,7 +296,7 @@ class StorageFaultsTest extends ServerFixture {
     int behind = third(victim, leader);
     ensemble.kill(behind);
     clientOf(leader).set("/a", new byte[5]);
-    ensemble.closeClients();
+    ensemble.clients().close();
     ensemble.kill(leader);
     ensemble.kill(victim);
     deleteAll(dataDir(victim));
@@ -360,7 +360,7 @@ class StorageFaultsTest extends ServerFixture {
     int victim = killedFollower();
     int leader = ensemble.leader();
     int other = third(victim, leader);
-    ensemble.closeClients();
+    ensemble.clients().close();
     ensemble.kill(leader);
     deleteAll(dataDir(victim));
 
