@@ -19,17 +19,11 @@ import picocli.CommandLine.Parameters;
     name = "config",
     description = "Reads and changes the configuration of an application, with its history.",
     synopsisSubcommandLabel = "<get|set|history|diff|rollback>")
-final class ConfigCommand {
+record ConfigCommand(QuorateCommand quorate) {
   /** The length up to which this command lets a history grow. */
   private static final int HISTORY = 100;
 
   private static final int CONTEXT_LINES = 3;
-
-  private final QuorateCommand quorate;
-
-  ConfigCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
 
   @Command(name = "get", description = "Prints a value and a line end.")
   void get(

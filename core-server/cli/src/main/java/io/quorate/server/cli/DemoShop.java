@@ -1,7 +1,5 @@
 package io.quorate.server.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
@@ -39,8 +37,6 @@ final class DemoShop implements AutoCloseable {
   private static final int DEAD_LETTERS_MAX = 10;
   private static final int BILLING_ROUNDS_MIN = 10;
   private static final int LEAKED_SESSIONS_MAX = 12;
-  private static final Codec<String> TEXT =
-      Codec.of("a text", text -> text.getBytes(UTF_8), bytes -> new String(bytes, UTF_8));
 
   private final String servers;
   private final PrintStream out;
@@ -141,7 +137,7 @@ final class DemoShop implements AutoCloseable {
   }
 
   private static WorkQueue<String> orders(Quorate quorate) {
-    return quorate.queue(ORDERS, TEXT).maxAttempts(2);
+    return quorate.queue(ORDERS, Codec.TEXT).maxAttempts(2);
   }
 
   private void pack(Quorate quorate, String name) throws InterruptedException {

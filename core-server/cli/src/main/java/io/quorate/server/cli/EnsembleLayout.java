@@ -7,7 +7,6 @@ import io.quorate.server.config.PeerAddress;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,9 +89,8 @@ final class EnsembleLayout {
   }
 
   private static boolean isFree(int port) {
-    try (ServerSocket socket = new ServerSocket()) {
-      socket.setReuseAddress(true);
-      socket.bind(new InetSocketAddress(InetAddress.getByName(LOOPBACK), port));
+    try {
+      new ServerSocket(port, 1, InetAddress.getByName(LOOPBACK)).close();
       return true;
     } catch (IOException e) {
       return false;

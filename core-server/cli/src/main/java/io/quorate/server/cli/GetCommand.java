@@ -40,7 +40,6 @@ final class GetCommand implements Callable<Integer> {
       quorate.print("");
     }
     if (stat) {
-      quorate.print("");
       quorate.printStat(znode.stat());
     }
     return ExitCodes.OK;

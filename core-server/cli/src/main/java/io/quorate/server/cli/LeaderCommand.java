@@ -19,12 +19,7 @@ import picocli.CommandLine.Parameters;
     name = "leader",
     description = "Shows and changes the leaders that applications have elected.",
     synopsisSubcommandLabel = "<ls|depose>")
-final class LeaderCommand {
-  private final QuorateCommand quorate;
-
-  LeaderCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
+record LeaderCommand(QuorateCommand quorate) {
 
   /** The leader and its token are empty during a lock delay. */
   record Election(String path, String leader, String token, List<String> candidates) {

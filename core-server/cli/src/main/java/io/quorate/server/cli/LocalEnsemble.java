@@ -1,16 +1,15 @@
 package io.quorate.server.cli;
 
 import io.quorate.client.QuorateClient;
-import io.quorate.data.ServerStatus;
 import io.quorate.server.cli.launcher.ServerProcess;
+import io.quorate.server.status.HealthRules;
+import io.quorate.server.status.Observation;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 
 /** The server processes of {@code quorate ensemble} and {@code quorate demo}. */
 final class LocalEnsemble implements AutoCloseable {
@@ -93,23 +92,14 @@ final class LocalEnsemble implements AutoCloseable {
 
   /** Returns whether all servers serve clients and one of them leads. */
   private boolean serves() throws InterruptedException {
-    List<CompletableFuture<ServerStatus>> asked = new ArrayList<>();
-    for (ServerProcess child : up) {
-      asked.add(QuorateClient.statusAsync(child.clientAddress(), STATUS_TIMEOUT));
-    }
-    boolean leader = false;
-    for (CompletableFuture<ServerStatus> each : asked) {
-      try {
-        ServerStatus status = each.get();
-        if (!status.serving()) {
-          return false;
-        }
-        leader |= status.role().equals("leader");
-      } catch (ExecutionException e) {
-        return false;
-      }
-    }
-    return leader;
+    List<String> addresses = up.stream().map(ServerProcess::clientAddress).toList();
+    Survey survey =
+        Survey.take(
+            QuorateClient.builder(connectString()).requestTimeout(STATUS_TIMEOUT), addresses);
+    return survey.answers().stream()
+            .map(Observation::status)
+            .allMatch(status -> status != null && status.serving())
+        && survey.statuses().stream().anyMatch(HealthRules::leads);
   }
 
   @Override

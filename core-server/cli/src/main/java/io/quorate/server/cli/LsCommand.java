@@ -64,7 +64,6 @@ final class LsCommand implements Callable<Integer> {
       listChildren(connected, max);
     }
     if (stat) {
-      quorate.print("");
       quorate.printStat(connected.get(path).stat());
     }
     return ExitCodes.OK;

@@ -39,18 +39,12 @@ import picocli.CommandLine.Parameters;
           + " auth.required, roles or a super digest. See docs/operations/members.md."
     },
     synopsisSubcommandLabel = "<list|add|promote|remove|replace>")
-final class MemberCommand {
+record MemberCommand(QuorateCommand quorate) {
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final String SERVER = "ID@HOST:PORT, with the port for other servers.";
   private static final String CLIENT =
       "Address at which clients reach the new server. Required if the members have one.";
-
-  private final QuorateCommand quorate;
-
-  MemberCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
 
   @Command(name = "list", description = "Prints the members with their roles and progress.")
   void list(@Mixin Display display) throws InterruptedException {

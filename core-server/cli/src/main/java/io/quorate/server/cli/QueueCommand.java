@@ -22,15 +22,9 @@ import picocli.CommandLine.Parameters;
     name = "queue",
     description = "Shows work queues, puts items and handles dead letters.",
     synopsisSubcommandLabel = "<stat|put|dead|requeue|discard>")
-final class QueueCommand {
+record QueueCommand(QuorateCommand quorate) {
   private static final int PREVIEW_CHARS = 60;
   private static final String ID = "Id of a dead letter, as printed by queue dead.";
-
-  private final QuorateCommand quorate;
-
-  QueueCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
 
   /** The data of an item as text or in Base64. The other form is empty. */
   record Payload(String data, String base64) {

@@ -136,7 +136,6 @@ final class QuorateCommand {
     ZnodeAcl found = client.connect().getAcl(path);
     found.acl().forEach(entry -> print(TextTable.printable(AclText.of(entry))));
     if (stat) {
-      print("");
       printStat(found.stat());
     }
   }
@@ -297,7 +296,9 @@ final class QuorateCommand {
     context.out().println(line);
   }
 
+  /** Prints an empty line and the stat. */
   void printStat(ZnodeStat stat) {
+    print("");
     StatView.of(stat).lines().forEach(this::print);
   }
 

@@ -27,16 +27,10 @@ import picocli.CommandLine.Parameters;
       "Quotas are stored below /zookeeper/quota. Servers refuse writes that exceed a hard limit."
     },
     synopsisSubcommandLabel = "<ls|set|rm>")
-final class QuotaCommand {
+record QuotaCommand(QuorateCommand quorate) {
   static final String QUOTAS = "/zookeeper/quota";
   static final String LIMITS = "/zookeeper_limits";
   static final String USAGE = "/zookeeper_stats";
-
-  private final QuorateCommand quorate;
-
-  QuotaCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
 
   @Command(
       name = "ls",

@@ -17,12 +17,7 @@ import picocli.CommandLine.Parameters;
     name = "service",
     description = "Shows the services that applications have registered.",
     synopsisSubcommandLabel = "<ls>")
-final class ServiceCommand {
-  private final QuorateCommand quorate;
-
-  ServiceCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
+record ServiceCommand(QuorateCommand quorate) {
 
   record Endpoint(
       String service,

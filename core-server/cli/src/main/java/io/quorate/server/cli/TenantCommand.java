@@ -39,10 +39,8 @@ import picocli.CommandLine.Parameters;
       "These commands need the role admin."
     },
     synopsisSubcommandLabel = "<add|list|show|remove>")
-final class TenantCommand {
+record TenantCommand(QuorateCommand quorate) {
   private static final String JSON = "Print a JSON object for each tenant.";
-
-  private final QuorateCommand quorate;
 
   /** A limit of -1 is no limit. {@code others} has the entries of neither owners nor readers. */
   record Tenant(
@@ -54,10 +52,6 @@ final class TenantCommand {
       long znodesMax,
       long bytes,
       long bytesMax) {}
-
-  TenantCommand(QuorateCommand quorate) {
-    this.quorate = quorate;
-  }
 
   @Command(
       name = "add",

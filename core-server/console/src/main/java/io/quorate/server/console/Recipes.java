@@ -155,7 +155,7 @@ record Recipes(ReadableTree tree, Journal journal) {
             .toList();
     long fromMillis =
         System.currentTimeMillis() - TimeUnit.MINUTES.toMillis(query.number("minutes", 5));
-    Timeline timeline = Timeline.replay(tree, journal, fromMillis, locks, wanted);
+    Timeline timeline = new Timeline(tree, journal, fromMillis, locks, wanted);
     return new Listing(
         locks.stream().map(path -> lock(path, timeline)).toList(),
         first

@@ -65,29 +65,20 @@ final class Timeline {
 
   record Chart(long fromMillis, List<Row> rows, List<Election> elections) {}
 
-  private Timeline(ReadableTree tree, long fromMillis) {
-    this.tree = tree;
-    this.fromMillis = fromMillis;
-  }
-
   /**
    * Replays the journal back to {@code fromMillis}, or further for the present holders.
    *
    * @param present paths that have requests now
    * @param wanted selects further paths, which had requests earlier
    */
-  static Timeline replay(
+  Timeline(
       ReadableTree tree,
       Journal journal,
       long fromMillis,
       List<String> present,
       Predicate<String> wanted) {
-    Timeline timeline = new Timeline(tree, fromMillis);
-    timeline.undoAll(journal, present, wanted);
-    return timeline;
-  }
-
-  private void undoAll(Journal journal, List<String> present, Predicate<String> wanted) {
+    this.tree = tree;
+    this.fromMillis = fromMillis;
     long oldestMillis = fromMillis;
     for (String path : present) {
       oldestMillis =

@@ -59,12 +59,8 @@ final class ChildProcess {
 
   private void read(Consumer<String> onLine) {
     try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
-      String line = lines.readLine();
-      while (line != null) {
-        onLine.accept(line);
-        line = lines.readLine();
-      }
-    } catch (IOException e) {
+      lines.lines().forEach(onLine);
+    } catch (IOException | UncheckedIOException e) {
       // The process was killed while it wrote.
       return;
     }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * or {@code REFUSED highest}. Stale writes are counted whether or not the rule is on, so that
  * {@link Mistake#FENCING} shows.
  */
-public final class FencedStore implements AutoCloseable {
+public final class FencedStore {
   private final boolean fencing;
   private final ServerSocket server;
   private long highest;
@@ -28,7 +28,7 @@ public final class FencedStore implements AutoCloseable {
   private long staleTried;
   private long staleTaken;
 
-  /** Listens at a free port. */
+  /** Listens at a free port until the JVM ends. */
   public FencedStore(boolean fencing) throws IOException {
     this.fencing = fencing;
     this.server = new ServerSocket(0, 16, InetAddress.getLoopbackAddress());
@@ -46,14 +46,13 @@ public final class FencedStore implements AutoCloseable {
   }
 
   private void listen() {
-    while (!server.isClosed()) {
-      try {
+    try {
+      while (true) {
         Socket client = server.accept();
         inBackground(() -> serve(client), "store-client");
-      } catch (IOException e) {
-        // Closed: the loop ends.
-        continue;
       }
+    } catch (IOException e) {
+      throw new UncheckedIOException("the store cannot accept connections", e);
     }
   }
 
@@ -93,11 +92,6 @@ public final class FencedStore implements AutoCloseable {
 
   public synchronized long staleTaken() {
     return staleTaken;
-  }
-
-  @Override
-  public void close() throws IOException {
-    server.close();
   }
 
   /** One end of a connection that speaks in lines. */
