@@ -3,9 +3,9 @@ package io.quorate.samples.tour;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.samples.tour.Transcript.Line;
+import io.quorate.samples.tour.app.Attending;
 import io.quorate.samples.tour.app.FencedStore;
 import io.quorate.samples.tour.app.Mistake;
-import io.quorate.samples.tour.app.Presence;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,7 +38,7 @@ final class Stage {
   private final FencedStore store;
   private final QuorateClient client;
   private final Apps apps;
-  private final Presence membership;
+  private final Attending membership;
 
   /** Starts everything; returns when the servers serve and the application has joined. */
   Stage(Path directory, Ports ports, Set<Mistake> mistakes, Narrator narrator)
@@ -61,7 +61,7 @@ final class Stage {
             Long.toString(SESSION_TIMEOUT.toMillis()),
             Integer.toString(store.port()),
             mistakes.stream().map(Mistake::name).collect(Collectors.joining(",")));
-    membership = new Presence(client, line -> transcript.add(TOUR, line), false);
+    membership = new Attending(client, line -> transcript.add(TOUR, line), false);
     narrator.begin("start");
     say("servers %s; data in %s", await("three servers", servers::agreement), directory);
     until("the application", () -> membership.members().size() == apps.all().size());
@@ -101,7 +101,7 @@ final class Stage {
     return Quorate.on(client);
   }
 
-  Presence membership() {
+  Attending membership() {
     return membership;
   }
 

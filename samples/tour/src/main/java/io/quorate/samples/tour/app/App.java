@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * What the parts of one process share: a client, a voice, and orders.
  *
  * <p>Orders are {@code PLAY act}, {@code STOP}, {@code HOLD} (stay in the middle of the work),
- * {@code GO}, and for the {@link Presence} {@code LEAVE}, {@code JOIN} and {@code WHO}. What
+ * {@code GO}, and for the {@link Attending} {@code LEAVE}, {@code JOIN} and {@code WHO}. What
  * happens is said on standard output, one line each.
  */
 final class App {
@@ -23,7 +23,7 @@ final class App {
 
   private final String name;
   private final QuorateClient client;
-  private final Presence membership;
+  private final Attending membership;
   private final int storePort;
   private final List<String> mistakes;
   private volatile boolean holding;
@@ -39,7 +39,7 @@ final class App {
             .sessionTimeout(sessionTimeout)
             .requestTimeout(REQUEST_TIMEOUT)
             .build();
-    this.membership = new Presence(client, System.out::println, makes(Mistake.WATCH));
+    this.membership = new Attending(client, System.out::println, makes(Mistake.WATCH));
     membership.join(name);
   }
 

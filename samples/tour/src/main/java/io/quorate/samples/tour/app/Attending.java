@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * have been missed), then {@code JOINED zxid member} and {@code LEFT zxid member} for each change.
  * Any thread.
  */
-public final class Presence {
+public final class Attending {
   private static final String ROOT = "/cluster";
 
   private final QuorateClient client;
@@ -35,7 +35,7 @@ public final class Presence {
   private long sessionOfPlace;
   private @Nullable CompletableFuture<Created> place;
 
-  public Presence(QuorateClient client, Consumer<String> out, boolean mistaken) {
+  public Attending(QuorateClient client, Consumer<String> out, boolean mistaken) {
     this.client = client;
     this.out = out;
     this.mistaken = mistaken;
