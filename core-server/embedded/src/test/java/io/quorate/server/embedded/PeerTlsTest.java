@@ -13,6 +13,7 @@ import io.quorate.server.transport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -214,7 +215,10 @@ class PeerTlsTest extends SecurityFixture {
       // Only new connections show that the servers have loaded the files.
       for (int id : ensemble.ids()) {
         ensemble
-            .client(ensemble.clientBuilder(ensemble.connectString(id), "new").tls(client))
+            .client(
+                QuorateClient.builder(ensemble.connectString(id))
+                    .requestTimeout(Duration.ofSeconds(60))
+                    .tls(client))
             .sync();
       }
       ensemble.restart(ensemble.killLeader());
