@@ -136,7 +136,6 @@ public final class ByteReader {
   private String decodeUtf8(int from, int count) {
     try {
       // Unlike the constructor of String, a new decoder reports malformed input.
-
       return StandardCharsets.UTF_8
           .newDecoder()
           .decode(ByteBuffer.wrap(bytes, from, count))

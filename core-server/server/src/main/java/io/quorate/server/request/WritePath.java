@@ -7,7 +7,7 @@ import io.quorate.data.WriteOp;
 import io.quorate.data.Zxid;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
-import io.quorate.server.codec.CommandCodec;
+import io.quorate.server.base.Invariant;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.members.MemberChanges;
 import io.quorate.server.serving.AppliedState;
@@ -226,16 +226,18 @@ final class WritePath {
       int opIndex,
       long expected,
       long found) {
-    return CommandCodec.encode(
-        new Command.RefusedWrite(
-            connection.sessionId(),
-            connection.attachZxid(),
-            request.number(),
-            request.confirmedUpTo(),
-            code,
-            opIndex,
-            expected,
-            found));
+    return Invariant.present(
+        proposals.encode(
+            new Command.RefusedWrite(
+                connection.sessionId(),
+                connection.attachZxid(),
+                request.number(),
+                request.confirmedUpTo(),
+                code,
+                opIndex,
+                expected,
+                found)),
+        "a refused write does not fit the entry limit");
   }
 
   private void propose(
@@ -261,8 +263,10 @@ final class WritePath {
 
   void close(ClientState connection, ClientMessage.CloseSession request) {
     byte[] payload =
-        CommandCodec.encode(
-            new Command.CloseSession(connection.sessionId(), connection.attachZxid()));
+        Invariant.present(
+            proposals.encode(
+                new Command.CloseSession(connection.sessionId(), connection.attachZxid())),
+            "a close does not fit the entry limit");
     connection.setClosing();
     propose(connection, PendingRequest.proposed(request, payload), null);
   }
