@@ -217,7 +217,7 @@ class PeerTlsTest extends SecurityFixture {
         ensemble
             .client(
                 QuorateClient.builder(ensemble.connectString(id))
-                    .requestTimeout(Duration.ofSeconds(60))
+                    .requestTimeout(Duration.ofSeconds(10))
                     .tls(client))
             .sync();
       }

@@ -122,12 +122,14 @@ class RollingRestartTest {
     Path data = servers.dataDirectory(id);
     Files.move(data, Files.createTempDirectory(data.getParent(), "lost").resolve("data"));
     int leader = servers.leader();
-    // The previous release words these lines differently, so we look for their common parts.
+    // The previous release words both log lines differently.
     ServerProcesses.await(
         "a shortened log", () -> ensemble.log(leader).contains("logBeginsAfter="));
     int logLength = servers.log(leader).length();
     ensemble.start(id, build);
-    assertThat(servers.log(leader).substring(logLength)).contains(" server " + id + " by SNAP");
+    assertThat(servers.log(leader).substring(logLength))
+        .containsAnyOf(
+            "Synchronizing server " + id + " by SNAP", "synchronizes server " + id + " by SNAP");
   }
 
   /** Runs the command line, and thus the client, of a distribution. Returns its output. */
