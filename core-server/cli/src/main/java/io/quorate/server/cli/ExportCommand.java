@@ -5,6 +5,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodePath;
+import io.quorate.server.tree.SystemPaths;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -23,7 +24,6 @@ import picocli.CommandLine.Parameters;
       "Changes that happen while the command runs may or may not be included."
     })
 final class ExportCommand implements Callable<Integer> {
-  private static final String SYSTEM = "/zookeeper";
 
   private final QuorateCommand quorate;
 
@@ -53,7 +53,7 @@ final class ExportCommand implements Callable<Integer> {
     for (String path = walk.next();
         path != null && !context.out().checkError();
         path = walk.next()) {
-      if (!root.equals(ZnodePath.ROOT) || !ZnodePath.isInSubtree(path, SYSTEM)) {
+      if (!root.equals(ZnodePath.ROOT) || !ZnodePath.isInSubtree(path, SystemPaths.ROOT)) {
         export(client, path, window);
       }
     }

@@ -8,6 +8,7 @@ import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.ZnodePath;
 import io.quorate.server.statemachine.QuotaLimits;
+import io.quorate.server.tree.SystemPaths;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,9 +29,6 @@ import picocli.CommandLine.Parameters;
     },
     synopsisSubcommandLabel = "<ls|set|rm>")
 record QuotaCommand(QuorateCommand quorate) {
-  static final String QUOTAS = "/zookeeper/quota";
-  static final String LIMITS = "/zookeeper_limits";
-  static final String USAGE = "/zookeeper_stats";
 
   @Command(
       name = "ls",
@@ -47,17 +45,17 @@ record QuotaCommand(QuorateCommand quorate) {
     rows.add(
         List.of("COUNT", "COUNT-HARD", "BYTES", "BYTES-HARD", "COUNT-USED", "BYTES-USED", "PATH"));
     if (path == null) {
-      Subtree quotas = new Subtree(quorate.client.connectAtRoot(), QUOTAS);
+      Subtree quotas = new Subtree(quorate.client.connectAtRoot(), SystemPaths.QUOTAS);
       Subtree.Walk walk = quotas.walk();
       for (String at = walk.next(); at != null; at = walk.next()) {
-        if (at.endsWith(LIMITS)) {
+        if (at.endsWith(SystemPaths.LIMITS)) {
           rows.add(row(quotas.client(), ZnodePath.parent(at)));
         }
       }
     } else {
       String quota = quotaOf(path);
       QuorateClient client = quorate.client.connectAtRoot();
-      if (client.exists(quota + LIMITS).isEmpty()) {
+      if (client.exists(quota + SystemPaths.LIMITS).isEmpty()) {
         throw missing(client, path);
       }
       rows.add(row(client, quota));
@@ -66,8 +64,8 @@ record QuotaCommand(QuorateCommand quorate) {
   }
 
   private static List<String> row(QuorateClient client, String quota) throws InterruptedException {
-    QuotaLimits limits = read(client, quota + LIMITS);
-    QuotaLimits used = read(client, quota + USAGE);
+    QuotaLimits limits = read(client, quota + SystemPaths.LIMITS);
+    QuotaLimits used = read(client, quota + SystemPaths.USAGE);
     return List.of(
         text(limits.count()),
         text(limits.countHard()),
@@ -75,7 +73,9 @@ record QuotaCommand(QuorateCommand quorate) {
         text(limits.bytesHard()),
         text(used.count()),
         text(used.bytes()),
-        quota.equals(QUOTAS) ? ZnodePath.ROOT : quota.substring(QUOTAS.length()));
+        quota.equals(SystemPaths.QUOTAS)
+            ? ZnodePath.ROOT
+            : quota.substring(SystemPaths.QUOTAS.length()));
   }
 
   static String text(long value) {
@@ -115,7 +115,7 @@ record QuotaCommand(QuorateCommand quorate) {
     String quota = quotaOf(path);
     QuorateClient client = quorate.client.connectAtRoot();
     while (true) {
-      QuotaLimits before = read(client, quota + LIMITS);
+      QuotaLimits before = read(client, quota + SystemPaths.LIMITS);
       QuotaLimits after =
           new QuotaLimits(
               limit("--count", count, before.count()),
@@ -156,12 +156,17 @@ record QuotaCommand(QuorateCommand quorate) {
     for (String at = quota; client.exists(at).isEmpty(); at = ZnodePath.parent(at)) {
       ops.add(0, Op.create(at, null));
     }
-    if (client.exists(quota + USAGE).isEmpty()) {
-      ops.add(Op.create(quota + USAGE, "count=0,bytes=0".getBytes(StandardCharsets.US_ASCII)));
+    if (client.exists(quota + SystemPaths.USAGE).isEmpty()) {
+      ops.add(
+          Op.create(
+              quota + SystemPaths.USAGE, "count=0,bytes=0".getBytes(StandardCharsets.US_ASCII)));
     }
-    boolean isNew = client.exists(quota + LIMITS).isEmpty();
+    boolean isNew = client.exists(quota + SystemPaths.LIMITS).isEmpty();
     byte[] text = limits.encode();
-    ops.add(isNew ? Op.create(quota + LIMITS, text) : Op.set(quota + LIMITS, text));
+    ops.add(
+        isNew
+            ? Op.create(quota + SystemPaths.LIMITS, text)
+            : Op.set(quota + SystemPaths.LIMITS, text));
     return ops;
   }
 
@@ -170,15 +175,15 @@ record QuotaCommand(QuorateCommand quorate) {
     String quota = quotaOf(path);
     QuorateClient client = quorate.client.connectAtRoot();
     try {
-      client.delete(quota + LIMITS);
+      client.delete(quota + SystemPaths.LIMITS);
     } catch (NoAuthException e) {
       throw notPermitted(e, path);
     } catch (NoNodeException e) {
       throw missing(client, path);
     }
     try {
-      client.delete(quota + USAGE);
-      for (String at = quota; !at.equals(QUOTAS); at = ZnodePath.parent(at)) {
+      client.delete(quota + SystemPaths.USAGE);
+      for (String at = quota; !at.equals(SystemPaths.QUOTAS); at = ZnodePath.parent(at)) {
         client.delete(at);
       }
     } catch (NotEmptyException | NoNodeException e) {
@@ -194,11 +199,11 @@ record QuotaCommand(QuorateCommand quorate) {
       throw new IllegalArgumentException("PATH: " + problem + ": '" + path + "'");
     }
     String resolved = resolve(path);
-    if (ZnodePath.isInSubtree(resolved, "/zookeeper")) {
+    if (ZnodePath.isInSubtree(resolved, SystemPaths.ROOT)) {
       throw new IllegalArgumentException(
           "PATH: nothing below /zookeeper is limited, found '" + path + "'");
     }
-    return resolved.equals(ZnodePath.ROOT) ? QUOTAS : QUOTAS + resolved;
+    return resolved.equals(ZnodePath.ROOT) ? SystemPaths.QUOTAS : SystemPaths.QUOTAS + resolved;
   }
 
   private String resolve(String path) {

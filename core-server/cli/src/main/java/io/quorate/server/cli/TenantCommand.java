@@ -1,8 +1,5 @@
 package io.quorate.server.cli;
 
-import static io.quorate.server.cli.QuotaCommand.LIMITS;
-import static io.quorate.server.cli.QuotaCommand.QUOTAS;
-import static io.quorate.server.cli.QuotaCommand.USAGE;
 import static io.quorate.server.statemachine.QuotaLimits.NONE;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -21,6 +18,7 @@ import io.quorate.server.access.AclText;
 import io.quorate.server.config.AuthConfig;
 import io.quorate.server.config.Quantity;
 import io.quorate.server.statemachine.QuotaLimits;
+import io.quorate.server.tree.SystemPaths;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -96,7 +94,7 @@ record TenantCommand(QuorateCommand quorate) {
         new QuotaLimits(
             NONE, NONE, limit("--znodes", Quantity.NUMBER, znodes), limit("--bytes", unit, bytes));
     QuorateClient client = connectAsAdmin();
-    List<Op> ops = QuotaCommand.changes(client, QUOTAS + path, limits);
+    List<Op> ops = QuotaCommand.changes(client, SystemPaths.QUOTAS + path, limits);
     ops.add(Op.create(path, null, CreateOptions.DEFAULT.withAcl(acl)));
     try {
       client.multi(ops);
@@ -116,7 +114,7 @@ record TenantCommand(QuorateCommand quorate) {
       throws InterruptedException {
     QuorateClient client = connectAsAdmin();
     List<Tenant> tenants = new ArrayList<>();
-    for (String name : client.children(QUOTAS).names()) {
+    for (String name : client.children(SystemPaths.QUOTAS).names()) {
       if (isTenant(client, "/" + name)) {
         tenants.add(read(client, "/" + name));
       }
@@ -167,7 +165,7 @@ record TenantCommand(QuorateCommand quorate) {
       throws InterruptedException {
     String path = pathOf(name);
     QuorateClient client = connectAsAdmin();
-    if (client.exists(QUOTAS + path + LIMITS).isEmpty()) {
+    if (client.exists(SystemPaths.QUOTAS + path + SystemPaths.LIMITS).isEmpty()) {
       throw unknown(path);
     }
     // The quota goes last: it limits the owners until the end, and lets a second attempt continue.
@@ -185,7 +183,7 @@ record TenantCommand(QuorateCommand quorate) {
     } catch (NoNodeException e) {
       // An earlier attempt has deleted it.
     }
-    new Subtree(client, QUOTAS + path).delete();
+    new Subtree(client, SystemPaths.QUOTAS + path).delete();
   }
 
   private QuorateClient connectAsAdmin() throws InterruptedException {
@@ -212,13 +210,14 @@ record TenantCommand(QuorateCommand quorate) {
   }
 
   private static boolean isTenant(QuorateClient client, String path) throws InterruptedException {
-    return client.exists(QUOTAS + path + LIMITS).isPresent() && client.exists(path).isPresent();
+    return client.exists(SystemPaths.QUOTAS + path + SystemPaths.LIMITS).isPresent()
+        && client.exists(path).isPresent();
   }
 
   private static Tenant read(QuorateClient client, String path) throws InterruptedException {
     List<Acl> acl = Access.masked(client.getAcl(path).acl());
-    QuotaLimits limits = QuotaCommand.read(client, QUOTAS + path + LIMITS);
-    QuotaLimits used = QuotaCommand.read(client, QUOTAS + path + USAGE);
+    QuotaLimits limits = QuotaCommand.read(client, SystemPaths.QUOTAS + path + SystemPaths.LIMITS);
+    QuotaLimits used = QuotaCommand.read(client, SystemPaths.QUOTAS + path + SystemPaths.USAGE);
     return new Tenant(
         ZnodePath.name(path),
         identities(acl, Acl.ALL),
@@ -263,7 +262,8 @@ record TenantCommand(QuorateCommand quorate) {
     String path = name.startsWith("/") ? name : "/" + name;
     if (!ZnodePath.isValid(path)
         || path.lastIndexOf('/') > 0
-        || List.of(ZnodePath.ROOT, "/zookeeper", LIMITS, USAGE).contains(path)) {
+        || List.of(ZnodePath.ROOT, SystemPaths.ROOT, SystemPaths.LIMITS, SystemPaths.USAGE)
+            .contains(path)) {
       throw new IllegalArgumentException(
           "NAME: expected a free name for a znode right below /, found '" + name + "'");
     }

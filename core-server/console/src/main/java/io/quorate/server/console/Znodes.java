@@ -9,6 +9,7 @@ import io.quorate.server.access.AclText;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.QuotaLimits;
 import io.quorate.server.tree.FoundZnode;
+import io.quorate.server.tree.SystemPaths;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -89,7 +90,7 @@ record Znodes(ReadableTree tree) {
   private List<Quota> quotasAbove(String path) {
     List<Quota> quotas = new ArrayList<>();
     for (String root = path; !root.equals(ZnodePath.ROOT); root = ZnodePath.parent(root)) {
-      FoundZnode limits = tree.at("/zookeeper/quota" + root + "/zookeeper_limits");
+      FoundZnode limits = tree.at(SystemPaths.QUOTAS + root + SystemPaths.LIMITS);
       FoundZnode subtree = tree.at(root);
       if (limits != null && subtree != null) {
         QuotaLimits parsed = QuotaLimits.parse(ReadableTree.dataOf(limits));

@@ -6,7 +6,7 @@ import io.quorate.data.WriteOp;
 import io.quorate.server.config.AuthConfig;
 import io.quorate.server.config.ServerList;
 import io.quorate.server.statemachine.Caller;
-import io.quorate.server.tree.TreeLimits;
+import io.quorate.server.tree.SystemPaths;
 import java.util.List;
 
 /**
@@ -15,7 +15,7 @@ import java.util.List;
  * for admins, whatever their access control lists say.
  */
 final class AdminWrites {
-  private static final String QUOTAS = "/zookeeper/quota/";
+  private static final String QUOTAS = SystemPaths.QUOTAS + "/";
 
   /** More than the text of any quota. */
   private static final int QUOTA_BYTES_MAX = 256;
@@ -31,7 +31,7 @@ final class AdminWrites {
     List<WriteOp> ops = write.ops();
     for (int i = 0; i < ops.size(); i++) {
       WriteOp op = ops.get(i);
-      if (TreeLimits.isSystem(op.path())
+      if (SystemPaths.isSystem(op.path())
           && changes(op)
           && !setsMembers(op) // its list is read-only, unless an admin has changed that
           && auth.isConfigured()
@@ -52,7 +52,7 @@ final class AdminWrites {
 
   private boolean administers(List<Identity> identities, WriteOp op) {
     return identities.contains(Authenticator.SUPER)
-        ? TreeLimits.isSystem(op.path()) || op instanceof WriteOp.SetAcl
+        ? SystemPaths.isSystem(op.path()) || op instanceof WriteOp.SetAcl
         : setsMembers(op) && auth.trustsLocally(identities);
   }
 

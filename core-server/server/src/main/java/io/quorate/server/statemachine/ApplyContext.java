@@ -15,7 +15,7 @@ import io.quorate.server.session.SessionTable;
 import io.quorate.server.tree.AppliedChange;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.PackedAcl;
-import io.quorate.server.tree.TreeLimits;
+import io.quorate.server.tree.SystemPaths;
 import io.quorate.server.tree.TreeView;
 import io.quorate.server.tree.ZnodeTerms;
 import io.quorate.server.tree.ZnodeTree;
@@ -254,7 +254,7 @@ final class ApplyContext {
    * @param op null unless a client deletes it
    */
   void delete(@Nullable WriteOp op, String path, FoundZnode found) {
-    Invariant.check(!TreeLimits.isBuiltIn(path), "a built-in znode can't be deleted");
+    Invariant.check(!SystemPaths.isBuiltIn(path), "a built-in znode can't be deleted");
     String parent = ZnodePath.parent(path);
     List<Acl> acl = found.acl(); // keeps the record alive, but needs no new memory
     ByteBuffer oldData = op == null ? null : oldData(found);

@@ -13,6 +13,7 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.server.access.AclRules;
 import io.quorate.server.session.Refusal;
 import io.quorate.server.tree.FoundZnode;
+import io.quorate.server.tree.SystemPaths;
 import io.quorate.server.tree.TreeLimits;
 import io.quorate.server.tree.ZnodeTerms;
 import java.util.ArrayList;
@@ -198,7 +199,7 @@ final class Operations {
     String path = op.path();
     int slash = path.lastIndexOf('/');
     unless(
-        slash >= 0 && path.indexOf('\0') < 0 && !TreeLimits.isBuiltIn(path),
+        slash >= 0 && path.indexOf('\0') < 0 && !SystemPaths.isBuiltIn(path),
         ErrorCode.BAD_ARGUMENTS);
     context.require(slash == 0 ? ZnodePath.ROOT : path.substring(0, slash), op);
     FoundZnode found = context.require(path);
@@ -247,7 +248,7 @@ final class Operations {
   private static OpResult setExpiry(ApplyContext context, WriteOp.SetExpiry op) {
     unless(
         ZnodePath.isValid(op.path())
-            && !TreeLimits.isBuiltIn(op.path())
+            && !SystemPaths.isBuiltIn(op.path())
             && isExpiryValid(op.expireAfterMillis()),
         ErrorCode.BAD_ARGUMENTS);
     ZnodeTerms terms = context.require(op.path(), op).terms();

@@ -4,7 +4,7 @@ import io.quorate.data.ErrorCode;
 import io.quorate.data.ZnodePath;
 import io.quorate.server.session.Refusal;
 import io.quorate.server.tree.PathTrie;
-import io.quorate.server.tree.TreeLimits;
+import io.quorate.server.tree.SystemPaths;
 import io.quorate.server.tree.TreeView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,9 +19,6 @@ import org.jspecify.annotations.Nullable;
  * nothing if there are no limits. Confined to the node thread.
  */
 final class QuotaIndex {
-  static final String PREFIX = "/zookeeper/quota";
-  private static final String LIMITS = "/zookeeper_limits";
-  private static final String STATS = "/zookeeper_stats";
 
   /** Approximate memory of the limits of one subtree. */
   private static final int LIMITS_BYTES = 48;
@@ -36,19 +33,19 @@ final class QuotaIndex {
 
   /** The subtree whose limits a znode contains; null for all other znodes. */
   static @Nullable String limitedBy(String znode) {
-    return subtree(znode, LIMITS);
+    return subtree(znode, SystemPaths.LIMITS);
   }
 
   /** The subtree whose size a znode shows; null for all other znodes. */
   static @Nullable String shownBy(String znode) {
-    return subtree(znode, STATS);
+    return subtree(znode, SystemPaths.USAGE);
   }
 
   private static @Nullable String subtree(String znode, String name) {
-    if (!znode.startsWith(PREFIX + "/") || !znode.endsWith(name)) {
+    if (!znode.startsWith(SystemPaths.QUOTAS + "/") || !znode.endsWith(name)) {
       return null;
     }
-    String path = znode.substring(PREFIX.length(), znode.length() - name.length());
+    String path = znode.substring(SystemPaths.QUOTAS.length(), znode.length() - name.length());
     return path.isEmpty() ? ZnodePath.ROOT : path;
   }
 
@@ -90,7 +87,7 @@ final class QuotaIndex {
       boolean enforced,
       boolean countsExcess,
       List<String> warnings) {
-    if ((moreZnodes <= 0 && moreBytes <= 0) || TreeLimits.isSystem(path)) {
+    if ((moreZnodes <= 0 && moreBytes <= 0) || SystemPaths.isSystem(path)) {
       return;
     }
     List<@Nullable QuotaLimits> above = limits.along(path);

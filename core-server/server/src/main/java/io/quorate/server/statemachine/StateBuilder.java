@@ -2,8 +2,8 @@ package io.quorate.server.statemachine;
 
 import io.quorate.server.session.SessionImage;
 import io.quorate.server.tree.FoundZnode;
+import io.quorate.server.tree.SystemPaths;
 import io.quorate.server.tree.TreeBuilder;
-import io.quorate.server.tree.TreeLimits;
 import java.util.Locale;
 
 /**
@@ -48,7 +48,7 @@ public final class StateBuilder {
 
   /** Adds a znode to the indexes. */
   private void index(String path, FoundZnode znode) {
-    check(!znode.hasLifetime() || !TreeLimits.isBuiltIn(path), "%s is built in, but ends", path);
+    check(!znode.hasLifetime() || !SystemPaths.isBuiltIn(path), "%s is built in, but ends", path);
     long owner = znode.owner();
     if (owner != 0) {
       check(

@@ -117,7 +117,7 @@ public final class TreeBuilder {
     byte[] record =
         ZnodeRecord.pack(Arrays.copyOfRange(bytes, name, bytes.length), stat, terms, data);
     boolean parent = creations != 0 || deletions != 0 || stat.pzxid() != stat.czxid();
-    if (parent || TreeLimits.builtInChildren(znodePath) > 0) {
+    if (parent || SystemPaths.builtInChildren(znodePath) > 0) {
       addParent(depth, record, stat.pzxid(), creations, deletions);
     } else {
       addLeaf(depth, record);
@@ -209,7 +209,7 @@ public final class TreeBuilder {
     InnerZnode znode = level.znode;
     int builtIn =
         above.size() <= 1
-            ? TreeLimits.builtInChildren(new String(path, 0, level.pathLength, UTF_8))
+            ? SystemPaths.builtInChildren(new String(path, 0, level.pathLength, UTF_8))
             : 0;
     check(
         znode.created - znode.deleted + builtIn == znode.childCount && !znode.isPristine(),

@@ -46,22 +46,4 @@ public final class TreeLimits {
     }
     return path.equals(ZnodePath.ROOT) ? 0 : slashes;
   }
-
-  /** Whether a path is {@code /zookeeper} or below it. */
-  public static boolean isSystem(String path) {
-    return path.equals("/zookeeper") || path.startsWith("/zookeeper/");
-  }
-
-  /** Whether a znode exists from the start and cannot be deleted. */
-  public static boolean isBuiltIn(String path) {
-    return path.equals(ZnodePath.ROOT)
-        || path.equals("/zookeeper")
-        || path.equals("/zookeeper/config")
-        || path.equals("/zookeeper/quota");
-  }
-
-  /** Number of built-in children, which the counters of a znode do not include. */
-  public static int builtInChildren(String path) {
-    return path.equals(ZnodePath.ROOT) ? 1 : path.equals("/zookeeper") ? 2 : 0;
-  }
 }

@@ -48,9 +48,9 @@ public final class ZnodeTree extends TreeView {
     TreeBuilder builtIn = builder();
     ZnodeTerms readOnly = new ZnodeTerms(Acl.READ_ONLY, 0, 0, 0, false);
     builtIn.add(ZnodePath.ROOT, ZERO, ZnodeTerms.USUAL, 0, 0, EMPTY);
-    builtIn.add("/zookeeper", ZERO, ZnodeTerms.USUAL, 0, 0, EMPTY);
-    builtIn.add("/zookeeper/config", ZERO, readOnly, 0, 0, EMPTY);
-    builtIn.add("/zookeeper/quota", ZERO, ZnodeTerms.USUAL, 0, 0, EMPTY);
+    builtIn.add(SystemPaths.ROOT, ZERO, ZnodeTerms.USUAL, 0, 0, EMPTY);
+    builtIn.add(SystemPaths.CONFIG, ZERO, readOnly, 0, 0, EMPTY);
+    builtIn.add(SystemPaths.QUOTAS, ZERO, ZnodeTerms.USUAL, 0, 0, EMPTY);
     become(builtIn);
   }
 
@@ -69,7 +69,7 @@ public final class ZnodeTree extends TreeView {
     digest = built.digest;
     recordBytes = built.recordBytes;
     objects = built.objects;
-    if (!exists("/zookeeper/config") || !exists("/zookeeper/quota")) {
+    if (!exists(SystemPaths.CONFIG) || !exists(SystemPaths.QUOTAS)) {
       throw new IllegalArgumentException("a built-in znode is missing");
     }
   }

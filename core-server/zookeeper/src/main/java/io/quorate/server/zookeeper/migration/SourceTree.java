@@ -2,6 +2,7 @@ package io.quorate.server.zookeeper.migration;
 
 import io.quorate.data.Acl;
 import io.quorate.data.ZnodePath;
+import io.quorate.server.tree.SystemPaths;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,7 +27,7 @@ final class SourceTree {
   /** Returns the tree of a new ensemble. */
   static SourceTree initial() {
     SourceTree tree = new SourceTree();
-    List.of(ZnodePath.ROOT, "/zookeeper", "/zookeeper/quota").forEach(tree::builtIn);
+    List.of(ZnodePath.ROOT, SystemPaths.ROOT, SystemPaths.QUOTAS).forEach(tree::builtIn);
     return tree;
   }
 

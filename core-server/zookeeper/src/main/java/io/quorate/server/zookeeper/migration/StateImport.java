@@ -13,6 +13,7 @@ import io.quorate.server.session.SessionInfo;
 import io.quorate.server.session.SessionLimits;
 import io.quorate.server.statemachine.StateBuilder;
 import io.quorate.server.statemachine.StateMachine;
+import io.quorate.server.tree.SystemPaths;
 import io.quorate.server.tree.TreeLimits;
 import io.quorate.server.tree.ZnodeTerms;
 import java.nio.charset.StandardCharsets;
@@ -30,9 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateImport {
   private static final int PROBLEMS_SHOWN = 10;
-
-  private static final String QUOTA = "/zookeeper/quota";
-  private static final String LIMITS = "/zookeeper_limits";
 
   /** ZooKeeper seeds the password of a session with its id and this constant. */
   private static final long PASSWORD_SEED = 0xB341_5C00L;
@@ -88,8 +86,8 @@ public final class StateImport {
   private Result run(long nowMillis) {
     endUnsupportedSessions();
     tree.builtIn(ZnodePath.ROOT);
-    tree.builtIn("/zookeeper");
-    tree.builtIn(QUOTA);
+    tree.builtIn(SystemPaths.ROOT);
+    tree.builtIn(SystemPaths.QUOTAS);
     if (tree.get(ServerList.PATH) == null) {
       SourceZnode config = tree.builtIn(ServerList.PATH);
       config.acl = Acl.READ_ONLY;
@@ -176,7 +174,7 @@ public final class StateImport {
 
   private void build(String path, SourceZnode znode) {
     List<Acl> acl = znode.acl == null ? Acl.OPEN : znode.acl;
-    int children = znode.children.size() - TreeLimits.builtInChildren(path);
+    int children = znode.children.size() - SystemPaths.builtInChildren(path);
     ZnodeStat stat =
         new ZnodeStat(
             znode.czxid,
@@ -201,7 +199,7 @@ public final class StateImport {
     timesToLive += znode.ttlMillis() == 0 ? 0 : 1;
     byte[] data = znode.data == null ? new byte[0] : znode.data;
     dataBytes += data.length;
-    if (path.startsWith(QUOTA) && path.endsWith(LIMITS)) {
+    if (path.startsWith(SystemPaths.QUOTAS) && path.endsWith(SystemPaths.LIMITS)) {
       quotas++;
       hardQuotas +=
           new String(data, StandardCharsets.UTF_8).matches("(?s).*HardLimit=[0-9].*") ? 1 : 0;
