@@ -39,6 +39,7 @@ final class DemoCommand implements Callable<Integer> {
     Path directory = Files.createTempDirectory("quorate-demo");
     try (LocalEnsemble ensemble = new LocalEnsemble(context)) {
       ensemble.start(EnsembleLayout.prepare(directory, SERVERS, 0, basePort, context.err()));
+      context.out().println("Waiting for the servers to elect a leader.");
       if (ensemble.awaitReady()) {
         try (DemoShop shop = new DemoShop(ensemble.connectString(), context.out())) {
           context.out().println("connect " + ensemble.connectString());

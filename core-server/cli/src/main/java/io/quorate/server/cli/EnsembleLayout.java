@@ -6,7 +6,7 @@ import io.quorate.server.config.HostPort;
 import io.quorate.server.config.PeerAddress;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,8 +89,10 @@ final class EnsembleLayout {
   }
 
   private static boolean isFree(int port) {
-    try {
-      new ServerSocket(port, 1, InetAddress.getByName(LOOPBACK)).close();
+    try (ServerSocket socket = new ServerSocket()) {
+      // Like the server, which can use a port whose old connections are still closing.
+      socket.setReuseAddress(true);
+      socket.bind(new InetSocketAddress(LOOPBACK, port));
       return true;
     } catch (IOException e) {
       return false;

@@ -17,6 +17,10 @@ final class LocalEnsemble implements AutoCloseable {
   private static final Duration CLOSE_MAX = Duration.ofMillis(4_500);
 
   private static final Duration POLL = Duration.ofMillis(50);
+
+  /** Each survey opens three connections, and takes processor time from the starting servers. */
+  private static final Duration SURVEY_PAUSE = Duration.ofMillis(400);
+
   private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
   private static final Duration READY_PATIENCE = Duration.ofSeconds(30);
 
@@ -53,7 +57,7 @@ final class LocalEnsemble implements AutoCloseable {
   boolean awaitReady() throws IOException, InterruptedException {
     long lateNanos = System.nanoTime() + READY_PATIENCE.toNanos();
     boolean late = false;
-    while (continues()) {
+    while (continues(SURVEY_PAUSE)) {
       if (serves()) {
         return true;
       }
@@ -69,13 +73,13 @@ final class LocalEnsemble implements AutoCloseable {
   void awaitStop() throws IOException, InterruptedException {
     boolean running = true;
     while (running) {
-      running = continues();
+      running = continues(POLL);
     }
   }
 
-  /** Waits a moment and reports the servers that have ended. Returns false after a stop. */
-  private boolean continues() throws IOException, InterruptedException {
-    if (context.stop().await(POLL)) {
+  /** Pauses and reports the servers that have ended. Returns false after a stop. */
+  private boolean continues(Duration pause) throws IOException, InterruptedException {
+    if (context.stop().await(pause)) {
       return false;
     }
     for (ServerProcess child : List.copyOf(up)) {
