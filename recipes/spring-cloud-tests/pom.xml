@@ -15,6 +15,10 @@
   <name>Quorate Spring Cloud tests</name>
   <description>Tests with Spring Cloud and its starters for ZooKeeper.</description>
 
+  <properties>
+    <maven.install.skip>true</maven.install.skip>
+  </properties>
+
   <dependencyManagement>
     <dependencies>
       <!-- Before Spring Boot's versions, because our servers need these. -->
