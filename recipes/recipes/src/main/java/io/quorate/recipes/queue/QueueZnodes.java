@@ -27,6 +27,8 @@ public record QueueZnodes(ZnodeReader tree, String root) {
   /** Consumers delete the empty segments that they pass, so one page is usually enough. */
   private static final int SEGMENTS_PER_PAGE = 16;
 
+  private static final int SEGMENTS_PER_PAGE_MAX = 1024;
+
   /** Consumers can take the first items during the read, so we read some more. */
   private static final int HEAD_ITEMS = 3;
 
@@ -132,12 +134,19 @@ public record QueueZnodes(ZnodeReader tree, String root) {
     return paths(folder(QueueCore.DEAD), "", max).flatMap(this::entry);
   }
 
-  /** Returns the names of the segments of a priority. The stream reads one page at a time. */
+  /**
+   * Returns the names of the segments of a priority. The stream reads one page at a time. The pages
+   * grow, because a remote reader starts again after each one.
+   */
   private Stream<String> segments(String priority) {
     return Stream.iterate(
             tree.page(priority, QueueCore.SEGMENT, SEGMENTS_PER_PAGE),
             page -> !page.isEmpty(),
-            page -> tree.page(priority, page.get(page.size() - 1), SEGMENTS_PER_PAGE))
+            page ->
+                tree.page(
+                    priority,
+                    page.get(page.size() - 1),
+                    Math.min(2 * page.size(), SEGMENTS_PER_PAGE_MAX)))
         .flatMap(page -> QueueCore.segments(page).stream());
   }
 
