@@ -1,7 +1,7 @@
 package io.quorate.server.cli;
 
 import io.quorate.Quorate;
-import io.quorate.client.QuorateClient;
+import io.quorate.client.NoNodeException;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.LockRequest;
@@ -105,10 +105,12 @@ record LeaderCommand(QuorateCommand quorate) {
   }
 
   private boolean isCuratorLatch(String path) throws InterruptedException {
-    QuorateClient client = quorate.client.connect();
-    return client.exists(path).isPresent()
-        && client.children(path).names().stream()
-            .map(LockQueue.Request::parse)
-            .anyMatch(each -> each != null && each.family() == LockQueue.Family.CURATOR_ELECTION);
+    try {
+      return quorate.client.connect().children(path).names().stream()
+          .map(LockQueue.Request::parse)
+          .anyMatch(each -> each != null && each.family() == LockQueue.Family.CURATOR_ELECTION);
+    } catch (NoNodeException e) {
+      return false;
+    }
   }
 }
