@@ -34,9 +34,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the client over sockets, against fake servers that check every message strictly. */
+@Tag("slow")
 final class QuorateClientTest {
   private FakeEnsemble ensemble;
   private QuorateClient client;
@@ -81,6 +83,7 @@ final class QuorateClientTest {
   // ---- operations -------------------------------------------------------------------------------
 
   @Test
+  @Tag("smoke")
   void operations_giveTheirResults() throws Exception {
     Created created = client.create("/a", bytes("one"));
     assertThat(created.path()).isEqualTo("/a");
@@ -105,6 +108,7 @@ final class QuorateClientTest {
   }
 
   @Test
+  @Tag("smoke")
   void refusedOperations_throwTheirTypeWithTheStackOfTheCaller() throws Exception {
     client.create("/a", null);
     assertThatThrownBy(() -> client.create("/a", null)).isInstanceOf(NodeExistsException.class);

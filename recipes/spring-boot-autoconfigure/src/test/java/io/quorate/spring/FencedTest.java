@@ -25,6 +25,7 @@ class FencedTest {
   }
 
   @Nested
+  @Tag("slow")
   class Sqlite extends FencedContract {
     @Override
     TestDatabase kind() {

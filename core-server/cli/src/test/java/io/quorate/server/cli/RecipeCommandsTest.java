@@ -21,12 +21,14 @@ import io.quorate.server.embedded.QuorateEnsemble;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Goal: the commands show and change the state of recipes. Method: runs them against real recipes.
  */
 @QuorateEnsemble(servers = 1)
+@Tag("slow")
 class RecipeCommandsTest {
   private static final Duration PATIENCE = EmbeddedEnsemble.PATIENCE;
 
@@ -41,6 +43,7 @@ class RecipeCommandsTest {
   }
 
   @Test
+  @Tag("smoke")
   void who_showsTheHolderThenTheWaiters() throws InterruptedException {
     assertThat(succeed("who", "/lock")).isEqualTo("Nobody holds or waits for /lock.\n");
     Grant grant = ann.lock("/lock").acquire();

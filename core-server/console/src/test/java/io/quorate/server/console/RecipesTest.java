@@ -35,9 +35,11 @@ import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.framework.recipes.locks.InterProcessReadWriteLock;
 import org.apache.curator.retry.RetryOneTime;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Goal: the console shows what the real recipes do, and its repairs work with them. */
+@Tag("slow")
 class RecipesTest extends ConsoleFixture {
   private static final Codec<String> TEXT =
       Codec.of("a text", ConsoleFixture::bytes, bytes -> new String(bytes, UTF_8));
@@ -72,6 +74,7 @@ class RecipesTest extends ConsoleFixture {
   }
 
   @Test
+  @Tag("smoke")
   void plainWriteToAConfiguration_keepsItsAuthor() throws InterruptedException {
     Config<byte[]> config = connect("app").config("/c", Codec.BYTES).history(5);
     config.set(bytes("a"));

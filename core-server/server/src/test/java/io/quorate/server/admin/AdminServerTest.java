@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Goal: the admin port answers every request, whatever it contains and whatever state the node is
  * in. Method: raw sockets.
  */
+@Tag("slow")
 class AdminServerTest {
   private static final String LOOPBACK = "127.0.0.1";
 
@@ -104,6 +106,7 @@ class AdminServerTest {
     "POST, /live, 405, expected GET or HEAD",
     "DELETE, /nowhere, 405, expected GET or HEAD",
   })
+  @Tag("smoke")
   void request_isAnswered(String method, String path, int code, String body) throws IOException {
     String answer = exchange(start(), method + " " + path + " HTTP/1.1\r\nHost: x\r\n\r\n");
     assertThat(answer).startsWith("HTTP/1.1 " + code + " ");

@@ -25,12 +25,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Goal: each update counts once, and each id is issued once. Method: real servers, and a proxy that
  * drops answers.
  */
+@Tag("slow")
 class AtomicTrapsTest extends EnsembleFixture {
   private final List<FaultProxy> proxies = new ArrayList<>();
 
@@ -73,6 +75,7 @@ class AtomicTrapsTest extends EnsembleFixture {
   // ----------------------------------------------------------------------------------
 
   @Test
+  @Tag("smoke")
   void n1_answerLost_countsOnce() throws Exception {
     FaultProxy proxy = proxy();
     DistributedLong counter = Quorate.on(by(proxy)).atomicLong(path);

@@ -23,9 +23,11 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Goal: the cache returns the same values as the ensemble. Each test covers one known trap. */
+@Tag("slow")
 class NearCacheTest extends EnsembleFixture {
   private SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
@@ -85,6 +87,7 @@ class NearCacheTest extends EnsembleFixture {
   }
 
   @Test
+  @Tag("smoke")
   void ownWrites_areSeenAtOnce() throws InterruptedException {
     writer(1);
     QuorateClient client = client("reader");

@@ -25,11 +25,13 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Goal: keys that are written together are always seen together. Each test covers one known trap.
  */
+@Tag("slow")
 class ConfigTreeTest extends EnsembleFixture {
   /**
    * The writers create and delete a few thousand znodes per second in total. With many more,
@@ -42,6 +44,7 @@ class ConfigTreeTest extends EnsembleFixture {
   }
 
   @Test
+  @Tag("smoke")
   void updateOfSeveralKeys_isSeenAtOnce_andADeletionSoon() throws InterruptedException {
     QuorateClient client = client("a");
     try (ConfigTree tree = tree(client)) {

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
@@ -51,6 +52,7 @@ import org.junit.jupiter.api.TestInstance;
  * against the servers' data.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class DiscoveryTrapsTest {
   /** The number of instances in the rolling restart. */
   private static final int MANY = Boolean.getBoolean("quorate.long") ? 1_000 : 10;
@@ -99,6 +101,7 @@ class DiscoveryTrapsTest {
   }
 
   @Test
+  @Tag("smoke")
   void d1_blipShorterThanTheSession_noObserverSeesARemoval() throws InterruptedException {
     QuorateClient registrant = fixture.client("registrant");
     QuorateClient observer = fixture.client("observer");

@@ -32,6 +32,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +40,7 @@ import org.slf4j.LoggerFactory;
  * Goal: leader election avoids the known traps. Method: real clients on a real ensemble of three
  * servers.
  */
+@Tag("slow")
 class LeaderTrapsTest extends EnsembleFixture {
   /** These run before the clients close, because participants need a client to leave. */
   private final List<Runnable> endings = new ArrayList<>();
@@ -74,6 +76,7 @@ class LeaderTrapsTest extends EnsembleFixture {
   }
 
   @Test
+  @Tag("smoke")
   void participants_leadInTheOrderTheyCame_withGrowingEpochs() throws InterruptedException {
     QuorateClient client = client("a");
     LeaderLatch first = latch(client, "first").start();

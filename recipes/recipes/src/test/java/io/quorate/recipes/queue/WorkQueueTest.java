@@ -48,6 +48,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
@@ -58,6 +59,7 @@ import org.slf4j.LoggerFactory;
  * on a real ensemble of three servers.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class WorkQueueTest {
   private static final Duration LONG = Duration.ofSeconds(20);
   private static final Duration NOW = Duration.ZERO;
@@ -177,6 +179,7 @@ class WorkQueueTest {
   }
 
   @Test
+  @Tag("smoke")
   void itemsPutAtOnce_areSharedByAllIdleClients() throws InterruptedException {
     CountDownLatch allBusy = new CountDownLatch(6);
     consumeByIdleClients(

@@ -4,8 +4,10 @@ import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 
 /** Runs the recipe contract with a lock. */
+@Tag("slow")
 class LockContractTest extends RecipeContract {
   @Override
   String recipe() {

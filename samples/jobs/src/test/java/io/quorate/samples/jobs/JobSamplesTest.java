@@ -9,6 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.TestInstance;
  * method.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class JobSamplesTest {
   private final List<String> lines = new CopyOnWriteArrayList<>();
   private SampleEnsemble ensemble;
@@ -37,6 +39,7 @@ class JobSamplesTest {
   }
 
   @Test
+  @Tag("smoke")
   void lock_tellsWhoHoldsIt_andRefusesWhoIsLate() throws InterruptedException {
     try (QuorateClient a = ensemble.client("billing-A");
         QuorateClient b = ensemble.client("billing-B")) {

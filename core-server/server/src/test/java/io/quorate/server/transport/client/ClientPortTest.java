@@ -25,11 +25,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The client port over loopback sockets. */
+@Tag("slow")
 class ClientPortTest {
   private static final ClientMessage OPEN = new ClientMessage.OpenSession(5_000, "test");
   private static final ServerMessage OPENED =
@@ -58,6 +60,7 @@ class ClientPortTest {
   }
 
   @Test
+  @Tag("smoke")
   void conversation_goesBothWaysInOrder() throws IOException {
     try (TestClientPort port = new TestClientPort();
         RawClient client = port.connect()) {
