@@ -31,11 +31,14 @@ public final class StateMachine {
   /** The version that separates tenants, see {@code docs/operations/upgrade.md}. */
   public static final int SECOND_VERSION = 2;
 
+  /** The version that shortens writes, see {@code docs/operations/upgrade.md}. */
+  public static final int THIRD_VERSION = 3;
+
   /**
    * The newest version that this code knows. Each change of a result needs a new version. The log
    * decides which version applies, see {@link #version()}.
    */
-  public static final int VERSION = SECOND_VERSION;
+  public static final int VERSION = THIRD_VERSION;
 
   /** What a version adds to the digest. It is odd, so that all versions add different values. */
   private static final long VERSION_FACTOR = 0x9E37_79B9_7F4A_7C15L;
