@@ -16,8 +16,10 @@ import java.util.List;
  * @param ttl the time to live since the last change of the data. Modes with a time to live need
  *     one, the others must have zero
  * @param expireAfter the time until the znode expires, even if its data changes; zero for never
+ * @param createsParents whether to create missing parents, see {@link #withParents}
  */
-public record CreateOptions(CreateMode mode, List<Acl> acl, Duration ttl, Duration expireAfter) {
+public record CreateOptions(
+    CreateMode mode, List<Acl> acl, Duration ttl, Duration expireAfter, boolean createsParents) {
 
   /** A persistent znode without expiry that inherits the access control list of its parent. */
   public static final CreateOptions DEFAULT = of(CreateMode.PERSISTENT);
@@ -33,6 +35,7 @@ public record CreateOptions(CreateMode mode, List<Acl> acl, Duration ttl, Durati
    * @param ttl the time to live since the last change of the data. Modes with a time to live need
    *     one, the others must have zero
    * @param expireAfter the time until the znode expires, even if its data changes; zero for never
+   * @param createsParents whether to create missing parents, see {@link #withParents}
    * @throws IllegalArgumentException if a lifetime is neither zero nor from 1 ms to 2^40 - 1 ms, or
    *     the mode allows no time to live
    */
@@ -56,7 +59,7 @@ public record CreateOptions(CreateMode mode, List<Acl> acl, Duration ttl, Durati
    * @param mode the kind of the znode
    */
   public static CreateOptions of(CreateMode mode) {
-    return new CreateOptions(mode, List.of(), Duration.ZERO, Duration.ZERO);
+    return new CreateOptions(mode, List.of(), Duration.ZERO, Duration.ZERO, false);
   }
 
   /**
@@ -79,7 +82,7 @@ public record CreateOptions(CreateMode mode, List<Acl> acl, Duration ttl, Durati
     if (entries.isEmpty()) {
       throw new IllegalArgumentException("an access control list needs at least one entry");
     }
-    return new CreateOptions(mode, entries, ttl, expireAfter);
+    return new CreateOptions(mode, entries, ttl, expireAfter, createsParents);
   }
 
   /**
@@ -90,7 +93,7 @@ public record CreateOptions(CreateMode mode, List<Acl> acl, Duration ttl, Durati
    *     to live
    */
   public CreateOptions withTtl(Duration timeToLive) {
-    return new CreateOptions(mode, acl, timeToLive, expireAfter);
+    return new CreateOptions(mode, acl, timeToLive, expireAfter, createsParents);
   }
 
   /**
@@ -100,7 +103,19 @@ public record CreateOptions(CreateMode mode, List<Acl> acl, Duration ttl, Durati
    * @throws IllegalArgumentException if the time is outside this range
    */
   public CreateOptions withExpiry(Duration after) {
-    return new CreateOptions(mode, acl, ttl, after);
+    return new CreateOptions(mode, acl, ttl, after, createsParents);
+  }
+
+  /**
+   * {@return a copy that creates missing parents in the same transaction} They are containers
+   * without data, and each inherits the access control list of its own parent.
+   *
+   * <p>The create still fails with {@link NoNodeException} if more than 16 parents or the namespace
+   * are missing, if the path has more than 2,048 characters, or if the ensemble has not finished
+   * its upgrade to this release.
+   */
+  public CreateOptions withParents() {
+    return new CreateOptions(mode, acl, ttl, expireAfter, true);
   }
 
   /** Checks what the constructor cannot check, because {@link #withTtl} comes after {@link #of}. */

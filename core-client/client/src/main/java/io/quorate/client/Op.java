@@ -124,6 +124,9 @@ public final class Op {
    */
   public static Op create(String path, byte @Nullable [] data, CreateOptions options) {
     options.requireComplete();
+    // Counted in the caller's path, so that a missing namespace never becomes a container.
+    int parents =
+        options.createsParents() ? (int) path.chars().filter(c -> c == '/').count() - 1 : 0;
     return new Op(
         Paths.validToCreate(path, options.mode()),
         at ->
@@ -134,7 +137,8 @@ public final class Op {
                 options.acl(),
                 options.ttl().toMillis(),
                 options.expireAfter().toMillis(),
-                options.acl().isEmpty()));
+                options.acl().isEmpty(),
+                parents));
   }
 
   /**

@@ -120,6 +120,11 @@ public sealed interface WriteOp {
     return List.of();
   }
 
+  /** {@return how many missing parents the operation may create} */
+  default int parents() {
+    return 0;
+  }
+
   /** {@return the largest size of the operation in a message, in bytes} */
   default long bytes() {
     byte[] data = data();
@@ -144,6 +149,7 @@ public sealed interface WriteOp {
    * @param ttlMillis the time to live since the last change of the data; 0 for modes without one
    * @param expireAfterMillis the log time until the expiry, see {@link SetExpiry}; 0 for none
    * @param inheritsAcl whether the znode gets the list that its parent has at that moment
+   * @param parents how many missing parents to create as containers, which inherit their lists
    */
   record Create(
       String path,
@@ -152,8 +158,32 @@ public sealed interface WriteOp {
       List<Acl> acl,
       long ttlMillis,
       long expireAfterMillis,
-      boolean inheritsAcl)
+      boolean inheritsAcl,
+      int parents)
       implements WriteOp {
+    /** The largest number of parents that one operation creates. */
+    public static final int PARENTS_MAX = 16;
+
+    /** A longer path gets no parents, because each parent costs a walk along the path. */
+    public static final int PARENTS_PATH_CHARS_MAX = 2 << 10;
+
+    /**
+     * Lowers the number of parents to the limits.
+     *
+     * @param path the full path; for sequential modes the prefix, which may end in {@code /}
+     * @param data the data, or null
+     * @param mode the kind of the znode
+     * @param acl the access control list, with at least one entry; empty if it is inherited
+     * @param ttlMillis the time to live since the last change of the data; 0 for modes without one
+     * @param expireAfterMillis the log time until the expiry, see {@link SetExpiry}; 0 for none
+     * @param inheritsAcl whether the znode gets the list that its parent has at that moment
+     * @param parents how many missing parents to create as containers
+     */
+    public Create {
+      parents =
+          path.length() > PARENTS_PATH_CHARS_MAX ? 0 : Math.max(0, Math.min(parents, PARENTS_MAX));
+    }
+
     /**
      * Creates a znode with its own access control list.
      *
@@ -171,7 +201,7 @@ public sealed interface WriteOp {
         List<Acl> acl,
         long ttlMillis,
         long expireAfterMillis) {
-      this(path, data, mode, acl, ttlMillis, expireAfterMillis, false);
+      this(path, data, mode, acl, ttlMillis, expireAfterMillis, false, 0);
     }
 
     /**
@@ -182,7 +212,16 @@ public sealed interface WriteOp {
      * @param mode the kind of the znode
      */
     public Create(String path, byte @Nullable [] data, CreateMode mode) {
-      this(path, data, mode, List.of(), 0, 0, true);
+      this(path, data, mode, List.of(), 0, 0, true, 0);
+    }
+
+    /**
+     * {@return a copy that also creates missing parents}
+     *
+     * @param count the largest number of parents to create
+     */
+    public Create withParents(int count) {
+      return new Create(path, data, mode, acl, ttlMillis, expireAfterMillis, inheritsAcl, count);
     }
 
     @Override
@@ -193,14 +232,15 @@ public sealed interface WriteOp {
     /** Shows the length of the data instead of its content. */
     @Override
     public String toString() {
-      return "Create[path=%s, data=%s, mode=%s, acl=%s, ttlMillis=%d, expireAfterMillis=%d]"
+      return "Create[path=%s, data=%s, mode=%s, acl=%s, ttlMillis=%d, expireAfterMillis=%d%s]"
           .formatted(
               path,
               lengthOf(data),
               mode,
               inheritsAcl ? "inherited" : acl,
               ttlMillis,
-              expireAfterMillis);
+              expireAfterMillis,
+              parents == 0 ? "" : ", parents=" + parents);
     }
   }
 

@@ -33,7 +33,8 @@ final class OperationWire {
                 .setPath(create.path())
                 .setMode(create.mode().wireNumber())
                 .setTtlMillis(create.ttlMillis())
-                .setExpireAfterMillis(create.expireAfterMillis());
+                .setExpireAfterMillis(create.expireAfterMillis())
+                .setParents(create.parents());
         if (!create.inheritsAcl()) {
           builder.addAllAcl(toWire(create.acl())).setAclEmpty(create.acl().isEmpty());
         }
@@ -122,7 +123,8 @@ final class OperationWire {
             aclFromWire(create.getAclList()),
             WireValues.atLeast(0, create.getTtlMillis(), "ttl_millis"),
             WireValues.atLeast(0, create.getExpireAfterMillis(), "expire_after_millis"),
-            create.getAclCount() == 0 && !create.getAclEmpty());
+            create.getAclCount() == 0 && !create.getAclEmpty(),
+            create.getParents());
       }
       case DELETE ->
           new WriteOp.Delete(op.getDelete().getPath(), op.getDelete().getExpectedVersion());

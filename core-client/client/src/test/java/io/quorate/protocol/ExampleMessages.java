@@ -34,6 +34,7 @@ public final class ExampleMessages {
     List<WriteOp> ops =
         List.of(
             new WriteOp.Create("/a", null, CreateMode.PERSISTENT),
+            new WriteOp.Create("/a/b/c", null, CreateMode.PERSISTENT).withParents(2),
             new WriteOp.Create("/a", new byte[0], CreateMode.EPHEMERAL_SEQUENTIAL),
             new WriteOp.Create("/\u00e4/\u4e2d", new byte[] {0, -1}, CreateMode.EPHEMERAL),
             new WriteOp.Create("/a", null, CreateMode.CONTAINER, List.of(), 0, 0),

@@ -94,7 +94,8 @@ final class CreateCommand implements Callable<Integer> {
             mode,
             acl == null ? List.of() : AclText.parse(acl),
             lifetime("--ttl", ttl),
-            lifetime("--expire-after", expireAfter));
+            lifetime("--expire-after", expireAfter),
+            /* createsParents= */ false);
     byte[] data = input.read(quorate.context());
     boolean keepsSession = ephemeral && !quorate.client.isInShell();
     if (keepsSession) {

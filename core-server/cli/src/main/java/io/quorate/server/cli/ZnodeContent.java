@@ -47,7 +47,8 @@ record ZnodeContent(
 
   /** Returns the options that create such a znode, without its expiry. */
   CreateOptions options() {
-    return new CreateOptions(mode(), acl, lifetime.ttl(), Duration.ZERO);
+    return new CreateOptions(
+        mode(), acl, lifetime.ttl(), Duration.ZERO, /* createsParents= */ false);
   }
 
   ZnodeContent withoutAcl() {

@@ -13,7 +13,6 @@ import io.quorate.server.security.Users;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +57,7 @@ class AccessTest extends ConsoleFixture {
   }
 
   private static CreateOptions acl(CreateMode mode, String acl) {
-    return new CreateOptions(mode, AclText.parse(acl), Duration.ZERO, Duration.ZERO);
+    return CreateOptions.of(mode).withAcl(AclText.parse(acl));
   }
 
   @Test

@@ -197,12 +197,16 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
     boolean setsAcl = ops.size() > 1 && ops.stream().anyMatch(WriteOp.SetAcl.class::isInstance);
     IdentityHashMap<List<Acl>, List<Acl>> readersByAcl = new IdentityHashMap<>(1);
     Iterator<WriteOp> rest = ops.iterator();
+    boolean isParent = false;
     for (AppliedChange applied : result.changes()) {
       WriteOp op = applied.op();
       if (op == null) {
         continue;
       }
-      recordReadsBefore(op, rest, source);
+      if (!isParent) { // otherwise the previous change belongs to the same operation
+        recordReadsBefore(op, rest, source);
+      }
+      isParent = applied.createsParent();
       JournalEntry.Change change = null;
       if (hasConsole) {
         List<Acl> readers =
@@ -211,9 +215,12 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
             applied.type() == null || setsAcl
                 ? new JournalEntry.Change(applied.type(), readers, null, null)
                 : new JournalEntry.Change(
-                    applied.type(), readers, copyOf(applied.oldData()), kept(op.data()));
+                    applied.type(),
+                    readers,
+                    copyOf(applied.oldData()),
+                    kept(isParent ? null : op.data()));
       }
-      record(source, op.title(), applied.path(), op.acl(), OK, "", change);
+      record(source, op.title(), applied.path(), isParent ? List.of() : op.acl(), OK, "", change);
     }
     recordReadsBefore(null, rest, source);
   }

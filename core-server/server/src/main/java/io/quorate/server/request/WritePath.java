@@ -183,7 +183,7 @@ final class WritePath {
 
   private byte[] accepted(
       ClientState connection, ClientMessage.Write request, List<Identity> identities, WriteOp op) {
-    WriteOp logged = EarlyInheritance.resolve(applied.machine(), connection, op);
+    WriteOp logged = EarlyInheritance.resolve(applied.machine(), connection, knownToAll(op));
     byte[] payload =
         logged == null
             ? null
@@ -198,6 +198,17 @@ final class WritePath {
     return payload != null
         ? payload
         : refused(connection, request, ErrorCode.REQUEST_TOO_LARGE, 0, 0, 0);
+  }
+
+  /** Older servers cannot create parents. The client then gets NO_NODE and creates them itself. */
+  private WriteOp knownToAll(WriteOp op) {
+    if (applied.machine().version() >= StateMachine.THIRD_VERSION) {
+      return op;
+    }
+    if (op instanceof WriteOp.Multi multi) {
+      return new WriteOp.Multi(multi.ops().stream().map(this::knownToAll).toList());
+    }
+    return op instanceof WriteOp.Create create ? create.withParents(0) : op;
   }
 
   private List<Identity> withCeiling(List<Identity> identities, WriteOp op) {

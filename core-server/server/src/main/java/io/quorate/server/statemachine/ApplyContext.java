@@ -123,6 +123,10 @@ final class ApplyContext {
     return work;
   }
 
+  void addWork(long more) {
+    work += more;
+  }
+
   /** See {@link StateMachine#stateBytes}. */
   long stateBytes() {
     return StateMachine.bytesOf(tree, sessions, lifetimes, quotas);
@@ -220,9 +224,18 @@ final class ApplyContext {
 
   // --- changes -----------------------------------------------------------------------------------
 
-  /** Returns the stat of the new znode. */
+  /**
+   * Returns the stat of the new znode.
+   *
+   * @param cause the client's operation, which differs from {@code op} for a missing parent
+   */
   ZnodeStat create(
-      WriteOp.Create op, String path, String parent, FoundZnode parentFound, ZnodeTerms terms) {
+      WriteOp.Create op,
+      WriteOp cause,
+      String path,
+      String parent,
+      FoundZnode parentFound,
+      ZnodeTerms terms) {
     boolean ephemeral = op.mode().isEphemeral();
     List<Acl> parentAcl = list(parentFound.acl());
     leaveLifetimes(parent, parentFound);
@@ -238,7 +251,7 @@ final class ApplyContext {
       enterLifetimes(path, existing(path));
     }
     updateQuota(path);
-    changes.add(new AppliedChange(WatchEvent.Type.NODE_CREATED, path, zxid, acl, op, NO_DATA));
+    changes.add(new AppliedChange(WatchEvent.Type.NODE_CREATED, path, zxid, acl, cause, NO_DATA));
     changes.add(new AppliedChange(WatchEvent.Type.NODE_CHILDREN_CHANGED, parent, zxid, parentAcl));
     return stat;
   }

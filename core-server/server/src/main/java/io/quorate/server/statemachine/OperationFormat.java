@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   operation: kind byte, then
- *     1 Create        mode byte, path string, data bytes or null, acl (-1 for the open one,
+ *     1 Create        if it creates parents: the byte 100 and their number byte; then
+ *                     mode byte, path string, data bytes or null, acl (-1 for the open one,
  *                     -2 for that of the parent), ttl long, expire after long
  *     2 Delete        path string, version int
  *     3 SetData       path string, data bytes or null, version int
@@ -63,6 +64,9 @@ public final class OperationFormat {
   /** In place of the number of entries, from version 2 of the state machine on. */
   private static final int INHERITED_ACL = -2;
 
+  /** In place of the mode of a create, from version 3 of the state machine on. */
+  private static final int WITH_PARENTS = 100;
+
   /** Length of an answer that contains only a stat. */
   private static final int USUAL_ANSWER_BYTES = 85;
 
@@ -73,6 +77,9 @@ public final class OperationFormat {
   public static void put(ByteWriter out, WriteOp op) {
     out.putByte(op.kind().wireNumber());
     if (op instanceof WriteOp.Create create) {
+      if (create.parents() > 0) {
+        out.putByte(WITH_PARENTS).putByte(create.parents());
+      }
       out.putByte(create.mode().wireNumber()).putString(create.path()).putBytes(create.data());
       if (create.inheritsAcl()) {
         out.putInt(INHERITED_ACL);
@@ -106,15 +113,7 @@ public final class OperationFormat {
   private static WriteOp readOperation(ByteReader in, boolean multiAllowed) {
     WriteOp.Kind kind = WriteOp.Kind.ofWireNumber(in.readByte());
     return switch (kind) {
-      case CREATE -> {
-        CreateMode mode = CreateMode.ofWireNumber(in.readByte());
-        String path = in.readString();
-        byte @Nullable [] data = in.readBytesOrNull();
-        int entries = in.readInt();
-        boolean inherits = entries == INHERITED_ACL;
-        List<Acl> acl = inherits ? List.of() : readAclOrOpen(in, entries);
-        yield new WriteOp.Create(path, data, mode, acl, in.readLong(), in.readLong(), inherits);
-      }
+      case CREATE -> readCreate(in);
       case DELETE -> new WriteOp.Delete(in.readString(), in.readInt());
       case SET_DATA -> new WriteOp.SetData(in.readString(), in.readBytesOrNull(), in.readInt());
       case CHECK_VERSION -> new WriteOp.CheckVersion(in.readString(), in.readInt());
@@ -130,6 +129,24 @@ public final class OperationFormat {
       case SET_EXPIRY -> new WriteOp.SetExpiry(in.readString(), in.readLong());
       case READ -> new WriteOp.Read(readReadOperation(in));
     };
+  }
+
+  private static WriteOp readCreate(ByteReader in) {
+    int first = in.readByte();
+    boolean hasParents = first == WITH_PARENTS;
+    int parents = hasParents ? in.readByte() : 0;
+    CreateMode mode = CreateMode.ofWireNumber(hasParents ? in.readByte() : first);
+    String path = in.readString();
+    byte @Nullable [] data = in.readBytesOrNull();
+    int entries = in.readInt();
+    boolean inherits = entries == INHERITED_ACL;
+    List<Acl> acl = inherits ? List.of() : readAclOrOpen(in, entries);
+    WriteOp create =
+        new WriteOp.Create(path, data, mode, acl, in.readLong(), in.readLong(), inherits, parents);
+    if (hasParents && (parents == 0 || parents != create.parents())) {
+      throw in.malformed("a create cannot have " + parents + " parents");
+    }
+    return create;
   }
 
   private static void put(ByteWriter out, ReadOp op) {

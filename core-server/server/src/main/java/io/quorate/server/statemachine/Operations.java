@@ -3,6 +3,7 @@ package io.quorate.server.statemachine;
 import static io.quorate.server.session.Refusal.unless;
 
 import io.quorate.data.Acl;
+import io.quorate.data.CreateMode;
 import io.quorate.data.DataLimits;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
@@ -62,10 +63,11 @@ final class Operations {
     if (op instanceof WriteOp.Multi multi) {
       return multi(context, multi, stateBytesMax);
     }
-    if (op instanceof WriteOp.Read || context.stateBytes() < stateBytesMax - AclRules.BYTES_MAX) {
+    boolean hasRoom = context.stateBytes() < stateBytesMax - AclRules.BYTES_MAX;
+    if (op instanceof WriteOp.Read || (hasRoom && op.parents() == 0)) {
       return apply(context, op);
     }
-    // Near the ceiling, the operation may have to be undone.
+    // Near the ceiling, or after it has created parents, the operation may have to be undone.
     OpResult result = multi(context, new WriteOp.Multi(List.of(op)), stateBytesMax);
     return result instanceof OpResult.MultiDone done ? done.results().get(0) : result;
   }
@@ -73,7 +75,7 @@ final class Operations {
   static OpResult apply(ApplyContext context, WriteOp op) {
     try {
       return switch (op.kind()) {
-        case CREATE -> create(context, (WriteOp.Create) op);
+        case CREATE -> create(context, (WriteOp.Create) op, op);
         case DELETE -> delete(context, (WriteOp.Delete) op);
         case SET_DATA -> setData(context, (WriteOp.SetData) op);
         case CHECK_VERSION -> checkVersion(context, (WriteOp.CheckVersion) op);
@@ -133,8 +135,12 @@ final class Operations {
   /**
    * The number in a sequential name is the parent's count of creations so far. If the given path
    * ends in {@code /}, the name is the number alone.
+   *
+   * <p>A missing parent is a create of its own, with the same checks.
+   *
+   * @param cause the client's operation, which differs from {@code op} for a parent
    */
-  private static OpResult create(ApplyContext context, WriteOp.Create op) {
+  private static OpResult create(ApplyContext context, WriteOp.Create op, WriteOp cause) {
     String given = op.path();
     int slash = given.lastIndexOf('/');
     unless(
@@ -143,6 +149,11 @@ final class Operations {
     List<Acl> own = op.inheritsAcl() ? null : aclToStore(context, op.acl());
     String parent = slash == 0 ? ZnodePath.ROOT : given.substring(0, slash);
     unless(!isCallersAlready(context, op), ErrorCode.NODE_EXISTS);
+    if (op.parents() > 0 && context.tree().at(parent) == null) {
+      WriteOp.Create container = new WriteOp.Create(parent, null, CreateMode.CONTAINER);
+      create(context, container.withParents(op.parents() - 1), cause);
+      context.addWork(WriteCost.ofParent(parent));
+    }
     FoundZnode parentFound = context.require(parent, op);
     String path = op.mode().isSequential() ? given + sequence(parentFound.creations()) : given;
     unless(TreeLimits.isPathPossible(path), ErrorCode.BAD_ARGUMENTS);
@@ -153,7 +164,7 @@ final class Operations {
     List<Acl> acl = own == null ? parentFound.acl() : own;
     context.requireQuota(path, 1, length(op.data()) + context.excessBytes(path, acl));
     return new OpResult.Created(
-        path, context.create(op, path, parent, parentFound, terms(context, op, acl)));
+        path, context.create(op, cause, path, parent, parentFound, terms(context, op, acl)));
   }
 
   /**

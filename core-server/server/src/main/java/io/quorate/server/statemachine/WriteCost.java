@@ -60,7 +60,15 @@ public final class WriteCost {
   /** A write may always add twice its size to the state, and so many bytes. */
   private static final int USUAL_GROWTH_BYTES = 1 << 10;
 
+  /** The work to create a missing parent, without the walks along its path. */
+  private static final int PARENT_WORK = 4 << 10;
+
   private WriteCost() {}
+
+  /** Returns the work to create a missing parent, which has no operation in the request. */
+  static long ofParent(String path) {
+    return PARENT_WORK + (long) PATH_WORK_PER_CHAR * path.length();
+  }
 
   /** Returns the work to decode or encode an access control list of this packed size. */
   static long ofAcl(int bytes) {
@@ -83,6 +91,11 @@ public final class WriteCost {
    * usual single operations, whose number is limited for each session.
    */
   public static long workAtWorst(WriteOp op) {
+    long perParent = ofParent(op.path()) + AclRules.BYTES_MAX;
+    return Math.min(WORK_MAX, ownWorkAtWorst(op) + op.parents() * perParent);
+  }
+
+  private static long ownWorkAtWorst(WriteOp op) {
     if (op instanceof WriteOp.Multi multi) {
       long work = 0;
       for (WriteOp each : multi.ops()) {
@@ -114,7 +127,7 @@ public final class WriteCost {
     work += ofIdentities(identities);
     long writtenBytes = 0;
     for (WriteOp each : op.ops()) {
-      long eachWorst = workAtWorst(each);
+      long eachWorst = ownWorkAtWorst(each);
       if (each instanceof WriteOp.Multi || eachWorst > DataLimits.DATA_BYTES_MAX) {
         work += isSmall ? eachWorst : 0; // the request itself is unusual
       } else {
@@ -146,15 +159,25 @@ public final class WriteCost {
 
   /** Estimates the work of a single operation with the access control lists of the present tree. */
   private static long checkedNow(StateMachine state, WriteOp op, List<Identity> identities) {
-    String path = op.path();
     boolean checksParent = op instanceof WriteOp.Create || op instanceof WriteOp.Delete;
-    FoundZnode checked =
-        state.tree.at(
-            checksParent
-                ? path.substring(0, Math.max(Math.min(1, path.length()), path.lastIndexOf('/')))
-                : path);
-    long work = checked != null && checked.acl() instanceof PackedAcl acl ? ofAcl(acl.bytes()) : 0;
-    return work + (namesCreator(op) ? (long) ACL_WORK_PER_ENTRY * identities.size() : 0);
+    String path = checksParent ? above(op.path()) : op.path();
+    FoundZnode checked = state.tree.at(path);
+    long work = namesCreator(op) ? (long) ACL_WORK_PER_ENTRY * identities.size() : 0;
+    int missing = 0;
+    while (checked == null && missing < op.parents()) {
+      missing++;
+      work += ofParent(path);
+      path = above(path);
+      checked = state.tree.at(path);
+    }
+    return checked != null && checked.acl() instanceof PackedAcl acl
+        ? work + ofAcl(acl.bytes()) + (long) missing * acl.bytes()
+        : work;
+  }
+
+  /** Returns the parent of a path that may be invalid. */
+  private static String above(String path) {
+    return path.substring(0, Math.max(Math.min(1, path.length()), path.lastIndexOf('/')));
   }
 
   /** Whether a write may add much more than its size to the state. It needs a {@link #ceiling}. */
@@ -162,7 +185,7 @@ public final class WriteCost {
     return switch (op.kind()) {
       case MULTI -> ((WriteOp.Multi) op).ops().stream().anyMatch(WriteCost::mayAmplify);
       case READ -> true;
-      case CREATE -> ((WriteOp.Create) op).inheritsAcl() || namesCreator(op);
+      case CREATE -> ((WriteOp.Create) op).inheritsAcl() || op.parents() > 0 || namesCreator(op);
       case SET_ACL -> namesCreator(op);
       case DELETE, SET_DATA, CHECK_VERSION, CHECK_CZXID, SET_EXPIRY -> false;
     };

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param zxid of the entry
  * @param acl the znode's access control list at that time. Clients that may not READ the znode do
  *     not see the change
- * @param op the client's operation on this znode; null for the parent of a created or deleted
- *     znode, and for a znode that the servers delete
+ * @param op the client's operation that changed or created this znode; null for a change of the
+ *     children, and for a znode that the servers delete
  * @param oldData a view of the data that the operation replaced or deleted, empty for a create.
  *     Null if there is no such operation, or if the data exceeds a limit
  */
@@ -39,6 +39,11 @@ public record AppliedChange(
   /** Creates a change without an operation, for a znode with the open access control list. */
   public AppliedChange(WatchEvent.Type type, String path, long zxid) {
     this(type, path, zxid, Acl.OPEN);
+  }
+
+  /** Whether the operation has created this znode as a missing parent of its own znode. */
+  public boolean createsParent() {
+    return op != null && path.length() < op.path().length();
   }
 
   /** Returns the changes that have an event for watches. */

@@ -3,6 +3,7 @@ package io.quorate.server.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.WatchEvent;
 import io.quorate.data.WriteOp;
@@ -32,6 +33,10 @@ class JournalRecorderTest {
                 new WriteOp.SetData("/a", new byte[] {2, 3}, -1),
                 new WriteOp.Delete("/a", -1),
                 new WriteOp.CheckVersion("/", -1)));
+    return recordedOf(multi, settings);
+  }
+
+  private static List<JournalEntry> recordedOf(WriteOp multi, Object... settings) {
     StateMachine state = new StateMachine();
     state.apply(1, 1, new Command.OpenSession(1, 1, new byte[32], 5_000, "app"));
     Command write = new Command.Write(1, 1, 1, 0, multi);
@@ -69,6 +74,28 @@ class JournalRecorderTest {
         .allMatch(entry -> entry.change() == null)
         .extracting(JournalEntry::operation)
         .containsExactly("create", "check", "setExpiry", "set", "delete", "check");
+  }
+
+  @Test
+  void createdParents_haveEntriesOfTheirOwn_withoutTheDataAndListOfTheChild() {
+    WriteOp multi =
+        new WriteOp.Multi(
+            List.of(
+                new WriteOp.Create("/a/b/c", new byte[] {1}, CreateMode.PERSISTENT, Acl.OPEN, 0, 0)
+                    .withParents(2),
+                new WriteOp.Delete("/a/b/c", -1)));
+
+    assertThat(recordedOf(multi, "admin.port", 0, "audit.file", directory.resolve("audit.log")))
+        .extracting(
+            JournalEntry::operation,
+            JournalEntry::path,
+            JournalEntry::acl,
+            entry -> entry.change().after())
+        .containsExactly(
+            tuple("create", "/a", List.of(), new byte[0]),
+            tuple("create", "/a/b", List.of(), new byte[0]),
+            tuple("create", "/a/b/c", Acl.OPEN, new byte[] {1}),
+            tuple("delete", "/a/b/c", List.of(), new byte[0]));
   }
 
   @Test

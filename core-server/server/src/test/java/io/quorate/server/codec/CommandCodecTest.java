@@ -59,6 +59,13 @@ class CommandCodecTest {
             write(new WriteOp.Create("/a", null, CreateMode.PERSISTENT)),
             "01 05 " + IDS + NOBODY + "01 00 00000002 2f61 ffffffff fffffffe" + "00".repeat(16)),
         arguments(
+            write(new WriteOp.Create("/a", null, CreateMode.PERSISTENT).withParents(2)),
+            "01 05 "
+                + IDS
+                + NOBODY
+                + "01 64 02 00 00000002 2f61 ffffffff fffffffe"
+                + "00".repeat(16)),
+        arguments(
             write(new WriteOp.Delete("/a", -1)),
             "01 05 " + IDS + NOBODY + "02 00000002 2f61 ffffffff"),
         arguments(

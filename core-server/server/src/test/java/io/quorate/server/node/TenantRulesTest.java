@@ -78,6 +78,30 @@ class TenantRulesTest {
 
   // --- inheritance -------------------------------------------------------------------------------
 
+  @ParameterizedTest
+  @ValueSource(
+      ints = {StateMachine.FIRST_VERSION, StateMachine.SECOND_VERSION, StateMachine.VERSION})
+  void missingParents_inherit_andAreCreatedOnlyIfAllServersCan(int oldestVersion) {
+    start(3);
+    TestServer oldest = ensemble.server(3);
+    oldest.crash();
+    oldest.stateMachineVersionMax = oldestVersion;
+    oldest.restart();
+    TestClient ann = open("ann");
+    write(ann, protectedBy("/t", OF_ANN));
+    WriteOp deep = new WriteOp.Create("/t/a/b", null, PERSISTENT).withParents(2);
+
+    if (oldestVersion < StateMachine.THIRD_VERSION) {
+      assertThat(write(ann, deep)).isEqualTo(ErrorCode.NO_NODE);
+      assertThat(write(ann, create("/other", ""), deep)).isEqualTo(ErrorCode.NO_NODE);
+    } else {
+      assertThat(write(open("bob"), deep)).isEqualTo(ErrorCode.NO_AUTH);
+      assertThat(write(ann, deep)).isNull();
+      assertThat(aclOf(ann, "/t/a")).isEqualTo(OF_ANN);
+      assertThat(aclOf(ann, "/t/a/b")).isEqualTo(OF_ANN);
+    }
+  }
+
   /** With a server of the previous release, the log must not have the new encoding. */
   @ParameterizedTest
   @ValueSource(ints = {StateMachine.FIRST_VERSION, StateMachine.VERSION})

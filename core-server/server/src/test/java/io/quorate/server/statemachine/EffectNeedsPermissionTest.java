@@ -31,6 +31,7 @@ class EffectNeedsPermissionTest {
       case CREATE ->
           Stream.of(
               new WriteOp.Create("/p/new", null, CreateMode.PERSISTENT),
+              new WriteOp.Create("/p/z/new/a", null, CreateMode.PERSISTENT).withParents(1),
               new WriteOp.Create("/p/z/new", null, CreateMode.EPHEMERAL_SEQUENTIAL),
               new WriteOp.Create(ZNODE, new byte[3], CreateMode.PERSISTENT, Acl.OPEN, 0, SOON));
       case DELETE -> Stream.of(new WriteOp.Delete(ZNODE, -1));

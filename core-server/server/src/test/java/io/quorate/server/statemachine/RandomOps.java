@@ -143,7 +143,8 @@ public final class RandomOps {
     long ttl = mode.hasTtl() != odd ? 1 + random.nextInt(300) : 0;
     boolean inherits = random.nextInt(3) == 0;
     List<Acl> acl = inherits ? List.of() : acl();
-    return new WriteOp.Create(given, data(path), mode, acl, ttl, after(), inherits);
+    int parents = random.nextInt(4) == 0 ? 1 + random.nextInt(3) : 0;
+    return new WriteOp.Create(given, data(path), mode, acl, ttl, after(), inherits, parents);
   }
 
   private long after() {

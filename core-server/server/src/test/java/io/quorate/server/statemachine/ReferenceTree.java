@@ -85,13 +85,10 @@ final class ReferenceTree {
   OpResult apply(WriteOp op, long session, List<Identity> who, long zxid, long time) {
     events = new ArrayList<>();
     identities = who;
-    if (!(op instanceof WriteOp.Multi multi)) {
-      return one(op, session, zxid, time);
-    }
     TreeMap<String, Node> before = new TreeMap<>();
     nodes.forEach((path, node) -> before.put(path, node.copy()));
     List<OpResult> results = new ArrayList<>();
-    for (WriteOp each : multi.ops()) {
+    for (WriteOp each : op.ops()) {
       OpResult result = one(each, session, zxid, time);
       if (result instanceof OpResult.Failure failure) {
         nodes = before;
@@ -101,7 +98,7 @@ final class ReferenceTree {
       }
       results.add(result);
     }
-    return new OpResult.MultiDone(results);
+    return op instanceof WriteOp.Multi ? new OpResult.MultiDone(results) : results.get(0);
   }
 
   void endSession(long session, long zxid) {
@@ -500,6 +497,13 @@ final class ReferenceTree {
     }
     String before = given.substring(0, given.lastIndexOf('/'));
     String parentPath = before.isEmpty() ? "/" : before;
+    if (op.parents() > 0 && !nodes.containsKey(parentPath)) {
+      WriteOp.Create container = new WriteOp.Create(parentPath, null, CreateMode.CONTAINER);
+      if (create(container.withParents(op.parents() - 1), session, zxid, time)
+          instanceof OpResult.Failure failure) {
+        return failure;
+      }
+    }
     Node parent = nodes.get(parentPath);
     if (parent == null) {
       return fail(ErrorCode.NO_NODE);

@@ -202,6 +202,18 @@ record MutantHunt(Mutant mutant, Preset preset) {
               "failure) {\n        context.keep();",
               Preset.CALM),
           hunt(
+              "parents-of-a-failed-create",
+              STATE + "Operations.java",
+              "(hasRoom && op.parents() == 0)",
+              "hasRoom",
+              Preset.CALM),
+          hunt(
+              "parents-before-the-upgrade",
+              SERVER + "request/WritePath.java",
+              "version() >= StateMachine.THIRD_VERSION",
+              "version() >= StateMachine.SECOND_VERSION",
+              Preset.DIVERGENCE),
+          hunt(
               "purge-by-name",
               STORAGE + "SnapshotStore.java",
               "intact < kept && snapshot.getValue().verified() != null;",

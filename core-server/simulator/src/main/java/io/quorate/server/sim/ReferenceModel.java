@@ -419,7 +419,7 @@ final class ReferenceModel {
   private OpResult single(Asker session, WriteOp op) {
     switch (op.kind()) {
       case CREATE -> {
-        return create(session, (WriteOp.Create) op);
+        return createWithParents(session, (WriteOp.Create) op);
       }
       case DELETE -> {
         WriteOp.Delete delete = (WriteOp.Delete) op;
@@ -504,8 +504,29 @@ final class ReferenceModel {
     throw new AssertionError("unknown kind " + op.kind());
   }
 
-  private OpResult create(Asker session, WriteOp.Create create) {
+  private OpResult createWithParents(Asker session, WriteOp.Create create) {
+    if (create.parents() > 0 && version < 3) {
+      throw new AssertionError("an older server could not read " + create);
+    }
     refuseUnless(create.mode().hasTtl() == create.ttlMillis() > 0, ErrorCode.BAD_ARGUMENTS);
+    if (!create.inheritsAcl()) {
+      kept(session, create.acl());
+    }
+    List<String> missing = new ArrayList<>();
+    String path = create.path();
+    for (int end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
+      if (!tree.containsKey(path.substring(0, end))) {
+        missing.add(path.substring(0, end));
+      }
+    }
+    refuseUnless(missing.size() <= create.parents(), ErrorCode.NO_NODE);
+    for (String parent : missing) {
+      create(session, new WriteOp.Create(parent, null, CreateMode.CONTAINER));
+    }
+    return create(session, create);
+  }
+
+  private OpResult create(Asker session, WriteOp.Create create) {
     List<Acl> acl = create.inheritsAcl() ? null : kept(session, create.acl());
     Znode existing = create.mode().isSequential() ? null : tree.get(create.path());
     refuseUnless(

@@ -222,12 +222,34 @@ final class Workload {
 
   /** Returns a write to a znode that has an access control list, a lifetime or a quota. */
   private Call special() {
+    if (random.chance(1, 6)) {
+      return write(deepWrite());
+    }
     return write(
         switch (random.below(5)) {
           case 0, 1 -> guardedWrite();
           case 2, 3 -> fleetingWrite();
           default -> rationedWrite();
         });
+  }
+
+  /** Returns a create whose parents may be missing, or a delete that leaves them empty. */
+  private WriteOp deepWrite() {
+    String top =
+        switch (random.below(3)) {
+          case 0 -> guarded();
+          case 1 -> RATIONED;
+          default -> FLEETING + "/d" + random.below(SIBLINGS);
+        };
+    String path = top + "/p/k";
+    if (random.chance(1, 3)) {
+      return new WriteOp.Delete(path, WriteOp.ANY_VERSION);
+    }
+    WriteOp create =
+        new WriteOp.Create(path, tag(), CreateMode.EPHEMERAL).withParents(1 + random.below(3));
+    return random.chance(1, 2)
+        ? create
+        : new WriteOp.Multi(List.of(create, new WriteOp.Delete(path, random.below(2))));
   }
 
   private String guarded() {

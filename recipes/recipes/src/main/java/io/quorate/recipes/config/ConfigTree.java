@@ -266,7 +266,7 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
     if (data != null) {
       return found.thenApply(stat -> store(path, data, stat));
     }
-    List<Op> create = List.of(Op.create(path, null, CreateMode.CONTAINER));
+    List<Op> create = List.of(Parents.child(path, null, CreateMode.CONTAINER));
     // A client may write a key without the permission to read its folder.
     return Settled.orIf(
         NoAuthException.class,
@@ -278,7 +278,7 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
     Op set = Op.set(path, data);
     if (found.isEmpty()) {
       // The second write raises the version, which distinguishes an empty text from a folder.
-      Op create = Op.create(path, data);
+      Op create = Parents.child(path, data, CreateMode.PERSISTENT);
       return data.length == 0 ? List.of(create, set) : List.of(create);
     }
     return Parents.isUnwritten(found.get()) ? List.of(set, Parents.keep(path)) : List.of(set);

@@ -54,8 +54,7 @@ final class VersionedZnode {
   CompletableFuture<Znode> write(
       QuorateClient client, @Nullable Znode current, byte[] data, int kept) {
     if (current == null) {
-      return Parents.create(client, ZnodePath.parent(path))
-          .thenCompose(created -> replace(client, null, data, List.of()))
+      return replace(client, null, data, List.of())
           .thenCompose(first -> kept == 0 ? done(first) : noteFirst(client, first));
     }
     return (kept == 0 ? done(List.<Op>of()) : notes(client, current, data, kept))

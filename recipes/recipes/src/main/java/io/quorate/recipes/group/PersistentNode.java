@@ -423,7 +423,7 @@ public class PersistentNode<T> implements AutoCloseable {
 
   private void create() {
     store(
-        data -> List.of(Op.create(path, data, CreateMode.EPHEMERAL)),
+        data -> List.of(Parents.child(path, data, CreateMode.EPHEMERAL)),
         failure -> {
           if (failure instanceof NoNodeException) {
             send(Parents.create(patient, ZnodePath.parent(path)), done -> {}, this::onFailure);

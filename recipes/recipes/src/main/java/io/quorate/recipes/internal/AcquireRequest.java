@@ -4,6 +4,7 @@ import io.quorate.client.MultiResult;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
+import io.quorate.data.ZnodePath;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -103,6 +104,19 @@ public final class AcquireRequest {
   CompletableFuture<QueueView> holders(QuorateClient client, String ownName) {
     return QueueView.read(
         client, holderDirectory, ownName, holderLabelOf == null ? labelOf : holderLabelOf);
+  }
+
+  /** Returns the operations that create the request's znode and read the queue. */
+  List<Op> operations(QuorateClient client, int namesMax) {
+    String path = ZnodePath.child(directory, prefix);
+    Op names = Op.children(directory, "", namesMax);
+    // A directory with data cannot be created as a mere parent.
+    return directoryData == null
+        ? List.of(Parents.child(path, dataFor(client), CreateMode.EPHEMERAL_SEQUENTIAL), names)
+        : List.of(
+            Op.create(path, dataFor(client), CreateMode.EPHEMERAL_SEQUENTIAL),
+            names,
+            Op.get(directory));
   }
 
   byte[] dataFor(QuorateClient client) {

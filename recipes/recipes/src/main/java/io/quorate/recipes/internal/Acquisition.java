@@ -158,17 +158,33 @@ public final class Acquisition<G> {
   }
 
   private void enqueue() {
-    List<Op> ops = new ArrayList<>();
-    ops.add(
-        Op.create(
-            ZnodePath.child(request.directory, request.prefix),
-            request.dataFor(client),
-            CreateMode.EPHEMERAL_SEQUENTIAL));
-    ops.add(Op.children(request.directory, "", FIRST_PAGE));
-    if (request.directoryData != null) {
-      ops.add(Op.get(request.directory));
-    }
-    Settled.then(patient.multiAsync(ops), executor, this::onEnqueued, this::onEnqueueFailed);
+    enqueue(List.of());
+  }
+
+  /**
+   * @param before operations that create the directory in the same transaction
+   */
+  private void enqueue(List<Op> before) {
+    List<Op> ops = new ArrayList<>(before);
+    ops.addAll(request.operations(client, FIRST_PAGE));
+    Settled.then(
+        patient.multiAsync(ops),
+        executor,
+        all ->
+            onEnqueued(
+                new MultiResult(all.zxid(), all.results().subList(before.size(), ops.size()))),
+        failure -> {
+          if (!over
+              && before.isEmpty()
+              && request.directoryData != null
+              && failure instanceof NoNodeException) {
+            enqueue(
+                List.of(
+                    Parents.child(request.directory, request.directoryData, CreateMode.CONTAINER)));
+          } else {
+            onEnqueueFailed(failure);
+          }
+        });
   }
 
   private void onEnqueued(MultiResult answer) {
@@ -208,7 +224,9 @@ public final class Acquisition<G> {
     if (over) {
       return;
     }
-    if (failure instanceof NoNodeException) {
+    if (failure instanceof NoNodeException
+        || (failure instanceof NodeExistsException exists
+            && exists.path().equals(request.directory))) {
       createDirectory();
     } else if (Settled.isSessionEnd(failure)) {
       enqueue();

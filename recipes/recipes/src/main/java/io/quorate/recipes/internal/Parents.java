@@ -1,6 +1,7 @@
 package io.quorate.recipes.internal;
 
 import io.quorate.client.BadVersionException;
+import io.quorate.client.CreateOptions;
 import io.quorate.client.CzxidMismatchException;
 import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
@@ -22,13 +23,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Parents are containers: the ensemble deletes a container some time after its last child. So a
  * lock for each invoice leaves nothing behind, and every write has to expect that a parent is gone.
  * Each new znode inherits the access control list of its parent.
+ *
+ * <p>The ensemble creates missing parents in the transaction of their child. If it cannot, see
+ * {@link CreateOptions#withParents}, they are created one by one.
  */
 public final class Parents {
   /**
-   * The ensemble can delete an empty container between the check that it exists and the creation of
-   * its child. The next attempt creates a new container, which is kept for longer.
+   * The first attempt leaves the parents to the ensemble. During the others, the ensemble can
+   * delete an empty container between the check that it exists and the creation of its child. The
+   * next attempt creates a new container, which is kept for longer.
    */
-  private static final int ATTEMPTS = 3;
+  private static final int ATTEMPTS = 4;
 
   private Parents() {}
 
@@ -42,7 +47,7 @@ public final class Parents {
   /**
    * Creates those of {@code paths} that are missing, and containers above the first one. Takes one
    * round trip: a session's writes are done in the order in which they are sent, so none has to
-   * wait for the answer of the one before.
+   * wait for the answer of the one before. An older ensemble needs a second round trip.
    *
    * @param paths each after its parent, if that is among them
    * @param data of each znode that is created; also written to one that exists only as a parent
@@ -50,6 +55,14 @@ public final class Parents {
   public static CompletableFuture<@Nullable Void> create(
       QuorateClient client, List<String> paths, byte @Nullable [] data, CreateMode mode) {
     return attempt(client, paths, data, mode, ATTEMPTS);
+  }
+
+  /**
+   * Returns the operation that creates a znode and its missing parents. If it fails with {@link
+   * NoNodeException}, call {@link #create} for the parent and try again.
+   */
+  public static Op child(String path, byte @Nullable [] data, CreateMode mode) {
+    return Op.create(path, data, CreateOptions.of(mode).withParents());
   }
 
   /**
@@ -93,7 +106,7 @@ public final class Parents {
   public static List<Op> replace(String path, @Nullable Znode read, byte @Nullable [] data) {
     List<Op> ops = new ArrayList<>();
     if (read == null) {
-      ops.add(Op.create(path, data));
+      ops.add(child(path, data, CreateMode.PERSISTENT));
       return ops;
     }
     ops.add(Op.set(path, data, read.stat().version()));
@@ -106,7 +119,7 @@ public final class Parents {
 
   /** As {@link #keep}, but also succeeds if the container is kept already. */
   public static CompletableFuture<@Nullable Void> keepAsync(QuorateClient client, String path) {
-    return createOne(client, ZnodePath.child(path, RecipePaths.KEPT), null, CreateMode.PERSISTENT);
+    return createOne(client, ZnodePath.child(path, RecipePaths.KEPT), null, CreateOptions.DEFAULT);
   }
 
   private static CompletableFuture<@Nullable Void> attempt(
@@ -116,12 +129,13 @@ public final class Parents {
       CreateMode mode,
       int attempts) {
     CompletableFuture<@Nullable Void> all = done();
-    for (String parent : parentsOf(paths.get(0))) {
-      all = below(all, createOne(client, parent, null, CreateMode.CONTAINER));
+    CreateOptions options = CreateOptions.of(mode);
+    for (String parent : attempts == ATTEMPTS ? List.<String>of() : parentsOf(paths.get(0))) {
+      all = below(all, createOne(client, parent, null, CreateOptions.of(CreateMode.CONTAINER)));
     }
-    all = below(all, createOne(client, paths.get(0), data, mode));
+    all = below(all, createOne(client, paths.get(0), data, options.withParents()));
     for (String path : paths.subList(1, paths.size())) {
-      all = after(all, createOne(client, path, data, mode));
+      all = after(all, createOne(client, path, data, options));
     }
     return attempts == 1
         ? all
@@ -160,10 +174,10 @@ public final class Parents {
   }
 
   private static CompletableFuture<@Nullable Void> createOne(
-      QuorateClient client, String path, byte @Nullable [] data, CreateMode mode) {
+      QuorateClient client, String path, byte @Nullable [] data, CreateOptions options) {
     return Settled.recover(
         NodeExistsException.class,
-        client.createAsync(path, data, mode).<@Nullable Void>thenApply(created -> null),
+        client.createAsync(path, data, options).<@Nullable Void>thenApply(created -> null),
         () -> data == null || data.length == 0 ? done() : fill(client, path, data));
   }
 

@@ -32,18 +32,37 @@ class ParentsTest {
           });
 
   @Test
-  void create_sendsEachOnce_parentsFirst_withoutWaitingForAnswers() {
+  void create_leavesTheParentsToTheEnsemble_andDoesNotWaitForAnswers() {
     CompletableFuture<?> done =
         Parents.create(client, List.of("/all/q", "/all/q/dead"), new byte[0], PERSISTENT);
+
+    assertThat(sent).containsExactly("/all/q PERSISTENT", "/all/q/dead PERSISTENT");
+    assertThat(done).isNotDone();
+  }
+
+  @Test
+  void create_atAnOlderEnsemble_sendsEachOnce_parentsFirst_withoutWaitingForAnswers() {
+    CompletableFuture<?> done =
+        atAnOlderEnsemble(
+            Parents.create(client, List.of("/all/q", "/all/q/dead"), new byte[0], PERSISTENT));
 
     assertThat(sent)
         .containsExactly("/all CONTAINER", "/all/q PERSISTENT", "/all/q/dead PERSISTENT");
     assertThat(done).isNotDone();
   }
 
+  /** Refuses the first attempt, and forgets it. */
+  private CompletableFuture<?> atAnOlderEnsemble(CompletableFuture<?> done) {
+    CompletableFuture<Created> first = answers.get(0);
+    sent.clear();
+    answers.clear();
+    first.completeExceptionally(new NoNodeException("the parent is missing", "", 0));
+    return done;
+  }
+
   @Test
   void create_failsWithTheFirstFailureInOrder() {
-    CompletableFuture<?> done = Parents.create(client, "/a/b");
+    CompletableFuture<?> done = atAnOlderEnsemble(Parents.create(client, "/a/b"));
 
     answers.get(1).completeExceptionally(new UnavailableException("second"));
     answers.get(0).completeExceptionally(new SessionLostException("first"));
@@ -57,7 +76,7 @@ class ParentsTest {
 
   @Test
   void create_beginsAgain_whenTheEnsembleDeletesAnEmptyParentMeanwhile() {
-    CompletableFuture<?> done = Parents.create(client, "/a/b");
+    CompletableFuture<?> done = atAnOlderEnsemble(Parents.create(client, "/a/b"));
 
     answers.get(0).completeExceptionally(new NodeExistsException("/a is there", "/a", 0));
     answers.get(1).completeExceptionally(new NoNodeException("/a is gone", "/a/b", 0));
