@@ -14,6 +14,7 @@ import io.quorate.client.session.SessionOutput;
 import io.quorate.client.session.SessionRequest;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Credential;
+import io.quorate.data.WatchEvent;
 import io.quorate.data.WriteOp;
 import io.quorate.protocol.LogLimit;
 import java.time.Duration;
@@ -261,7 +262,9 @@ final class ClientCore {
       } else if (output instanceof SessionOutput.WatchNotice notice) {
         WatchTarget target = (WatchTarget) notice.listener();
         meters.watchTold(notice);
-        target.executor.execute(target, () -> target.tell(notice));
+        WatchEvent event = notice.event();
+        target.executor.execute(
+            target, event == null ? 0 : event.contentBytes(), () -> target.tell(notice));
       } else if (output instanceof SessionOutput.SessionBegan began) {
         sessionId = began.sessionId();
         sessionTimeout = Duration.ofMillis(began.timeoutMillis());

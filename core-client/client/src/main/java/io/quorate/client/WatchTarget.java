@@ -4,6 +4,7 @@ import io.quorate.client.dispatch.SerialExecutor;
 import io.quorate.client.session.SessionOutput.WatchNotice;
 import io.quorate.data.OpResult;
 import io.quorate.data.WatchEvent;
+import io.quorate.data.ZnodePath;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -60,13 +61,26 @@ final class WatchTarget implements Watch {
     if (refusal != null) {
       ended(Failures.of("watch " + path, path, refusal));
     } else if (event != null) {
-      listener.onEvent(
-          new ZnodeEvent(type(event.type()), paths.outside(event.path()), event.zxid()));
+      listener.onEvent(outside(event));
     } else if (action != null) {
       action.run();
     } else {
       listener.onEvent(new ZnodeEvent(ZnodeEvent.Type.RESYNC, path, 0));
     }
+  }
+
+  private ZnodeEvent outside(WatchEvent event) {
+    OpResult.Data data = event.znode();
+    String changed = paths.outside(event.path());
+    // The siblings of the namespace are outside of it.
+    boolean isNamespace =
+        event.type() == WatchEvent.Type.NODE_DELETED && changed.equals(ZnodePath.ROOT);
+    return new ZnodeEvent(
+        type(event.type()),
+        changed,
+        event.zxid(),
+        data == null ? null : Converters.znode(data, event.zxid()),
+        isNamespace ? null : event.names());
   }
 
   private void ended(QuorateException why) {

@@ -1,13 +1,39 @@
 package io.quorate.data;
 
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A change that a watch reports.
  *
  * @param type what happened to the znode
  * @param path the path of the znode that changed
  * @param zxid the zxid of the change
+ * @param znode the answer to a get of the path at this zxid; null if the event does not carry it
+ * @param names all children after a change of the children, or all remaining siblings after a
+ *     deletion, at this zxid; null if the event does not carry them
  */
-public record WatchEvent(Type type, String path, long zxid) {
+public record WatchEvent(
+    Type type,
+    String path,
+    long zxid,
+    OpResult.@Nullable Data znode,
+    @Nullable List<String> names) {
+  /**
+   * Creates an event without contents.
+   *
+   * @param type what happened to the znode
+   * @param path the path of the znode that changed
+   * @param zxid the zxid of the change
+   */
+  public WatchEvent(Type type, String path, long zxid) {
+    this(type, path, zxid, null, null);
+  }
+
+  /** {@return the approximate size of the znode and the names, in bytes} */
+  public long contentBytes() {
+    return (znode == null ? 0 : znode.bytes()) + (names == null ? 0 : Utf8Size.of(names));
+  }
 
   /** What happened to the znode. The numbers are those of ZooKeeper. */
   public enum Type {

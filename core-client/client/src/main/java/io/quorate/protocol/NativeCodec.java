@@ -3,6 +3,7 @@ package io.quorate.protocol;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.data.ErrorCode;
+import io.quorate.data.OpResult;
 import io.quorate.data.ServerStatus;
 import io.quorate.data.WatchEvent;
 import io.quorate.data.WatchKind;
@@ -334,11 +335,20 @@ public final class NativeCodec {
   private static Wire.Events toWire(ServerMessage.Events events) {
     Wire.Events.Builder wire = Wire.Events.newBuilder().setZxid(events.zxid());
     for (ServerMessage.Fired fired : events.fired()) {
-      wire.addFired(
+      Wire.Fired.Builder one =
           Wire.Fired.newBuilder()
               .setWatchId(fired.watchId())
               .setType(fired.type().wireNumber())
-              .setPath(fired.path()));
+              .setPath(fired.path());
+      OpResult.Data znode = fired.znode();
+      if (znode != null) {
+        one.setZnode(OperationWire.dataToWire(znode));
+      }
+      List<String> names = fired.names();
+      if (names != null) {
+        one.setNames(Wire.Names.newBuilder().addAllNames(names));
+      }
+      wire.addFired(one);
     }
     return wire.build();
   }
@@ -350,7 +360,9 @@ public final class NativeCodec {
           new ServerMessage.Fired(
               one.getWatchId(),
               WireValues.known(WatchEvent.Type::ofWireNumber, one.getType()),
-              one.getPath()));
+              one.getPath(),
+              one.hasZnode() ? OperationWire.dataFromWire(one.getZnode()) : null,
+              one.hasNames() ? List.copyOf(one.getNames().getNamesList()) : null));
     }
     return new ServerMessage.Events(WireValues.atLeast(0, events.getZxid(), "zxid"), fired);
   }

@@ -244,12 +244,7 @@ final class OperationWire {
   static Wire.Result toWire(OpResult result) {
     Wire.Result.Builder wire = Wire.Result.newBuilder();
     if (result instanceof OpResult.Data data) {
-      Wire.Data.Builder builder = Wire.Data.newBuilder().setStat(toWire(data.stat()));
-      byte[] bytes = data.data();
-      if (bytes != null) {
-        builder.setData(ByteString.copyFrom(bytes));
-      }
-      wire.setData(builder);
+      wire.setData(dataToWire(data));
     } else if (result instanceof OpResult.DataSet set) {
       wire.setDataSet(Wire.DataSet.newBuilder().setStat(toWire(set.stat())));
     } else if (result instanceof OpResult.Created created) {
@@ -324,10 +319,7 @@ final class OperationWire {
   private static OpResult fromWire(Wire.Result result, boolean multiAllowed)
       throws ProtocolException {
     return switch (result.getResultCase()) {
-      case DATA ->
-          new OpResult.Data(
-              result.getData().hasData() ? result.getData().getData().toByteArray() : null,
-              fromWire(result.getData().getStat()));
+      case DATA -> dataFromWire(result.getData());
       case DATA_SET -> new OpResult.DataSet(fromWire(result.getDataSet().getStat()));
       case CREATED ->
           new OpResult.Created(
@@ -389,6 +381,17 @@ final class OperationWire {
   }
 
   // --- values ------------------------------------------------------------------------------------
+
+  static Wire.Data.Builder dataToWire(OpResult.Data data) {
+    Wire.Data.Builder wire = Wire.Data.newBuilder().setStat(toWire(data.stat()));
+    byte[] bytes = data.data();
+    return bytes == null ? wire : wire.setData(ByteString.copyFrom(bytes));
+  }
+
+  static OpResult.Data dataFromWire(Wire.Data data) {
+    return new OpResult.Data(
+        data.hasData() ? data.getData().toByteArray() : null, fromWire(data.getStat()));
+  }
 
   private static List<Wire.Acl> toWire(List<Acl> acl) {
     return acl.stream().map(OperationWire::toWire).toList();

@@ -134,6 +134,13 @@ public final class ExampleMessages {
             9,
             List.of(
                 new ServerMessage.Fired(1, WatchEvent.Type.NODE_CREATED, "/a"),
+                new ServerMessage.Fired(3, WatchEvent.Type.NODE_DELETED, "/b", null, List.of()),
+                new ServerMessage.Fired(
+                    4,
+                    WatchEvent.Type.NODE_CHILDREN_CHANGED,
+                    "/",
+                    new OpResult.Data(new byte[] {1}, STAT),
+                    List.of("a")),
                 new ServerMessage.Fired(2, WatchEvent.Type.NODE_CHILDREN_CHANGED, "/"))));
     messages.add(
         new ServerMessage.Status(

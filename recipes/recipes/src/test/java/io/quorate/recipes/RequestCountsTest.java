@@ -6,11 +6,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.Quorate;
 import io.quorate.client.CreateOptions;
 import io.quorate.client.NoNodeException;
+import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
+import io.quorate.protocol.message.ClientMessage;
+import io.quorate.recipes.cache.NearCache;
+import io.quorate.recipes.cache.TreeChange;
+import io.quorate.recipes.config.Config;
 import io.quorate.recipes.internal.EnsembleFixture;
+import io.quorate.recipes.lock.Acquirable;
+import io.quorate.recipes.lock.DistributedLock;
+import io.quorate.recipes.lock.DistributedSemaphore;
 import io.quorate.server.faults.FaultProxy;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -67,6 +79,145 @@ class RequestCountsTest extends EnsembleFixture {
   @Test
   void newSemaphore_costsOneMoreWrite_forItsLimit() throws Exception {
     assertWrites(3, at -> counted.semaphore(at, 2).acquire(LONG).close());
+  }
+
+  /** Waits until the counted client has queued and has sent all its reads. */
+  private <G extends Grant> CompletableFuture<G> waiting(Acquirable<G> lock) {
+    int reads = lock instanceof DistributedSemaphore ? 3 : 2; // it also reads its limit
+    long before = proxy.reads();
+    CompletableFuture<G> waiter = lock.acquireAsync();
+    await("the read of the queue and of the own znode", () -> proxy.reads() >= before + reads);
+    get(client.syncAsync());
+    return waiter;
+  }
+
+  /** Asserts that a release is enough for a waiter, although its requests get no answers. */
+  private void assertHandOver(Grant holder, CompletableFuture<? extends Grant> waiter) {
+    assertThat(waiter).isNotDone();
+    FaultProxy.Fault request =
+        proxy.on(
+            message -> message instanceof ClientMessage.Read || FaultProxy.isWrite(message),
+            1,
+            FaultProxy.Verb.DELAY_REPLY);
+    holder.close();
+    assertThat(get(waiter).isHeld()).isTrue();
+    request.release();
+  }
+
+  @Test
+  void handOver_needsNoRequest_alsoIfOthersWereAhead() throws Exception {
+    DistributedLock lock = Quorate.on(client("others")).lock(path);
+    Grant first = lock.acquire();
+    CompletableFuture<Grant> second = lock.acquireAsync();
+    await("the second request", () -> client.children(path).names().size() == 2);
+    CompletableFuture<Grant> third = waiting(counted.lock(path));
+    first.close();
+
+    assertHandOver(get(second), third);
+  }
+
+  @Test
+  void handOver_toAReaderAndToAWriter_needsNoRequest() throws Exception {
+    Quorate others = Quorate.on(client("others"));
+
+    assertHandOver(
+        others.readWriteLock(path + 1).writeLock().acquire(),
+        waiting(counted.readWriteLock(path + 1).readLock()));
+    assertHandOver(
+        others.readWriteLock(path + 2).readLock().acquire(),
+        waiting(counted.readWriteLock(path + 2).writeLock()));
+  }
+
+  @Test
+  void handOver_ofAPermit_needsNoRequest() throws Exception {
+    Grant holder = Quorate.on(client("others")).semaphore(path, 1).acquire();
+
+    assertHandOver(holder, waiting(counted.semaphore(path, 1)));
+  }
+
+  @Test
+  void permitAfterAWait_wakesTheWaiterBehindIt() throws Exception {
+    DistributedSemaphore semaphore = Quorate.on(client("others")).semaphore(path, 2);
+    Grant first = semaphore.acquire();
+    Grant second = semaphore.acquire();
+    CompletableFuture<Grant> third = semaphore.acquireAsync();
+    await("the third request", () -> client.children(path).names().size() == 3);
+    CompletableFuture<Grant> fourth = waiting(counted.semaphore(path, 2));
+
+    first.close();
+    assertThat(get(third).isHeld()).isTrue();
+    assertThat(fourth).isNotDone();
+    second.close();
+
+    assertThat(get(fourth).isHeld()).isTrue();
+  }
+
+  @Test
+  void predecessorThatGivesUp_isNoRelease() throws Exception {
+    DistributedLock lock = Quorate.on(client("others")).lock(path);
+    Grant first = lock.acquire();
+    CompletableFuture<Grant> second = lock.acquireAsync();
+    await("the second request", () -> client.children(path).names().size() == 2);
+    CompletableFuture<Grant> third = waiting(counted.lock(path));
+    long reads = proxy.reads();
+
+    second.cancel(false);
+    await("the watch on the holder", () -> proxy.reads() > reads);
+    get(client.syncAsync());
+
+    assertHandOver(first, third);
+  }
+
+  @Test
+  void changeOfAConfig_costsOneWrite_andNoRead() throws Exception {
+    BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+    Config<String> config = counted.config(path, Codec.TEXT);
+    config.set("first");
+    config.start().onChange(heard::add);
+    take(heard);
+
+    assertMeasured(
+        List.of(1L, 0L),
+        () -> {
+          long writes = proxy.writes();
+          long reads = proxy.reads();
+          String value = "value " + names.incrementAndGet();
+          config.set(value);
+          assertThat(take(heard)).isEqualTo(value);
+          return List.of(proxy.writes() - writes, proxy.reads() - reads);
+        });
+
+    // The event cannot carry this value.
+    config.set("x".repeat(100_000));
+    assertThat(take(heard)).hasSize(100_000);
+  }
+
+  @Test
+  void treeCache_followsWholeTransactions_withoutARead() throws Exception {
+    BlockingQueue<TreeChange> heard = new LinkedBlockingQueue<>();
+    client.create(path + "/a", null, CreateOptions.DEFAULT.withParents());
+    counted.treeCache(path).start().onChange(heard::add);
+    take(heard);
+    long reads = proxy.reads();
+
+    client.multi(Op.delete(path + "/a"), Op.create(path + "/b", null), Op.set(path, new byte[1]));
+
+    assertThat(take(heard).changes()).hasSize(3);
+    assertThat(proxy.reads()).isEqualTo(reads);
+  }
+
+  @Test
+  void nearCache_takesChangesOfItsEntriesFromTheEvents() throws Exception {
+    client.create(path + "/a", null, CreateOptions.DEFAULT.withParents());
+    NearCache<String> cache = counted.nearCache(path, Codec.TEXT).start();
+    cache.get("a");
+    long reads = proxy.reads();
+
+    client.multi(Op.set(path + "/a", Codec.TEXT.encode("new")), Op.create(path + "/b", null));
+    assertThat(cache.get("a")).contains("new");
+
+    assertThat(proxy.reads()).isEqualTo(reads);
+    assertThat(cache.size()).isEqualTo(1);
   }
 
   @Test

@@ -154,7 +154,8 @@ final class SessionWatches {
     List<ServerMessage.Fired> kept = new ArrayList<>(events.fired().size());
     for (ServerMessage.Fired fired : events.fired()) {
       if (table.needsEvents(fired.watchId())) {
-        kept.add(fired);
+        // Without its contents, which would fill the buffer sooner.
+        kept.add(new ServerMessage.Fired(fired.watchId(), fired.type(), fired.path()));
         heldBackBytes += FIRED_BYTES + fired.path().length();
       }
     }

@@ -2,7 +2,6 @@ package io.quorate.client.session;
 
 import io.quorate.client.session.SessionOutput.WatchNotice;
 import io.quorate.data.OpResult;
-import io.quorate.data.WatchEvent;
 import io.quorate.data.WatchKind;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
@@ -128,8 +127,7 @@ final class WatchTable {
       if (!entry.isPersistent()) {
         entries.remove(entry.id);
       }
-      WatchEvent event = new WatchEvent(fired.type(), fired.path(), events.zxid());
-      notices.add(WatchNotice.changed(entry.listener, event));
+      notices.add(WatchNotice.changed(entry.listener, fired.at(events.zxid())));
     }
     return notices;
   }

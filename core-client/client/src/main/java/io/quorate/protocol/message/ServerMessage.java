@@ -5,6 +5,7 @@ import io.quorate.data.OpResult;
 import io.quorate.data.ServerStatus;
 import io.quorate.data.WatchEvent;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A message from a server.
@@ -107,8 +108,23 @@ public sealed interface ServerMessage {
     }
   }
 
-  /** The event of one watch. */
-  record Fired(long watchId, WatchEvent.Type type, String path) {}
+  /** The event of one watch. {@link WatchEvent} explains its contents. */
+  record Fired(
+      long watchId,
+      WatchEvent.Type type,
+      String path,
+      OpResult.@Nullable Data znode,
+      @Nullable List<String> names) {
+    /** Creates an event without contents. */
+    public Fired(long watchId, WatchEvent.Type type, String path) {
+      this(watchId, type, path, null, null);
+    }
+
+    /** Returns the event for the listener of the watch. */
+    public WatchEvent at(long zxid) {
+      return new WatchEvent(type, path, zxid, znode, names);
+    }
+  }
 
   /** The answer to a {@link ClientMessage.StatusQuery}. */
   record Status(long xid, ServerStatus status) implements ServerMessage {}

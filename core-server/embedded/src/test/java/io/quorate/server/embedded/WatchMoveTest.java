@@ -6,6 +6,7 @@ import io.quorate.client.CreateOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.client.WatchScope;
+import io.quorate.client.Znode;
 import io.quorate.client.ZnodeEvent;
 import io.quorate.data.Acl;
 import io.quorate.data.ZnodeStat;
@@ -161,8 +162,11 @@ class WatchMoveTest extends ServerFixture {
     Await.until(
         () -> "three tellings; found " + persistent + recursive + data,
         () -> !persistent.isEmpty() && !recursive.isEmpty() && !data.isEmpty());
-    long after = writer.set("/a", null).mzxid();
-    ZnodeEvent change = new ZnodeEvent(ZnodeEvent.Type.DATA_CHANGED, "/a", after);
+    ZnodeStat stat = writer.set("/a", null);
+    long after = stat.mzxid();
+    ZnodeEvent change =
+        new ZnodeEvent(
+            ZnodeEvent.Type.DATA_CHANGED, "/a", after, new Znode(null, stat, after), null);
     Await.until(
         () -> "the change after it; found " + persistent + recursive,
         () -> persistent.contains(change) && recursive.contains(change));

@@ -13,24 +13,31 @@ import java.util.List;
  * answered, when all events are sent.
  */
 final class FanOut {
+  /** A slice also ends when the events have so many bytes of contents for each unit of work. */
+  private static final int BYTES_PER_WORK = 4 << 10;
+
   private final Connections connections;
   private final WatchRegistry watches;
   private final Observers observers;
+  private final EventContents contents;
 
   /** Of the entry whose events are sent. */
   private long zxid;
 
   private boolean open;
 
-  FanOut(Connections connections, WatchRegistry watches, Observers observers) {
+  FanOut(
+      Connections connections, WatchRegistry watches, Observers observers, EventContents contents) {
     this.connections = connections;
     this.watches = watches;
     this.observers = observers;
+    this.contents = contents;
   }
 
   /** Begins to send the events of an entry. */
   void begin(long entryZxid, List<AppliedChange> changes) {
     zxid = entryZxid;
+    contents.beginEntry();
     open = watches.begin(changes);
   }
 
@@ -42,7 +49,8 @@ final class FanOut {
   /** First finds out which connection hears what, then tells one after the other. */
   void step(int work) {
     if (!watches.fireSome(work)) {
-      for (int i = 0; i < work && open; i++) {
+      long spentMax = contents.spentBytes() + (long) BYTES_PER_WORK * work;
+      for (int i = 0; i < work && open && contents.spentBytes() < spentMax; i++) {
         open = handOut();
       }
     }
@@ -66,7 +74,8 @@ final class FanOut {
               + " are resumed by the next connection");
     } else {
       observers.forEach(each -> each.fired(firing.fired().size()));
-      connections.send(connection, new ServerMessage.Events(zxid, firing.fired()));
+      connections.send(
+          connection, new ServerMessage.Events(zxid, contents.addTo(firing.fired(), connection)));
     }
     return true;
   }

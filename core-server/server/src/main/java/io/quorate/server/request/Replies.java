@@ -55,7 +55,7 @@ public final class Replies {
     resumptions = path.resumptions;
     identityLimits = path.identityLimits;
     queue = path.queue;
-    fanOut = new FanOut(connections, path.watches, observers);
+    fanOut = new FanOut(connections, path.watches, observers, path.contents);
     sliceWork = path.config.watches().sliceWork();
   }
 

@@ -38,6 +38,7 @@ public final class RequestPath {
   final Connections connections;
   final Resources resources;
   final ChangeHistory history;
+  final EventContents contents;
   final Confirmations confirmations;
   final ReadOnlyMode readOnlyMode;
   final SessionGate gate;
@@ -103,6 +104,9 @@ public final class RequestPath {
     resumptions = new Resumptions(server.applied(), connections, watches, history, this::mayRead);
     reads =
         new ReadPath(configZnode, server.applied(), resources, connections, watches, resumptions);
+    // With audited reads, no data may reach a client without a line in the audit log.
+    long contentBytesMax = config.audit().reads() ? 0 : firingBytesMax;
+    contents = new EventContents(server.applied(), watches, identityLimits, contentBytesMax);
     replies = new Replies(this);
     admission = new RequestAdmission(this, replies, new GuessLimit(secrets));
     leaderLoss = new LeaderLoss(this, replies);

@@ -434,6 +434,13 @@ public final class WatchRegistry {
     return index.along(path).limit(max).map(watch -> watch.holder.connectionId).distinct().toList();
   }
 
+  /** Returns the kind of a watch; null if it is removed or has been used up. */
+  public @Nullable WatchKind kindOf(long connectionId, long watchId) {
+    WatchHolder holder = holders.get(connectionId);
+    Watch watch = holder == null ? null : holder.watches.get(watchId);
+    return watch == null ? null : watch.kind;
+  }
+
   /** Returns the number of watches of a connection. */
   public int countOf(long connectionId) {
     WatchHolder holder = holders.get(connectionId);

@@ -502,6 +502,7 @@ class SingleNodeTest {
     assertThat(after).hasSize(2);
     assertThat(after.get(0)).isInstanceOf(ServerMessage.Events.class);
     assertThat(((ServerMessage.Events) after.get(0)).fired())
+        .usingRecursiveFieldByFieldElementComparatorIgnoringFields("znode")
         .containsExactly(new ServerMessage.Fired(5, WatchEvent.Type.NODE_DATA_CHANGED, "/a"));
     assertThat(((ServerMessage.Response) after.get(1)).xid()).isEqualTo(own);
   }
@@ -754,15 +755,19 @@ class SingleNodeTest {
         List.of(
             new ServerMessage.Fired(2, WatchEvent.Type.NODE_DATA_CHANGED, "/a"),
             new ServerMessage.Fired(1, WatchEvent.Type.NODE_DATA_CHANGED, "/a"));
-    assertThat(heard)
+    assertThat(heard).hasSize(4);
+    assertThat(heard.get(3))
+        .allSatisfy(live -> assertThat(live.znode().data()).asString().isEqualTo("2"))
+        .usingRecursiveFieldByFieldElementComparatorIgnoringFields("znode")
+        .isEqualTo(dataOfA);
+    assertThat(heard.subList(0, 3))
         .containsExactly(
             List.of(
                 new ServerMessage.Fired(1, WatchEvent.Type.NODE_CREATED, "/a/b"),
                 childrenOfA,
                 new ServerMessage.Fired(1, WatchEvent.Type.NODE_DATA_CHANGED, "/a/b")),
             dataOfA,
-            List.of(new ServerMessage.Fired(1, WatchEvent.Type.NODE_DELETED, "/a/b"), childrenOfA),
-            dataOfA);
+            List.of(new ServerMessage.Fired(1, WatchEvent.Type.NODE_DELETED, "/a/b"), childrenOfA));
     again.drop();
     ensemble.settle();
     assertThat(server.status().watches()).isZero();

@@ -32,7 +32,16 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
                   "granted-without-a-look",
                   RECIPES + "internal/QueuePolicy.java",
                   "return before == null ? ",
-                  "return before == null || queue.atCreation() ? "),
+                  "return before == null || queue.atOneZxid() ? "),
+              null,
+              "calm",
+              0),
+          new SimMutant(
+              new Mutant(
+                  "every-deletion-is-a-release",
+                  RECIPES + "internal/Acquisition.java",
+                  "      decide(mine, queue);\n    } else if (isAwaited && isNext) {",
+                  "      grant(mine, List.of());\n    } else if (isAwaited && isNext) {"),
               null,
               "calm",
               0),

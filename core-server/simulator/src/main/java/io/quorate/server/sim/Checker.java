@@ -101,6 +101,9 @@ abstract class Checker {
   /** A client's call is answered. */
   void answered(SimClient client, Call call) {}
 
+  /** A watch of any kind has received an event. */
+  void notified(SimClient client, WatchEvent event) {}
+
   /** A watch of a client fired. */
   void fired(SimClient client, SimClient.Watch watch, long zxid) {}
 

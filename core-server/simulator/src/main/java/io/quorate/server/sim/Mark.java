@@ -174,6 +174,10 @@ enum Mark {
   RESYNC,
   /** An event was withheld from a client that may not read the znode. */
   EVENT_FILTERED,
+  /** An event carried the data of its znode. */
+  EVENT_WITH_DATA,
+  /** An event carried children or siblings. */
+  EVENT_WITH_NAMES,
   /** A linearizable read or a sync was answered. */
   LINEARIZABLE,
   /** A follower answered a linearizable read or a sync. */

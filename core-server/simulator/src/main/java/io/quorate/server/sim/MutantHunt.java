@@ -399,6 +399,18 @@ record MutantHunt(Mutant mutant, Preset preset) {
               "connection != null",
               Preset.CALM),
           hunt(
+              "contents-without-permission",
+              SERVER + "request/EventContents.java",
+              "read(op, connection.caller())",
+              "read(op)",
+              Preset.CALM),
+          hunt(
+              "part-of-the-names",
+              SERVER + "request/EventContents.java",
+              "Children(path, \"\", NAMES_MAX)",
+              "Children(path, \"\", 2)",
+              Preset.CALM),
+          hunt(
               "next-entry-too-soon",
               SERVER + "request/Replies.java",
               "    return fanOut.isOpen() || !resumptions.isEmpty();\n",

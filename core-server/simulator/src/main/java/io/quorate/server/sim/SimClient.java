@@ -696,12 +696,15 @@ final class SimClient {
       }
       throw new Violation("W4 EveryChangeIsTold", id, "a watch is refused: " + notice);
     }
+    WatchEvent event = notice.event();
+    if (event != null) {
+      simulation.checkers().forEach(checker -> checker.notified(this, event));
+    }
     if (notice.listener() instanceof LastingWatch lasting) {
-      told(lasting, notice.event());
+      told(lasting, event);
       return;
     }
     Watch watch = (Watch) notice.listener();
-    WatchEvent event = notice.event();
     long zxid = event == null ? 0 : event.zxid();
     world.trace().add(world.now(), Trace.Kind.EVENT, id, watch.id, zxid, watch.path);
     if (event != null) {

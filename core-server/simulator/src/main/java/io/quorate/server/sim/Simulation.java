@@ -119,6 +119,7 @@ final class Simulation {
     checkers.add(new ViewsAreRecent(ghost, timeoutNanos()));
     checkers.add(new WatchBeforeRead(world, ghost));
     checkers.add(new EveryChangeIsTold(world, ghost));
+    checkers.add(new EventsMatchModel(world, ghost));
     checkers.add(new ExactlyOnce(ghost));
     checkers.add(new FenceNeverGoesBack(world));
     for (int i = 0; i < config.clients(); i++) {

@@ -223,7 +223,7 @@ final class Workload {
   /** Returns a write to a znode that has an access control list, a lifetime or a quota. */
   private Call special() {
     if (random.chance(1, 6)) {
-      return write(deepWrite());
+      return write(random.chance(2, 3) ? deepWrite() : hiddenWrite());
     }
     return write(
         switch (random.below(5)) {
@@ -250,6 +250,15 @@ final class Workload {
     return random.chance(1, 2)
         ? create
         : new WriteOp.Multi(List.of(create, new WriteOp.Delete(path, random.below(2))));
+  }
+
+  /** Returns a transaction whose event reaches clients that may not read its result. */
+  private WriteOp hiddenWrite() {
+    String path = guarded();
+    return new WriteOp.Multi(
+        List.of(
+            new WriteOp.Create(path, tag(), CreateMode.EPHEMERAL, Acl.OPEN, 0, 0),
+            new WriteOp.SetAcl(path, List.of(new Acl(Acl.ALL, ALICE)), WriteOp.ANY_VERSION)));
   }
 
   private String guarded() {

@@ -6,6 +6,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchScope;
+import io.quorate.client.Znode;
 import io.quorate.client.ZnodeEvent;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.Codec;
@@ -18,13 +19,15 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Caches the values of the znodes below a path until they change.
  *
- * <p>One watch covers all of them. The event of a change drops the entry, and the next request
- * loads it again. The cache also remembers that a znode does not exist.
+ * <p>One watch covers all of them. The event of a change replaces the entry if it carries the data.
+ * Otherwise it drops the entry, and the next request loads it again. The cache also remembers that
+ * a znode does not exist.
  *
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  *
@@ -36,13 +39,21 @@ public final class NearCache<T> implements AutoCloseable {
   /** A lost permission causes no event, and hides later changes. */
   private static final Duration RELOAD_AFTER = Duration.ofMinutes(10);
 
+  /**
+   * @param zxid of the state that the value is from; the largest one if that is unknown
+   */
+  private record Entry<T>(Optional<T> value, long zxid) {}
+
   private final QuorateClient client;
   private final String root;
   private final Codec<T> codec;
   private final Staleness staleness;
 
+  /** Runs the codec for events, because a slow listener would let answers overtake events. */
+  private final Executor decoder;
+
   /** Also has the reads that are under way. So an event drops their results, too. */
-  private final Cache<String, CompletableFuture<Optional<T>>> entries;
+  private final Cache<String, CompletableFuture<Entry<T>>> entries;
 
   private final Object lock = new Object();
 
@@ -62,6 +73,7 @@ public final class NearCache<T> implements AutoCloseable {
     this.root = RecipePaths.validOrRoot(path, "a near cache");
     this.codec = Objects.requireNonNull(codec, "codec");
     this.staleness = new Staleness(client);
+    this.decoder = client.spi().newSerialExecutor("the codec of near cache " + root);
     this.entries =
         Caffeine.newBuilder()
             .maximumSize(SIZE)
@@ -141,8 +153,36 @@ public final class NearCache<T> implements AutoCloseable {
         staleness.confirmed(client.spi().nanoTime());
         return;
       }
-      entries.invalidate(event.path());
+      Znode znode = event.znode();
+      // A deletion only drops the entry, because the same transaction may create the znode again.
+      if (znode != null && isOutdatedBy(event)) {
+        CompletableFuture<Entry<T>> entry =
+            CompletableFuture.supplyAsync(() -> entry(znode), decoder);
+        entries.put(event.path(), entry);
+        dropIfItFails(event.path(), entry);
+      } else {
+        entries.invalidate(event.path());
+      }
     }
+  }
+
+  /** Whether the znode is cached, and its entry is known to be older than the event. */
+  private boolean isOutdatedBy(ZnodeEvent event) {
+    CompletableFuture<Entry<T>> cached = entries.policy().getIfPresentQuietly(event.path());
+    return cached != null
+        && cached.isDone()
+        && !cached.isCompletedExceptionally()
+        && cached.join().zxid() < event.zxid();
+  }
+
+  private void dropIfItFails(String path, CompletableFuture<Entry<T>> entry) {
+    var unused =
+        entry.whenComplete(
+            (value, failure) -> {
+              if (failure != null) {
+                entries.asMap().remove(path, entry);
+              }
+            });
   }
 
   /**
@@ -170,11 +210,11 @@ public final class NearCache<T> implements AutoCloseable {
     if (fault != null) {
       throw new IllegalArgumentException("key '%s' of %s: %s".formatted(key, this, fault));
     }
-    CompletableFuture<Optional<T>> hit = entries.getIfPresent(path);
+    CompletableFuture<Entry<T>> hit = entries.getIfPresent(path);
     if (hit != null) {
-      return hit.copy();
+      return hit.thenApply(Entry::value);
     }
-    CompletableFuture<Optional<T>> load;
+    CompletableFuture<Entry<T>> load;
     synchronized (lock) {
       if (closed) {
         return CompletableFuture.failedFuture(new IllegalStateException(this + " is closed"));
@@ -183,20 +223,18 @@ public final class NearCache<T> implements AutoCloseable {
       watchIfNeeded();
       load = entries.get(path, this::load);
     }
-    var unused =
-        load.whenComplete(
-            (value, failure) -> {
-              if (failure != null) {
-                entries.asMap().remove(path, load);
-              }
-            });
-    return load.copy();
+    dropIfItFails(path, load);
+    return load.thenApply(Entry::value);
   }
 
-  private CompletableFuture<Optional<T>> load(String path) {
+  private CompletableFuture<Entry<T>> load(String path) {
     return Settled.orIfGone(
-        client.getAsync(path).thenApply(znode -> Optional.of(LocalCopy.decode(codec, znode))),
-        Optional.empty());
+        client.getAsync(path).thenApply(this::entry),
+        new Entry<>(Optional.empty(), Long.MAX_VALUE));
+  }
+
+  private Entry<T> entry(Znode znode) {
+    return new Entry<>(Optional.of(LocalCopy.decode(codec, znode)), znode.zxid());
   }
 
   /** {@return the time since the last proof that no change was missed} */

@@ -3,6 +3,7 @@ package io.quorate.recipes.internal;
 import io.quorate.client.MultiResult;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.ZnodeEvent;
 import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodePath;
 import java.nio.charset.StandardCharsets;
@@ -35,6 +36,7 @@ public final class AcquireRequest {
   @Nullable Function<String, @Nullable String> holderLabelOf;
   byte @Nullable [] directoryData;
   boolean listed = true;
+  boolean wakesNext;
 
   /**
    * @param what for messages, such as "lock /locks/a"
@@ -95,10 +97,29 @@ public final class AcquireRequest {
     return this;
   }
 
+  /** Lets the grant write to its znode if another request is behind it and may watch it. */
+  public AcquireRequest wakingNext() {
+    this.wakesNext = true;
+    return this;
+  }
+
   /** Keeps the grant out of the {@link HeldGrants}, because only the recipe itself uses it. */
   public AcquireRequest unlisted() {
     this.listed = false;
     return this;
+  }
+
+  /** Returns the queue at the zxid of an event; null if the event does not carry all of it. */
+  @Nullable QueueView queueIn(ZnodeEvent event, String ownName) {
+    List<String> names = event.names();
+    boolean isDeleted = event.type() == ZnodeEvent.Type.DELETED;
+    if (names == null
+        || !directory.equals(isDeleted ? ZnodePath.parent(event.path()) : event.path())
+        || (directoryData != null && event.znode() == null)) {
+      return null;
+    }
+    return QueueView.of(names, ownName, labelOf)
+        .with(directoryData == null ? null : event.znode(), true);
   }
 
   CompletableFuture<QueueView> holders(QuorateClient client, String ownName) {

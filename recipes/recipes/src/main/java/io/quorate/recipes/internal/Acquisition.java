@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>{@link #enqueue} creates a znode in the queue and reads the queue, in one transaction.
  *   <li>{@link #decide} asks the policy whether the request is granted.
- *   <li>{@link #waitFor} watches the znode that the policy names. When it changes, {@link #look}
- *       reads the queue again, and the policy decides again.
+ *   <li>{@link #waitFor} watches the znode that the policy names. When it changes, the policy
+ *       decides again. The event usually carries the queue, otherwise {@link #look} reads it.
  *   <li>{@link #grant} hands the znode over to the {@link ZnodeGrant}.
  * </ol>
  *
@@ -97,6 +97,7 @@ public final class Acquisition<G> {
     /** The place in the queue, from 0, when it was last read. */
     private int index;
 
+    private boolean isFollowed;
     private Subscription watch = () -> {};
     private Decision.@Nullable Wait waitsFor;
 
@@ -280,6 +281,7 @@ public final class Acquisition<G> {
       return;
     }
     mine.index = queue.index();
+    mine.isFollowed = queue.isFollowed();
     mine.deciding = true;
     CompletableFuture<Decision> decision = request.policy.decide(queue, mine.znode);
     Settled.then(
@@ -346,7 +348,11 @@ public final class Acquisition<G> {
         request.policy == QueuePolicy.FIRST
             && mine.index == 1
             && event.type() == ZnodeEvent.Type.DELETED;
-    if (isNext && mine == entry && !mine.deciding && wait.equals(mine.waitsFor)) {
+    boolean isAwaited = mine == entry && !mine.deciding && wait.equals(mine.waitsFor);
+    QueueView queue = request.queueIn(event, ZnodePath.name(mine.znode.path()));
+    if (isAwaited && queue != null) {
+      decide(mine, queue);
+    } else if (isAwaited && isNext) {
       grant(mine, List.of());
     } else {
       look(mine);
@@ -402,7 +408,10 @@ public final class Acquisition<G> {
             holdUntil,
             atRelease(answer),
             meters);
-    grant.begin(answer, request.listed);
+    grant.begin(request.listed);
+    if (request.wakesNext && mine.isFollowed) {
+      grant.wakeNext(request.dataFor(client));
+    }
     if (!result.complete(view.apply(grant))) {
       grant.close();
     }

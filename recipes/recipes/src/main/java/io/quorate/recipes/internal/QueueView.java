@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  * @param index of the own request; -1 if it is not there
  * @param others names of other znodes in the directory, in name order
  * @param directory the queue's own znode, if the request stores something there
- * @param atCreation whether this was read at the zxid at which the own request was created
+ * @param atOneZxid whether the names and the directory are from the same state
  */
 public record QueueView(
     List<Contender> contenders,
     int index,
     List<String> others,
     @Nullable Znode directory,
-    boolean atCreation) {
+    boolean atOneZxid) {
   public QueueView {
     contenders = List.copyOf(contenders);
     others = List.copyOf(others);
@@ -73,8 +73,13 @@ public record QueueView(
         .thenApply(names -> of(names, ownName, labelOf));
   }
 
-  QueueView with(@Nullable Znode read, boolean whenCreated) {
-    return new QueueView(contenders, index, others, read, whenCreated);
+  /** Returns whether a contender is behind the own one. */
+  boolean isFollowed() {
+    return index < contenders.size() - 1;
+  }
+
+  QueueView with(@Nullable Znode read, boolean together) {
+    return new QueueView(contenders, index, others, read, together);
   }
 
   /** Returns a function that gives the first of {@code labels} with which a name begins. */

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Follows a subtree, and tells its owner how all of it was at one zxid.
  *
- * <p>One watch tells which znodes have changed. Plain reads get their data, 64 at a time. An event
+ * <p>One watch tells which znodes have changed. An event that carries the new state counts as the
+ * answer to a read at its zxid. Plain reads get the data of the others, 64 at a time. An event
  * arrives before every answer that shows its change. So when all reads of a round are answered, the
  * known znodes are the subtree at each zxid from the newest change that was read up to the last one
  * before the oldest change that was not read. If there is no such zxid, the next round reads all
@@ -83,13 +84,17 @@ public final class SubtreeFollower {
     void refused(String path, @Nullable QuorateException refusal);
   }
 
-  /** The zxids of the first and the last change of a znode that were not read yet. */
-  private record Unread(long first, long last) {
+  /**
+   * The zxids of the first and the last change of a znode that were not read yet.
+   *
+   * @param event of the last change; null if a later event may have been missed
+   */
+  private record Unread(long first, long last, @Nullable ZnodeEvent event) {
     /** Makes a round read the znode, whether it has changed or not. */
-    static final Unread IN_ANY_CASE = new Unread(0, 0);
+    static final Unread IN_ANY_CASE = new Unread(0, 0, null);
 
-    Unread and(long zxid) {
-      return new Unread(Math.min(first, zxid), Math.max(last, zxid));
+    Unread and(Unread later) {
+      return new Unread(Math.min(first, later.first), Math.max(last, later.last), later.event);
     }
   }
 
@@ -186,7 +191,7 @@ public final class SubtreeFollower {
   private void register() {
     WatchScope scope = depth == 0 ? WatchScope.ZNODE : WatchScope.RECURSIVE;
     // Queued on the executor like the answers, so that both keep their order.
-    Watch added = client.watch(root, scope, event -> executor.execute(() -> onEvent(event)));
+    Watch added = client.watch(root, scope, new WholeTransactions(executor, this::onEvents));
     watch = added;
     Settled.then(
         added.awaitAsync(),
@@ -201,10 +206,21 @@ public final class SubtreeFollower {
         });
   }
 
-  private void onEvent(ZnodeEvent event) {
+  private void onEvents(List<ZnodeEvent> transaction) {
     if (closed) {
       return;
     }
+    boolean isAnyNew = false;
+    for (ZnodeEvent event : transaction) {
+      isAnyNew |= note(event);
+    }
+    if (isAnyNew && !reloadDue) {
+      nextRound();
+    }
+  }
+
+  /** Returns whether the event tells of a change that was not read yet. */
+  private boolean note(ZnodeEvent event) {
     if (event.type() == ZnodeEvent.Type.RESYNC) {
       staleness.doubtful();
       reloadDue = true;
@@ -215,22 +231,20 @@ public final class SubtreeFollower {
       long spread = SPREAD_PER_ZNODE.toNanos() * known.size();
       nextRoundIn(
           Backoff.jittered(client.spi(), Duration.ofNanos(Math.min(SPREAD_MAX.toNanos(), spread))));
-      return;
+      return false;
     }
     heardZxid = Math.max(heardZxid, event.zxid());
     Znode before = known.get(event.path());
     if (event.type() == ZnodeEvent.Type.CHILDREN_CHANGED
         || !isFollowed(event.path())
         || (before != null && event.zxid() <= before.zxid())) {
-      return;
+      return false;
     }
     unread.merge(
         event.path(),
-        new Unread(event.zxid(), event.zxid()),
-        (earlier, now) -> earlier.and(event.zxid()));
-    if (!reloadDue) {
-      nextRound();
-    }
+        new Unread(event.zxid(), event.zxid(), reloading ? null : event),
+        Unread::and);
+    return true;
   }
 
   private boolean isFollowed(String path) {
@@ -265,6 +279,7 @@ public final class SubtreeFollower {
       reloadDue = false;
       reloadNanos = roundSentNanos + Backoff.jittered(client.spi(), RELOAD_AFTER).toNanos();
       reloading = true;
+      unread.replaceAll((path, change) -> new Unread(change.first(), change.last(), null));
       listed.clear();
       changing.clear();
       vainRounds = 0;
@@ -278,10 +293,27 @@ public final class SubtreeFollower {
       if (vainRounds >= PLAIN_ROUNDS_MAX && fitIntoAMulti()) {
         getTogether();
       } else {
-        changing.forEach(path -> queue.add(() -> get(path)));
+        changing.forEach(this::refresh);
+        if (queue.isEmpty()) {
+          // Without a read, only the last contact proves that no event is under way.
+          roundSentNanos = client.spi().lastContactNanos();
+        }
       }
     }
     pump();
+  }
+
+  /** Takes the state of a znode from its last event, or else reads it. */
+  private void refresh(String path) {
+    ZnodeEvent event = unread.getOrDefault(path, Unread.IN_ANY_CASE).event();
+    Znode carried = event == null ? null : event.znode();
+    if (carried != null) {
+      put(path, carried);
+    } else if (event != null && event.type() == ZnodeEvent.Type.DELETED) {
+      absent(path, event.zxid());
+    } else {
+      queue.add(() -> get(path));
+    }
   }
 
   private void visit(String path, int level) {

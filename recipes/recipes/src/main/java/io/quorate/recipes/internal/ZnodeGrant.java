@@ -4,11 +4,11 @@ import io.quorate.client.Deadline;
 import io.quorate.client.GrantLostException;
 import io.quorate.client.MultiResult;
 import io.quorate.client.Op;
+import io.quorate.client.OperationException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.SessionLoss;
 import io.quorate.client.Subscription;
 import io.quorate.data.CreateMode;
-import io.quorate.data.OpResult;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * <p>It ends once, by a release or by a loss. Listeners run on the callback executor.
  */
 public final class ZnodeGrant implements Grant {
+  private static final Duration WAKE_RETRY = Duration.ofSeconds(1);
+
   private final QuorateClient client;
   private final String path;
   private final Ephemeral node;
@@ -35,8 +38,8 @@ public final class ZnodeGrant implements Grant {
   private final RecipeMeters meters;
   private final OwnZnode presence;
 
-  /** How often the transaction that made the grant has written to its znode. */
-  private volatile int ownWrites;
+  /** How often this grant has written to its znode. Any further write is a recall. */
+  private final AtomicInteger ownWrites = new AtomicInteger();
 
   /** While this client replaces the znode, its deletion is no loss. */
   private volatile boolean moving;
@@ -79,7 +82,7 @@ public final class ZnodeGrant implements Grant {
             node,
             this::onGone,
             version -> {
-              if (version > ownWrites) {
+              if (version > ownWrites.get()) {
                 recalled.complete(null);
               }
             });
@@ -95,19 +98,13 @@ public final class ZnodeGrant implements Grant {
 
   /** Starts to notice the end of the grant. */
   public void begin() {
-    begin(null, true);
+    begin(true);
   }
 
   /**
-   * @param granted the transaction that made the grant. It may have written to the znode, which is
-   *     not a recall
    * @param listed whether it is among the {@link HeldGrants}
    */
-  void begin(@Nullable MultiResult granted, boolean listed) {
-    if (granted != null) {
-      ownWrites =
-          (int) granted.results().stream().filter(OpResult.DataSet.class::isInstance).count();
-    }
+  void begin(boolean listed) {
     untilOver.add(meters.held());
     if (listed) {
       untilOver.add(HeldGrants.of(client).add(this, lost));
@@ -141,6 +138,23 @@ public final class ZnodeGrant implements Grant {
     closeAtEnd(client.spi().schedule(until.remaining(), expire));
   }
 
+  /** Replaces the data of the znode, which does not count as a recall. */
+  public CompletableFuture<MultiResult> rewrite(byte[] data) {
+    ownWrites.incrementAndGet();
+    return client
+        .spi()
+        .withoutRequestTimeout()
+        .multiAsync(guard(), Op.set(node.path(), data))
+        .whenComplete(
+            (written, failure) -> {
+              if (failure != null) {
+                // A recall in the meantime was mistaken for this write.
+                ownWrites.decrementAndGet();
+                presence.look();
+              }
+            });
+  }
+
   /** Closes something when the grant ends, or now if it is over. */
   public void closeAtEnd(Subscription subscription) {
     untilOver.add(subscription);
@@ -154,6 +168,25 @@ public final class ZnodeGrant implements Grant {
     removing.set(true);
     end();
     var unused = transaction.whenComplete((done, failure) -> released.complete(null));
+  }
+
+  /**
+   * Writes to the znode in the background, which wakes the request that watches it. If the write is
+   * not permitted, that request waits until the release.
+   */
+  void wakeNext(byte[] data) {
+    if (over.get()) {
+      return;
+    }
+    Settled.then(
+        rewrite(data),
+        Runnable::run,
+        written -> {},
+        failure -> {
+          if (!(failure instanceof OperationException)) {
+            closeAtEnd(client.spi().schedule(WAKE_RETRY, () -> wakeNext(data)));
+          }
+        });
   }
 
   private void onGone() {

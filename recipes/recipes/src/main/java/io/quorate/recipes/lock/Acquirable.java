@@ -148,7 +148,11 @@ public abstract class Acquirable<G extends AutoCloseable> {
       }
       return result;
     } finally {
-      Waits.forEnsemble(client, grants(acquired).releaseAsync());
+      if (acquired instanceof Grant grant) {
+        grant.close(); // the answer wakes this thread directly
+      } else {
+        Waits.forEnsemble(client, grants(acquired).releaseAsync());
+      }
     }
   }
 

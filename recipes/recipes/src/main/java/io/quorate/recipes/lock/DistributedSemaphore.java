@@ -115,11 +115,12 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
   @Override
   CompletableFuture<Grant> begin(Duration timeout) {
     Objects.requireNonNull(timeout, "timeout");
-    PermitQueue policy = new PermitQueue(client, path, permits, expected.get());
+    PermitQueue policy = new PermitQueue(path, permits, expected.get());
     AcquireRequest request =
         new AcquireRequest(permits + " of " + this, path, PermitQueue.prefix(permits))
             .policy(PermitQueue::labelOf, QueuePolicy.of(policy::decide))
             .directoryData(StoredLimit.of(limit).bytes())
+            .wakingNext()
             .maxHold(maxHold);
     Function<ZnodeGrant, Grant> view =
         grant -> {

@@ -1,15 +1,12 @@
 package io.quorate.recipes.lock;
 
 import io.quorate.client.Op;
-import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
-import io.quorate.data.ZnodePath;
 import io.quorate.recipes.Contender;
 import io.quorate.recipes.CountMismatchException;
 import io.quorate.recipes.Decision;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.QueueView;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param permits the number that the own request asks for
  * @param expected the limit that the user expects; 0 if it was found to be right before
  */
-record PermitQueue(QuorateClient client, String directory, int permits, int expected) {
+record PermitQueue(String directory, int permits, int expected) {
   static final String PREFIX = "permits-";
 
   static String prefix(int permits) {
@@ -86,16 +83,10 @@ record PermitQueue(QuorateClient client, String directory, int permits, int expe
     }
     long before = sum(queue.contenders().subList(0, queue.index()));
     if (before + permits <= stored.limit()) {
-      if (queue.atCreation()) {
-        return Decision.grant();
-      }
-      // The limit may have changed since it was read. The write tells the next waiter that it is
-      // the first one now.
-      byte[] data = client.clientName().getBytes(StandardCharsets.UTF_8);
-      return new Decision.Granted(
-          List.of(
-              Op.check(directory, znode.stat().version()),
-              Op.set(ZnodePath.child(directory, queue.own().name()), data)));
+      // If the limit was read separately, it may not belong to these names.
+      return queue.atOneZxid()
+          ? Decision.grant()
+          : new Decision.Granted(List.of(Op.check(directory, znode.stat().version())));
     }
     Contender previous = queue.previous();
     return previous == null || before <= stored.highest()

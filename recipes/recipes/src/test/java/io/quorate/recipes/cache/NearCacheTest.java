@@ -65,7 +65,7 @@ class NearCacheTest extends EnsembleFixture {
   }
 
   @Test
-  void value_isLoadedOnce_andAgainAfterAChange() throws InterruptedException {
+  void value_isLoadedOnce_andReplacedByTheEventOfAChange() throws InterruptedException {
     QuorateClient writer = writer(1);
     try (NearCache<String> cache = cache(metered("reader"))) {
       List<CompletableFuture<Optional<String>>> asked = new ArrayList<>();
@@ -82,6 +82,12 @@ class NearCacheTest extends EnsembleFixture {
 
       await("the change", () -> cache.get("0").orElseThrow().equals("w"));
       assertThat(cache.get("0")).contains("w");
+      assertThat(reads()).isEqualTo(1);
+
+      String large = "x".repeat(100_000);
+      writer.set(path + "/0", bytes(large));
+
+      await("the large value", () -> cache.get("0").orElseThrow().equals(large));
       assertThat(reads()).isEqualTo(2);
     }
   }

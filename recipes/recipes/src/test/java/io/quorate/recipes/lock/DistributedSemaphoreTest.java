@@ -277,7 +277,6 @@ class DistributedSemaphoreTest extends LockTestBase {
     for (int i = 0; i < 100; i++) {
       names.add(PermitQueue.prefix(1) + String.format("%010d", i));
     }
-    QuorateClient client = client("a");
     int atTheFront = 0;
     for (int i = 8; i < 100; i++) {
       QueueView queue =
@@ -290,7 +289,7 @@ class DistributedSemaphoreTest extends LockTestBase {
                   new ZnodeStat(1, 1, 1, 0, 0, 0, 0, 0, 0, 1, 100),
                   1),
               false);
-      Decision decision = new PermitQueue(client, "/x", 1, 8).decide(queue);
+      Decision decision = new PermitQueue("/x", 1, 8).decide(queue);
       assertThat(decision).isInstanceOf(Decision.Wait.class);
       String watched = ((Decision.Wait) decision).name();
       if (watched.isEmpty()) {

@@ -102,6 +102,18 @@ public record RecipeMutant(Mutant mutant, String test) {
               "",
               "recipes.traps.LeaderContractTest#C6"),
           mutant(
+              "half-a-transaction",
+              RECIPES + "internal/WholeTransactions.java",
+              "newest.get(0).zxid() == event.zxid()",
+              "newest.get(0).zxid() < 0",
+              "recipes.RequestCountsTest#treeCache_followsWholeTransactions_withoutARead"),
+          mutant(
+              "next-permit-not-woken",
+              RECIPES + "internal/Acquisition.java",
+              "request.wakesNext && mine.isFollowed",
+              "request.wakesNext && !mine.isFollowed",
+              "recipes.RequestCountsTest#permitAfterAWait_wakesTheWaiterBehindIt"),
+          mutant(
               "count-a-permit-twice",
               RECIPES + "lock/PermitQueue.java",
               "mapToLong(each -> permitsOf(",
