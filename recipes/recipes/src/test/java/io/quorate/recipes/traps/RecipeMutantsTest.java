@@ -33,8 +33,8 @@ class RecipeMutantsTest {
   }
 
   @Test
-  void thereAreTwelve() {
-    assertThat(RecipeMutant.ALL).hasSize(12).doesNotHaveDuplicates();
+  void thereAreFourteen() {
+    assertThat(RecipeMutant.ALL).hasSize(14).doesNotHaveDuplicates();
   }
 
   @Tag("smoke")
