@@ -107,10 +107,15 @@ class WatchMoveTest extends ServerFixture {
     assertThat(recursive)
         .extracting(ZnodeEvent::type)
         .doesNotContain(ZnodeEvent.Type.CHILDREN_CHANGED, ZnodeEvent.Type.RESYNC);
+    // An event has its znode only if it happened after the reconnect.
     assertThat(data)
+        .usingRecursiveFieldByFieldElementComparatorIgnoringFields("znode")
         .containsExactly(new ZnodeEvent(ZnodeEvent.Type.DATA_CHANGED, "/a/b", changes.get(0)));
-    assertThat(exist).containsExactly(new ZnodeEvent(ZnodeEvent.Type.CREATED, "/a/new", made));
+    assertThat(exist)
+        .usingRecursiveFieldByFieldElementComparatorIgnoringFields("znode")
+        .containsExactly(new ZnodeEvent(ZnodeEvent.Type.CREATED, "/a/new", made));
     assertThat(children)
+        .usingRecursiveFieldByFieldElementComparatorIgnoringFields("znode")
         .containsExactly(new ZnodeEvent(ZnodeEvent.Type.CHILDREN_CHANGED, "/a", made));
     assertThat(untouched).isEmpty();
 

@@ -572,9 +572,7 @@ class DiscoveryTrapsTest {
         .isNotEmpty()
         .allSatisfy(seen -> assertThat(seen).hasSizeGreaterThanOrEqualTo(MANY - 2));
     assertThat(requests(meters, "children") - listsBefore).as("never listed again").isZero();
-    assertThat(requests(meters, "get") - readsBefore)
-        .as("at most one read per change")
-        .isBetween((double) MANY, 2.0 * MANY);
+    assertThat(requests(meters, "get") - readsBefore).as("the events carry the instances").isZero();
   }
 
   private static double requests(MeterRegistry meters, String op) {
