@@ -29,6 +29,11 @@ public abstract class ForwardingGrant implements Grant {
   }
 
   @Override
+  public boolean isSuperseded() {
+    return grant.isSuperseded();
+  }
+
+  @Override
   public Deadline safeUntil() {
     return grant.safeUntil();
   }

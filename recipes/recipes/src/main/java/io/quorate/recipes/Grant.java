@@ -21,8 +21,20 @@ public interface Grant extends AutoCloseable {
   /**
    * {@return a number greater than the token of every earlier grant of the same lock, leadership,
    * permit or item} A store that refuses lower tokens is safe.
+   *
+   * <p>There is one exception: consecutive grants of a cached lock in one client can have the same
+   * token. See {@link #isSuperseded}.
    */
   long fencingToken();
+
+  /**
+   * {@return whether this client has made a later grant with the same token} This happens only to a
+   * released grant of a cached lock. A store cannot tell the two grants apart by their tokens, so
+   * {@code FencedTransactions} also refuses a superseded grant.
+   */
+  default boolean isSuperseded() {
+    return false;
+  }
 
   /**
    * {@return the time until which no other client can have the grant} It moves on while the session
@@ -64,7 +76,8 @@ public interface Grant extends AutoCloseable {
 
   /**
    * {@return an operation for your multi} The multi fails with {@code GrantLostException} if the
-   * grant is over.
+   * grant is over. With a cached lock, call this method for each multi: an operation from before
+   * the release still passes while the client keeps the lock.
    */
   Op guard();
 
@@ -72,7 +85,7 @@ public interface Grant extends AutoCloseable {
    * Releases the grant. The client retries while no server answers. Idempotent.
    *
    * @return a future that completes when the ensemble has confirmed the release or the session is
-   *     over. It never fails
+   *     over, or at once if the client keeps a cached lock. It never fails
    */
   CompletableFuture<Void> releaseAsync();
 

@@ -12,8 +12,13 @@ import java.time.Instant;
  * @param sessionId the session whose end releases the lock
  * @param fencingToken of its grant; if it waits, of its next grant
  * @param sinceMillis when it requested the lock, by the wall clock of the leader
+ * @param idle whether it only caches the lock and does not use it. This can be two seconds behind
  */
-public record LockHolder(String clientName, long sessionId, long fencingToken, long sinceMillis) {
+public record LockHolder(
+    String clientName, long sessionId, long fencingToken, long sinceMillis, boolean idle) {
+  /** Follows the client's name in the data of its znode while the holder is {@link #idle}. */
+  public static final String IDLE_SUFFIX = " (idle)";
+
   private static final int SHOWN_CHARACTERS = 100;
 
   /**
@@ -23,22 +28,26 @@ public record LockHolder(String clientName, long sessionId, long fencingToken, l
    */
   public static LockHolder of(Znode znode) {
     byte[] data = znode.data();
+    String text = data == null ? "?" : new String(data, StandardCharsets.UTF_8);
+    boolean idle = znode.stat().version() > 0 && text.endsWith(IDLE_SUFFIX);
     return new LockHolder(
-        data == null ? "?" : new String(data, StandardCharsets.UTF_8),
+        idle ? text.substring(0, text.length() - IDLE_SUFFIX.length()) : text,
         znode.stat().ephemeralOwner(),
         znode.stat().czxid(),
-        znode.stat().ctimeMillis());
+        znode.stat().ctimeMillis(),
+        idle);
   }
 
   @Override
   public String toString() {
-    return "client '%s', session %s, token %s, since %s"
+    return "client '%s', session %s, token %s, since %s%s"
         .formatted(
             clientName.length() > SHOWN_CHARACTERS
                 ? clientName.substring(0, SHOWN_CHARACTERS) + "..."
                 : clientName,
             Zxid.format(sessionId),
             Zxid.format(fencingToken),
-            Instant.ofEpochMilli(sinceMillis));
+            Instant.ofEpochMilli(sinceMillis),
+            idle ? IDLE_SUFFIX : "");
   }
 }

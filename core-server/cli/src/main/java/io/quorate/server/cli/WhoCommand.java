@@ -30,11 +30,18 @@ final class WhoCommand implements Callable<Integer> {
 
   /** The session and the token are hexadecimal texts, because JSON parsers keep only 53 bits. */
   record Request(
-      boolean holds, String kind, String client, String session, String token, long sinceMillis) {
+      boolean holds,
+      boolean idle,
+      String kind,
+      String client,
+      String session,
+      String token,
+      long sinceMillis) {
     static Request of(LockRequest request) {
       LockHolder client = request.client();
       return new Request(
           request.granted(),
+          client.idle(),
           request.kind(),
           client.clientName(),
           Zxid.format(client.sessionId()),
@@ -43,7 +50,7 @@ final class WhoCommand implements Callable<Integer> {
     }
 
     List<String> row() {
-      String state = holds ? "holds" : "waits";
+      String state = idle ? "idle" : holds ? "holds" : "waits";
       return List.of(state, kind, client, session, token, Display.time(sinceMillis));
     }
   }

@@ -331,9 +331,14 @@ public final class Acquisition<G> {
       mine.presence.lookSoon();
     }
     mine.waitsFor = wait;
-    if (!mayWait()) {
+    // A cached holder may be idle, and releases the lock only when it sees this request.
+    boolean mayYield = mine.index == 1 && wait.name().startsWith(CachedRequests.PREFIX);
+    if (!mayWait() && !mayYield) {
       onTimeout();
     } else if (!watched) {
+      if (!mayWait()) {
+        untilOver.add(client.spi().schedule(CachedRequests.TIME_TO_YIELD, this::onTimeout));
+      }
       mine.watch.close();
       mine.watch =
           client.watch(path(wait), event -> executor.execute(() -> onChange(mine, wait, event)))

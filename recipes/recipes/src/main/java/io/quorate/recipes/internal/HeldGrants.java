@@ -3,6 +3,7 @@ package io.quorate.recipes.internal;
 import io.quorate.client.ClientSpi;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
+import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.HeldGrant;
 import java.time.Duration;
@@ -20,7 +21,7 @@ public final class HeldGrants {
   private final ClientSpi spi;
 
   /** The value is the time of the grant, in nanoseconds of the spi. */
-  private final Map<ZnodeGrant, Long> held = new ConcurrentHashMap<>();
+  private final Map<Grant, Long> held = new ConcurrentHashMap<>();
 
   private final List<Consumer<GrantLoss>> listeners = new CopyOnWriteArrayList<>();
 
@@ -37,7 +38,7 @@ public final class HeldGrants {
    *
    * @param lost completes if the grant is lost
    */
-  Subscription add(ZnodeGrant grant, CompletableFuture<GrantLoss> lost) {
+  public Subscription add(Grant grant, CompletableFuture<GrantLoss> lost) {
     held.put(grant, spi.nanoTime());
     var unused = lost.thenAccept(loss -> listeners.forEach(listener -> listener.accept(loss)));
     return () -> held.remove(grant);

@@ -298,8 +298,8 @@ public final class ZnodeGrant implements Grant {
     return this;
   }
 
-  /** Each listener has an executor of its own, so that none delays the others. */
-  private void tell(String what, Runnable listener) {
+  /** Calls a listener on an executor of its own, so that it delays no other listener. */
+  public void tell(String what, Runnable listener) {
     client.spi().newCallbackExecutor(what + " of " + node.path()).execute(listener);
   }
 

@@ -79,7 +79,8 @@ public abstract class Acquirable<G extends AutoCloseable> {
   abstract CompletableFuture<G> begin(Duration timeout);
 
   /**
-   * Acquires this if it is free.
+   * Acquires this if it is free. If another client caches the lock, this gives that client up to
+   * half a second to release it.
    *
    * @return the grant; null if another owner has it
    * @throws InterruptedException if the thread is interrupted while it waits

@@ -7,11 +7,13 @@ import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.LockPolicy;
 import io.quorate.recipes.internal.AcquireRequest;
 import io.quorate.recipes.internal.Acquisition;
+import io.quorate.recipes.internal.CachedRequests;
 import io.quorate.recipes.internal.Holders;
 import io.quorate.recipes.internal.QueuePolicy;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.Waits;
+import io.quorate.recipes.internal.ZnodeGrant;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -36,7 +38,11 @@ public final class DistributedLock extends Acquirable<Grant> {
   private final Duration maxHold;
   private final Duration lockDelay;
   private final @Nullable LockPolicy policy;
+  private final boolean cached;
+
+  /** Count the requests at the servers. The cache counts the grants of a cached lock itself. */
   private final RecipeMeters meters;
+
   private final Lock jdkLock = new JdkLock(this);
 
   /**
@@ -46,7 +52,7 @@ public final class DistributedLock extends Acquirable<Grant> {
    * @param path the path of the lock
    */
   public DistributedLock(QuorateClient client, String path) {
-    this(client, RecipePaths.valid(path, "a lock"), Duration.ZERO, Duration.ZERO, null);
+    this(client, RecipePaths.valid(path, "a lock"), Duration.ZERO, Duration.ZERO, null, false);
   }
 
   private DistributedLock(
@@ -54,13 +60,22 @@ public final class DistributedLock extends Acquirable<Grant> {
       String path,
       Duration maxHold,
       Duration lockDelay,
-      @Nullable LockPolicy policy) {
+      @Nullable LockPolicy policy,
+      boolean cached) {
     super(client);
+    if (cached && (!maxHold.isZero() || policy != null)) {
+      throw new IllegalStateException(
+          "The cached lock "
+              + path
+              + " cannot have maxHold or a policy, because the servers do not see its grants."
+              + " Remove one of the options.");
+    }
     this.path = path;
     this.maxHold = maxHold;
     this.lockDelay = lockDelay;
     this.policy = policy;
-    this.meters = new RecipeMeters(client.spi().meters(), "lock");
+    this.cached = cached;
+    this.meters = new RecipeMeters(client.spi().meters(), cached ? "lock-cache" : "lock");
   }
 
   /**
@@ -69,9 +84,11 @@ public final class DistributedLock extends Acquirable<Grant> {
    *
    * @param longest from 1 ms to 365 days, or zero for no limit
    * @throws IllegalArgumentException if the time is out of range
+   * @throws IllegalStateException if this lock is {@link #cached}
    */
   public DistributedLock maxHold(Duration longest) {
-    return new DistributedLock(client, path, limited("maxHold", longest), lockDelay, policy);
+    return new DistributedLock(
+        client, path, limited("maxHold", longest), lockDelay, policy, cached);
   }
 
   /**
@@ -84,16 +101,35 @@ public final class DistributedLock extends Acquirable<Grant> {
    * @throws IllegalArgumentException if the time is out of range
    */
   public DistributedLock lockDelay(Duration delay) {
-    return new DistributedLock(client, path, maxHold, limited("lockDelay", delay), policy);
+    return new DistributedLock(client, path, maxHold, limited("lockDelay", delay), policy, cached);
   }
 
   /**
    * {@return this lock with another order than first come, first served}
    *
    * @param order decides which request is next
+   * @throws IllegalStateException if this lock is {@link #cached}
    */
   public DistributedLock policy(LockPolicy order) {
-    return new DistributedLock(client, path, maxHold, lockDelay, order);
+    return new DistributedLock(client, path, maxHold, lockDelay, order, cached);
+  }
+
+  /**
+   * {@return this lock, which the client keeps after a release until another client asks for it}
+   * Acquiring it again sends no message. Use it for a lock that one process takes far more often
+   * than all others. The other clients need no option.
+   *
+   * <p>The client also releases an idle lock after a minute, when it loses its connection, and when
+   * it has more than 1,000 idle locks. If the process dies or is paused, an idle lock blocks other
+   * clients until the session ends.
+   *
+   * <p>Consecutive grants can have the same fencing token; see {@link Grant#isSuperseded}. All
+   * objects of one client for this path share the cache.
+   *
+   * @throws IllegalStateException if this lock has {@link #maxHold} or a {@link #policy}
+   */
+  public DistributedLock cached() {
+    return new DistributedLock(client, path, maxHold, lockDelay, policy, true);
   }
 
   static Duration limited(String what, Duration duration) {
@@ -113,8 +149,20 @@ public final class DistributedLock extends Acquirable<Grant> {
   }
 
   @Override
+  public Grant acquire(Duration timeout) throws InterruptedException {
+    // A loop over a cached lock never waits, and would not notice an interrupt otherwise.
+    if (cached && Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    return super.acquire(timeout);
+  }
+
+  @Override
   CompletableFuture<Grant> begin(Duration timeout) {
     Objects.requireNonNull(timeout, "timeout");
+    if (cached) {
+      return LockCache.of(client).acquire(path, timeout, this::enqueueForCache);
+    }
     if (policy == null) {
       return enqueue(PREFIX, timeout);
     }
@@ -149,12 +197,19 @@ public final class DistributedLock extends Acquirable<Grant> {
   }
 
   private CompletableFuture<Grant> enqueue(String prefix, Duration timeout) {
-    AcquireRequest request =
-        new AcquireRequest(toString(), path, prefix)
-            .policy(DistributedLock::labelOf, QueuePolicy.FIRST)
-            .maxHold(maxHold)
-            .lockDelay(client, lockDelay);
-    return acquire(request, timeout);
+    return acquire(request(prefix), timeout);
+  }
+
+  private CompletableFuture<ZnodeGrant> enqueueForCache(Duration timeout) {
+    AcquireRequest request = request(CachedRequests.PREFIX).unlisted();
+    return new Acquisition<ZnodeGrant>(client, request, timeout, meters, grant -> grant).begin();
+  }
+
+  private AcquireRequest request(String prefix) {
+    return new AcquireRequest(toString(), path, prefix)
+        .policy(DistributedLock::labelOf, QueuePolicy.FIRST)
+        .maxHold(maxHold)
+        .lockDelay(client, lockDelay);
   }
 
   private CompletableFuture<Grant> acquire(AcquireRequest request, Duration timeout) {

@@ -2,6 +2,7 @@ package io.quorate.recipes.lock;
 
 import io.quorate.client.GrantLostException;
 import io.quorate.recipes.Grant;
+import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.Acquisition;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.lock.ThreadHolds.Hold;
@@ -38,8 +39,13 @@ final class JdkLock implements Lock {
 
   @Override
   public boolean tryLock() {
-    return lockAgain()
-        || own(Waits.uninterrupted(lock.client, lock.toString(), lock::tryAcquireAsync));
+    try {
+      return lockAgain()
+          || own(
+              Waits.uninterrupted(lock.client, lock.toString(), () -> lock.begin(Duration.ZERO)));
+    } catch (WaitTimeoutException e) {
+      return false;
+    }
   }
 
   @Override

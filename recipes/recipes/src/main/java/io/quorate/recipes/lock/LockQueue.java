@@ -9,6 +9,7 @@ import io.quorate.recipes.Contender;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.ZnodeReader;
+import io.quorate.recipes.internal.CachedRequests;
 import io.quorate.recipes.internal.HeldMarker;
 import io.quorate.recipes.internal.QueueView;
 import io.quorate.recipes.internal.RecipePaths;
@@ -207,6 +208,7 @@ public final class LockQueue {
           Stream.of(
                   CURATOR,
                   DistributedLock.PREFIX,
+                  CachedRequests.PREFIX,
                   RecipePaths.PARTICIPANT,
                   PermitQueue.PREFIX,
                   READ,
