@@ -31,22 +31,22 @@ final class WhoCommand implements Callable<Integer> {
   /** The session and the token are hexadecimal texts, because JSON parsers keep only 53 bits. */
   record Request(
       boolean holds,
-      boolean idle,
       String kind,
       String client,
       String session,
       String token,
-      long sinceMillis) {
+      long sinceMillis,
+      boolean idle) {
     static Request of(LockRequest request) {
       LockHolder client = request.client();
       return new Request(
           request.granted(),
-          client.idle(),
           request.kind(),
           client.clientName(),
           Zxid.format(client.sessionId()),
           Zxid.format(client.fencingToken()),
-          client.sinceMillis());
+          client.sinceMillis(),
+          client.idle());
     }
 
     List<String> row() {

@@ -58,6 +58,14 @@ class RecipeCommandsTest {
   }
 
   @Test
+  void who_showsAnIdleHolder() throws InterruptedException {
+    ann.lock("/cached").cached().acquire().close();
+
+    ensemble.await("the idle holder", () -> who("/cached").equals(List.of("idle lock ann")));
+    assertThat(succeed("who", "--json", "/cached")).contains("\"holds\":true", "\"idle\":true");
+  }
+
+  @Test
   void who_knowsLocksWithSeveralHolders() throws InterruptedException {
     enqueue(ann.readWriteLock("/rw").readLock(), "/rw", 1);
     enqueue(bob.readWriteLock("/rw").readLock(), "/rw", 2);

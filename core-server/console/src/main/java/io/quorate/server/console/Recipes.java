@@ -1,9 +1,11 @@
 package io.quorate.server.console;
 
+import io.quorate.client.Znode;
 import io.quorate.data.WatchEvent;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
+import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.config.ConfigZnodes;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.ServiceZnodes;
@@ -50,12 +52,14 @@ record Recipes(ReadableTree tree, Journal journal) {
   }
 
   /**
+   * @param idle whether the holder only caches the lock
    * @param heldSinceMillis 0 if it waits, or if the journal does not reach back so far
    */
   record Request(
       Timeline.Owner owner,
       String mode,
       boolean holds,
+      boolean idle,
       long requestedMillis,
       long heldSinceMillis) {}
 
@@ -238,9 +242,11 @@ record Recipes(ReadableTree tree, Journal journal) {
   }
 
   private Request request(String path, String mode, boolean holds, long heldSinceMillis) {
-    FoundZnode znode = tree.at(path);
+    Znode znode = tree.get(path);
     long requestedMillis = znode == null ? 0 : znode.stat().ctimeMillis();
-    return new Request(Timeline.ownerOf(tree, path), mode, holds, requestedMillis, heldSinceMillis);
+    boolean idle = znode != null && LockHolder.of(znode).idle();
+    return new Request(
+        Timeline.ownerOf(tree, path), mode, holds, idle, requestedMillis, heldSinceMillis);
   }
 
   // ---- services

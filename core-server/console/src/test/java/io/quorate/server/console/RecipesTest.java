@@ -28,6 +28,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.leader.LeaderLatch;
@@ -176,6 +177,17 @@ class RecipesTest extends ConsoleFixture {
         .isEqualTo(who.stream().map(request -> String.valueOf(request.granted())).toList());
     assertThat(each(requests(path), "/owner/token"))
         .isEqualTo(who.stream().map(each -> Zxid.format(each.client().fencingToken())).toList());
+  }
+
+  @Test
+  void idleHolderOfACachedLock_isShown_andYieldsToCurator() throws Exception {
+    connect("app").lock("/l").cached().acquire().close();
+
+    Await.until("the idle holder", () -> each(requests("/l"), "/idle").equals(List.of("true")));
+    assertThat(each(requests("/l"), "/owner/name")).containsExactly("app (idle)");
+
+    assertThat(new InterProcessMutex(curator(), "/l").acquire(20, TimeUnit.SECONDS)).isTrue();
+    assertThat(each(requests("/l"), "/idle")).containsExactly("false");
   }
 
   @Test

@@ -110,7 +110,7 @@ function Lock({ lock }) {
     </p>
     <${Table} rows=${lock.requests} id=${(request) => request.owner.token} columns=${[
       ['Place', (request, index) => index + 1],
-      ['State', (request) => html`<${Badge} tone=${request.holds ? 'good' : ''}>${request.holds ? holds : waits}<//>`],
+      ['State', (request) => html`<${Badge} tone=${request.holds && !request.idle ? 'good' : ''}>${request.idle ? 'idle' : request.holds ? holds : waits}<//>`],
       ['Client', (request) => html`<${Owner} request=${request} />`],
       ['For', timeOf],
       ['Fencing token', (request) => request.owner.token, 'data'],
