@@ -28,6 +28,7 @@ final class LockGuard implements MethodGuard {
   private final Supplier<Quorate> quorate;
   private final LockPath path;
   private final boolean skip;
+  private final boolean cached;
   private final Duration timeout;
   private final Duration minimum;
 
@@ -38,6 +39,7 @@ final class LockGuard implements MethodGuard {
     this.quorate = quorate;
     this.path = path;
     this.skip = locked.skip();
+    this.cached = locked.cached();
     this.timeout =
         locked.timeout().isEmpty()
             ? skip ? Duration.ZERO : TIMEOUT
@@ -81,7 +83,8 @@ final class LockGuard implements MethodGuard {
         shared.keepAtLeast(minimum);
         return CompletableFuture.completedFuture(shared);
       }
-      DistributedLock lock = quorate.get().lock(at);
+      DistributedLock plain = quorate.get().lock(at);
+      DistributedLock lock = cached ? plain.cached() : plain;
       return skip
           ? MethodGuard.then(lock.tryAcquireAsync(timeout), this::unlessMarked)
           : MethodGuard.then(

@@ -55,4 +55,11 @@ public @interface Locked {
    * whose clock is late. With {@link #skip}, this time also outlasts the end of the process.
    */
   String holdAtLeast() default "0s";
+
+  /**
+   * {@return whether the process keeps the lock after the call, until another process asks for it}
+   * The next call then sends no message. See {@link
+   * io.quorate.recipes.lock.DistributedLock#cached}.
+   */
+  boolean cached() default false;
 }

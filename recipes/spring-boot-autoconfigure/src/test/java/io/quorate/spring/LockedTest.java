@@ -25,6 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -82,6 +83,11 @@ class LockedTest {
       return work;
     }
 
+    @Locked(value = "/locks/cached", cached = true)
+    public long cached(LongSupplier body) {
+      return body.getAsLong();
+    }
+
     @Locked(value = "/locks/#{#key}", timeout = "1m")
     public Mono<String> mono(String key, Mono<String> work) {
       return work;
@@ -129,6 +135,19 @@ class LockedTest {
     assertThat(shop.getBean(Work.class).named(new Order("ann"), 7, () -> current.get().path()))
         .isEqualTo("/locks/eu/ann-7-x");
     assertThatThrownBy(current::get).hasMessageContaining("No @Locked");
+  }
+
+  @Test
+  void cachedLock_isKeptBetweenCalls_untilAnotherClientAsks() throws InterruptedException {
+    ConfigurableApplicationContext shop = start();
+    Work work = shop.getBean(Work.class);
+    LongSupplier token = () -> shop.getBean(CurrentGrant.class).get().fencingToken();
+
+    long first = work.cached(token);
+    assertThat(work.cached(token)).isEqualTo(first);
+
+    awaitFree(ensemble.client("other"), "/locks/cached");
+    assertThat(work.cached(token)).isGreaterThan(first);
   }
 
   @Test
