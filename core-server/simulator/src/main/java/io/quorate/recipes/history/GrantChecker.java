@@ -136,7 +136,7 @@ final class GrantChecker implements Checker {
           greatest = earlier;
         }
       }
-      if (greatest != null && greatest.granted.token() >= hold.granted.token()) {
+      if (greatest != null && !mayFollow(hold.granted, greatest.granted)) {
         found.add(
             Violation.of(
                 hold.granted.subject() + ": a later grant has no greater token",
@@ -144,5 +144,11 @@ final class GrantChecker implements Checker {
                 hold.granted));
       }
     }
+  }
+
+  private static boolean mayFollow(Entry later, Entry earlier) {
+    boolean mayShare =
+        later.subject().equals(Entry.CACHED_LOCK) && later.who().equals(earlier.who());
+    return later.token() > earlier.token() || (mayShare && later.token() == earlier.token());
   }
 }

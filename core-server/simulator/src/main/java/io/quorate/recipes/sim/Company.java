@@ -16,6 +16,9 @@ final class Company implements Application {
   /** This job runs alone, because its members join and leave all the time. */
   static final String PARTITION = "partition";
 
+  /** This job runs alone, because it would add too much load to the others on slow disks. */
+  static final String CACHED_LOCK = "cached-lock";
+
   private static final int PROGRAMS_MIN = 2;
   private static final int PROGRAMS_MAX = 4;
 
@@ -81,6 +84,9 @@ final class Company implements Application {
     if (job.equals(PARTITION)) {
       PartitionJob.Table table = new PartitionJob.Table();
       return new Company(stage, List.of(one -> new PartitionJob(one, table)));
+    }
+    if (job.equals(CACHED_LOCK)) {
+      return new Company(stage, List.of(CachedLockJob::new));
     }
     throw new IllegalArgumentException("unknown job " + job);
   }

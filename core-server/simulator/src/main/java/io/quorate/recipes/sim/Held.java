@@ -24,6 +24,7 @@ final class Held {
   private final Grant grant;
   private boolean releasing;
   private boolean lost;
+  private boolean sawWaiter;
 
   /**
    * @param wishedNanos the true time of the request, or earlier
@@ -63,6 +64,20 @@ final class Held {
 
   long token() {
     return grant.fencingToken();
+  }
+
+  /** Whether this and a later grant of the same process may share a token. */
+  boolean isReusedBy(Held later) {
+    return context == later.context && releasing && grant.isSuperseded();
+  }
+
+  /** Records that the holder has seen another request in the queue of the lock. */
+  void sawWaiter() {
+    sawWaiter = true;
+  }
+
+  boolean hasSeenWaiter() {
+    return sawWaiter;
   }
 
   int program() {

@@ -25,13 +25,14 @@ final class Judge {
   private final EnumMap<Kind, Integer> counts = new EnumMap<>(Kind.class);
   private final Map<String, List<Held>> held = new HashMap<>();
 
-  /** The highest token that was certainly held, for each exclusive resource. */
-  private final Map<String, Long> newest = new HashMap<>();
+  /** The last grant that was certainly held, for each exclusive resource. */
+  private final Map<String, Held> newest = new HashMap<>();
 
   /** The external store, which refuses a token once it has seen a higher one. */
   private final Map<String, Long> fences = new HashMap<>();
 
   private int redeliveries;
+  private int reuses;
   private int lostWithSession;
   private @Nullable RuntimeException violation;
 
@@ -108,16 +109,33 @@ final class Judge {
     }
     others.add(one);
     if (one.isExclusive()) {
-      long before = newest.getOrDefault(one.subject(), 0L);
-      if (one.token() <= before) {
+      Held before = newest.put(one.subject(), one);
+      if (before != null && one.token() == before.token() && before.isReusedBy(one)) {
+        reused(one, before);
+      } else if (before != null && one.token() <= before.token()) {
         accuse(
             "R31 TokensGrow",
             one.program(),
             "%s was granted with token 0x%x after 0x%x"
-                .formatted(one.subject(), one.token(), before));
+                .formatted(one.subject(), one.token(), before.token()));
       }
-      newest.put(one.subject(), one.token());
     }
+  }
+
+  private void reused(Held one, Held before) {
+    reuses++;
+    if (before.hasSeenWaiter()) {
+      accuse(
+          "R31 WaiterIsNotOvertaken",
+          one.program(),
+          "%s was granted from the cache with token 0x%x although its holder had seen a waiter"
+              .formatted(one.subject(), one.token()));
+    }
+  }
+
+  /** The number of grants that came from the cache of a lock. */
+  int reuses() {
+    return reuses;
   }
 
   private void requireTold(Held late) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *   --seeds N         N seeds, from --from (0) on
  *   --from S          the first of them
  *   --preset P        of faults, see samples/bin/dev sim; all: in turn (default)
- *   --job partition   only that, instead of locks, leadership and queues
+ *   --job NAME        partition or cached-lock, instead of locks, leadership and queues
  *   --threads T       seeds at a time; 1 (default) or more
  *   --mutant M        a deliberate mistake: one of SimMutant or of RecipeMutant
  *   --log full        one line per event
@@ -152,6 +152,7 @@ public final class RecipeSimMain {
     private long failed;
     private long steps;
     private long redeliveries;
+    private long reuses;
     private long lostWithSession;
 
     /** Runs a seed and counts what happened in it. */
@@ -183,6 +184,7 @@ public final class RecipeSimMain {
       failed += outcome.rule() == null ? 0 : 1;
       steps += outcome.steps();
       redeliveries += judge.redeliveries();
+      reuses += judge.reuses();
       lostWithSession += judge.lostWithSession();
       for (Kind kind : Kind.values()) {
         counts.merge(kind, (long) judge.count(kind), Long::sum);
@@ -208,6 +210,10 @@ public final class RecipeSimMain {
           .sum();
     }
 
+    synchronized long reuses() {
+      return reuses;
+    }
+
     synchronized long redeliveries() {
       return redeliveries;
     }
@@ -217,14 +223,15 @@ public final class RecipeSimMain {
       happened.values().removeIf(count -> count == 0);
       return String.format(
           Locale.ROOT,
-          "%d seeds, %d failed, %d events in %.1f s%njoins and losses=%d, redeliveries=%d, lost"
-              + " with their session=%d, %s",
+          "%d seeds, %d failed, %d events in %.1f s%njoins and losses=%d, redeliveries=%d, from the"
+              + " cache=%d, lost with their session=%d, %s",
           runs,
           failed,
           steps,
           seconds,
           joinsAndLosses(),
           redeliveries,
+          reuses,
           lostWithSession,
           happened);
     }

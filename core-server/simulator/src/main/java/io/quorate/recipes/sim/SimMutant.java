@@ -65,6 +65,42 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               1),
           new SimMutant(
               new Mutant(
+                  "cache-deaf-to-waiters",
+                  RECIPES + "lock/KeptZnode.java",
+                  "event -> stopKeeping()",
+                  "event -> {}"),
+              Company.CACHED_LOCK,
+              "calm",
+              0),
+          new SimMutant(
+              new Mutant(
+                  "cache-ignores-earlier-waiters",
+                  RECIPES + "lock/KeptZnode.java",
+                  "|| LockQueue.Request.parse(name) == null",
+                  "|| !name.isEmpty()"),
+              Company.CACHED_LOCK,
+              "calm",
+              0),
+          new SimMutant(
+              new Mutant(
+                  "cache-grants-twice",
+                  RECIPES + "lock/KeptZnode.java",
+                  "return idle && watching && canKeep();",
+                  "return watching && canKeep();"),
+              Company.CACHED_LOCK,
+              "calm",
+              0),
+          new SimMutant(
+              new Mutant(
+                  "guard-outlives-cached-grant",
+                  RECIPES + "lock/CachedGrant.java",
+                  "    return over\n        ? Op.guard(",
+                  "    return superseded\n        ? Op.guard("),
+              Company.CACHED_LOCK,
+              "calm",
+              0),
+          new SimMutant(
+              new Mutant(
                   "item-without-a-common-name",
                   RECIPES + "group/SetPartitioner.java",
                   "ZnodePath.child(path(), ITEM + name)",

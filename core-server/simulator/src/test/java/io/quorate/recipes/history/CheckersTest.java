@@ -107,6 +107,21 @@ class CheckersTest {
     assertThat(violations()).containsExactly("/l: a later grant has no greater token");
   }
 
+  @Test
+  void equalTokens_areAllowedOnlyForOneClientOfTheCachedLock() {
+    hold("a", Entry.CACHED_LOCK, 7, 0, 10, 100, 20);
+    hold("a", Entry.CACHED_LOCK, 7, 21, 30, 100, 40);
+    assertThat(violations()).isEmpty();
+
+    hold("b", Entry.CACHED_LOCK, 7, 41, 50, 100, 60);
+    hold("a", "/l", 7, 61, 70, 100, 80);
+    hold("a", "/l", 7, 81, 90, 100, 95);
+    assertThat(violations())
+        .containsExactly(
+            Entry.CACHED_LOCK + ": a later grant has no greater token",
+            "/l: a later grant has no greater token");
+  }
+
   // ---- fences
 
   @Test

@@ -111,6 +111,19 @@ class RecipeSimTest {
     }
   }
 
+  @Test
+  void cachedLock_hasOneHolder_andOvertakesNoWaiter() {
+    try (Totals totals = new Totals()) {
+      for (long seed = 0; seed < 3; seed++) {
+        run(totals, new Run(seed, "clock", Company.CACHED_LOCK));
+        run(totals, new Run(seed, "session", Company.CACHED_LOCK));
+      }
+      System.out.println(totals.text(0));
+      assertThat(totals.reuses()).as("grants from the cache").isPositive();
+      assertThat(totals.count(Kind.STORE_REFUSED)).as("late writes refused").isPositive();
+    }
+  }
+
   private static Stage.Outcome run(Totals totals, Run run) {
     Stage.Outcome outcome = totals.run(run.seed(), run.preset(), run.job(), null);
     assertThat(outcome.rule()).as(outcome.text()).isNull();

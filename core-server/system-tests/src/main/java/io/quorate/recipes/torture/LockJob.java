@@ -1,5 +1,7 @@
 package io.quorate.recipes.torture;
 
+import static io.quorate.recipes.history.Entry.CACHED_LOCK;
+
 import io.quorate.Quorate;
 import io.quorate.client.UnavailableException;
 import io.quorate.recipes.Grant;
@@ -25,7 +27,7 @@ final class LockJob implements Job {
   private static final String DELAYED = "/locks/delayed";
 
   /** The exclusive locks. */
-  static final List<String> LOCKS = List.of("/locks/a", "/locks/b", SHORT, DELAYED);
+  static final List<String> LOCKS = List.of("/locks/a", "/locks/b", SHORT, DELAYED, CACHED_LOCK);
 
   /** The paths that must be free when all clients have stopped. */
   static final List<String> PATHS =
@@ -56,7 +58,7 @@ final class LockJob implements Job {
   private void step() throws InterruptedException {
     long wished = System.nanoTime();
     try {
-      switch (dice.nextInt(10)) {
+      switch (dice.nextInt(11)) {
         case 0 -> write(wished);
         case 1, 2 ->
             work(
@@ -76,6 +78,13 @@ final class LockJob implements Job {
           DistributedLock lock = lock(path);
           work(path, Share.ALL, impatience.timeOut(path, lock.acquireAsync(PATIENCE)), wished);
         }
+        case 8 -> {
+          for (int left = dice.nextInt(5); left >= 0; left--) {
+            long asked = System.nanoTime();
+            Grant grant = acquire(CACHED_LOCK, () -> lock(CACHED_LOCK).acquire(PATIENCE));
+            work(CACHED_LOCK, Share.ALL, grant, asked);
+          }
+        }
         default -> {
           String path = LOCKS.get(dice.nextInt(LOCKS.size()));
           DistributedLock lock = lock(path);
@@ -93,6 +102,7 @@ final class LockJob implements Job {
     return switch (path) {
       case SHORT -> lock.maxHold(Duration.ofMillis(300));
       case DELAYED -> lock.lockDelay(Duration.ofMillis(300));
+      case CACHED_LOCK -> lock.cached();
       default -> lock;
     };
   }
@@ -163,5 +173,7 @@ final class LockJob implements Job {
   @Override
   public void settle() throws InterruptedException {
     loop.stop();
+    // The run expects free locks, and a plain request ends the caching.
+    context.recipes().lock(CACHED_LOCK).acquire().close();
   }
 }

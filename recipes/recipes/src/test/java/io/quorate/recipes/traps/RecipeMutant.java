@@ -114,6 +114,24 @@ public record RecipeMutant(Mutant mutant, String test) {
               "request.wakesNext && !mine.isFollowed",
               "recipes.RequestCountsTest#permitAfterAWait_wakesTheWaiterBehindIt"),
           mutant(
+              "fence-admits-a-superseded-grant",
+              RECIPES + "jdbc/FencedTransactions.java",
+              "if (grant.isSuperseded()) {",
+              "if (grant.isSuperseded() && newest < 0) {",
+              "recipes.lock.CachedLockTest#lateTransactionOfAnEarlierGrant_isRefused"),
+          mutant(
+              "try-fails-at-an-idle-holder",
+              RECIPES + "internal/Acquisition.java",
+              "if (!mayWait() && !mayYield) {",
+              "if (!mayWait()) {",
+              "recipes.lock.CachedLockTest#tryAcquire_waitsForAnIdleHolderToYield"),
+          mutant(
+              "idle-mark-is-a-recall",
+              RECIPES + "internal/ZnodeGrant.java",
+              "    ownWrites.incrementAndGet();\n",
+              "",
+              "recipes.lock.CachedLockTest#idleHolder_isShownAsSuch_untilItUsesTheLock"),
+          mutant(
               "count-a-permit-twice",
               RECIPES + "lock/PermitQueue.java",
               "mapToLong(each -> permitsOf(",

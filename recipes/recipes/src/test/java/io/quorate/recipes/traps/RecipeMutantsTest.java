@@ -33,8 +33,8 @@ class RecipeMutantsTest {
   }
 
   @Test
-  void thereAreFourteen() {
-    assertThat(RecipeMutant.ALL).hasSize(14).doesNotHaveDuplicates();
+  void thereAreSeventeen() {
+    assertThat(RecipeMutant.ALL).hasSize(17).doesNotHaveDuplicates();
   }
 
   @Tag("smoke")

@@ -26,6 +26,7 @@ class TrapsPageTest {
   private static final List<RecipeContract> CONTRACTS =
       List.of(
           new LockContractTest(),
+          new CachedLockContractTest(),
           new ReadWriteLockContractTest(),
           new SemaphoreContractTest(),
           new MultiLockContractTest(),

@@ -1,0 +1,53 @@
+package io.quorate.recipes.traps;
+
+import io.quorate.Quorate;
+import io.quorate.client.QuorateClient;
+import io.quorate.recipes.Grant;
+import io.quorate.recipes.internal.Waits;
+import io.quorate.recipes.lock.DistributedLock;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+
+/** Runs the recipe contract with a cached lock. */
+@Tag("slow")
+class CachedLockContractTest extends RecipeContract {
+
+  @Override
+  String recipe() {
+    return "cached lock";
+  }
+
+  /** A use ends when its znode is gone, so a plain request follows the release. */
+  @Override
+  Use use(QuorateClient client, String path, Runnable heard) {
+    DistributedLock lock = Quorate.on(client).lock(path);
+    Use cached = Use.ofGrant(lock.cached().acquireAsync(LONG), heard);
+    return new Use(
+        cached.begun(),
+        cached.held(),
+        () -> {
+          cached.close();
+          Waits.forEnsemble(client, lock.callAsync(Duration.ZERO, Grant::releaseAsync));
+        });
+  }
+
+  @Override
+  void block(QuorateClient client, String path, Duration timeout) throws InterruptedException {
+    Quorate.on(client).lock(path).cached().acquire(timeout).close();
+  }
+
+  @Override
+  boolean exclusive() {
+    return true;
+  }
+
+  @Override
+  Map<CommonTrap, String> instead() {
+    String oneZnode = "`CachedLockTest`: the waiters of one client share one znode";
+    return Map.of(
+        CommonTrap.C17, oneZnode,
+        CommonTrap.C17B, oneZnode,
+        CommonTrap.C22, "`QueueViewTest`, `SequentialNamesTest`: numbers around 2^31");
+  }
+}
