@@ -83,6 +83,8 @@
     <archunit.version>1.4.2</archunit.version>
     <zookeeper.version>3.9.4</zookeeper.version>
     <curator.version>5.9.0</curator.version>
+    <jetcd.version>0.8.7</jetcd.version>
+    <grpc.version>1.82.0</grpc.version>
     <!-- The versions that Spring Boot 3.5.16 manages. -->
     <mariadb.version>3.5.8</mariadb.version>
     <mysql.version>9.7.0</mysql.version>

@@ -13,7 +13,7 @@
 
   <artifactId>quorate-benchmark</artifactId>
   <name>Quorate benchmark</name>
-  <description>Measures Quorate beside ZooKeeper and Curator, and the steps of a request with JMH.</description>
+  <description>Measures Quorate beside ZooKeeper, Curator and etcd, and the steps of a request with JMH.</description>
 
   <properties>
     <!-- All code here is test code. -->
@@ -22,6 +22,32 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
   </properties>
+
+  <!-- The versions that jetcd asks for. Its own dependencies and Curator ask for older ones. -->
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-netty</artifactId>
+        <version>${grpc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-protobuf</artifactId>
+        <version>${grpc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-stub</artifactId>
+        <version>${grpc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.guava</groupId>
+        <artifactId>guava</artifactId>
+        <version>33.6.0-jre</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <dependencies>
     <dependency>
@@ -75,6 +101,17 @@
     <dependency>
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-x-discovery</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.etcd</groupId>
+      <artifactId>jetcd-core</artifactId>
+      <version>${jetcd.version}</version>
+    </dependency>
+    <!-- Adds the probes of the timeline to copies of classes. -->
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm</artifactId>
+      <version>${asm.version}</version>
     </dependency>
     <dependency>
       <groupId>org.openjdk.jmh</groupId>

@@ -19,8 +19,6 @@
     <maven.install.skip>true</maven.install.skip>
     <redisson.version>4.8.0</redisson.version>
     <hazelcast.version>5.7.0</hazelcast.version>
-    <jetcd.version>0.8.7</jetcd.version>
-    <grpc.version>1.82.0</grpc.version>
     <jedis.version>8.0.2</jedis.version>
     <awssdk.version>2.59.7</awssdk.version>
     <kafka.version>3.9.1</kafka.version>

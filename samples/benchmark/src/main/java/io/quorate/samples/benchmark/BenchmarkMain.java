@@ -1,7 +1,6 @@
 package io.quorate.samples.benchmark;
 
 import io.quorate.samples.benchmark.Results.Result;
-import io.quorate.server.cli.launcher.Directories;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -37,17 +36,37 @@ final class BenchmarkMain {
   /** A slow workload counts as compiled after this many rounds, even with fewer operations. */
   private static final int WARM_ROUNDS_MAX = 15;
 
+  /** The warm-up of new servers with a network, in rounds. */
+  private static final int FIRST_WARM_UP = 30;
+
+  /** The warm-up of their next workloads, which share most of their code with the first one. */
+  private static final int NEXT_WARM_UP = 5;
+
+  private static final long MILLIS = 2000;
+  private static final long SHORT_MILLIS = 1000;
+  private static final Set<String> SWITCHES =
+      Set.of("--publish", "--targets", "--short", "--timeline");
+
   private int rounds = 5;
-  private long millis = 2000;
+  private long millis;
   private int znodes = 1_000_000;
   private Path directory = Path.of("samples", "benchmark", "target", "run");
   private int soakMinutes;
   private boolean publish;
+  private boolean timeline;
+  private boolean shortForm;
   private final List<Workload> workloads = new ArrayList<>();
 
   private final PrintStream out;
   private final long start = System.nanoTime();
   private final Set<String> failed = new LinkedHashSet<>();
+  private Results results = new Results(conditions(), 0, List.of());
+
+  /** The results of this run, together with those of earlier runs. */
+  private Results stored = results;
+
+  /** Whether the servers with a network have had their first warm-up. */
+  private boolean warm;
 
   private BenchmarkMain(PrintStream out) {
     this.out = out;
@@ -69,12 +88,15 @@ final class BenchmarkMain {
     if (benchmark.publish) {
       return benchmark.publish();
     }
+    if (benchmark.timeline) {
+      return benchmark.timeline();
+    }
     return benchmark.soakMinutes > 0 ? benchmark.soak() : benchmark.measure();
   }
 
   private void parse(String... args) {
     for (int i = 0; i < args.length; i++) {
-      boolean needsValue = args[i].startsWith("--") && !args[i].equals("--publish");
+      boolean needsValue = args[i].startsWith("--") && !SWITCHES.contains(args[i]);
       if (needsValue && i + 1 == args.length) {
         throw new IllegalArgumentException("expected a value after " + args[i]);
       }
@@ -85,8 +107,20 @@ final class BenchmarkMain {
         case "--dir" -> directory = Path.of(args[++i]);
         case "--soak" -> soakMinutes = positive(args[i], args[++i]);
         case "--publish" -> publish = true;
+        case "--targets" -> workloads.addAll(Target.workloads(false));
+        case "--short" -> {
+          shortForm = true;
+          workloads.addAll(Target.workloads(true));
+        }
+        case "--timeline" -> timeline = true;
         default -> workloads.add(Workload.of(args[i]));
       }
+    }
+    if (shortForm && !workloads.equals(Target.workloads(true))) {
+      throw new IllegalArgumentException("--short chooses its workloads, and takes no others");
+    }
+    if (millis == 0) {
+      millis = shortForm ? SHORT_MILLIS : MILLIS;
     }
   }
 
@@ -101,37 +135,56 @@ final class BenchmarkMain {
   // ---- measuring
 
   private int measure() throws IOException, InterruptedException {
-    Path file = directory.resolve("results.json");
     boolean all = workloads.isEmpty();
-    Results results = new Results(conditions(), List.of());
-    Results stored = !all && Files.exists(file) ? Results.read(file) : results;
-    if (!stored.conditions().equals(results.conditions())) {
-      stored = results; // older results can't be compared with the new ones
+    if (!all && Files.exists(file())) {
+      Results earlier = Results.read(file());
+      // Results under other conditions can't be compared with the new ones.
+      stored = earlier.conditions().equals(conditions()) ? earlier : stored;
     }
     // The workloads with TLS need longer rounds, so they run only on request.
     List<Workload> chosen =
         all
             ? Workload.ALL.stream().filter(each -> each.group != Workload.Group.TLS).toList()
             : workloads;
-    try (Processes processes = processes(Ensemble.FLAGS)) {
-      for (Workload workload : chosen) {
-        progress("%d of %d: %s ", chosen.indexOf(workload) + 1, chosen.size(), workload.id);
-        try {
-          Result result = measure(processes, workload);
-          results = results.with(result);
-          stored = stored.with(result);
-          stored.write(file);
-        } catch (IOException e) {
-          fail(workload, e);
-        }
-      }
+    Setup loopback = new Setup(znodes, Ensemble.FLAGS);
+    List<Workload> delayed = chosen.stream().filter(each -> each.group.isDelayed()).toList();
+    if (!delayed.isEmpty()) {
+      Network network = Network.calibrated();
+      long nanos = network.roundTripNanos();
+      progress("the round trip between the servers takes %.2f ms", nanos / 1e6);
+      results = results.withRoundTrip(nanos);
+      stored = stored.withRoundTrip(nanos);
+      measure("network", loopback.with(network), delayed);
     }
-    out.printf("%n%n%s%nAll figures are in %s.%n", Tables.of(results), file);
+    measure("loopback", loopback, chosen.stream().filter(each -> !each.group.isDelayed()).toList());
+    out.printf("%n%n%s%nAll figures are in %s.%n", Tables.of(results), file());
     if (failed.isEmpty()) {
       return 0;
     }
     out.println("These workloads failed: " + String.join(" ", failed));
     return 1;
+  }
+
+  private void measure(String name, Setup setup, List<Workload> chosen)
+      throws IOException, InterruptedException {
+    try (Processes processes = processes(name, setup)) {
+      for (Workload workload : chosen) {
+        progress(
+            "%s, %d of %d: %s ", name, chosen.indexOf(workload) + 1, chosen.size(), workload.id);
+        try {
+          Result result = measure(processes, setup, workload);
+          results = results.with(result);
+          stored = stored.with(result);
+          stored.write(file());
+        } catch (IOException e) {
+          fail(workload, e);
+        }
+      }
+    }
+  }
+
+  private Path file() {
+    return directory.resolve("results.json");
   }
 
   /** Loads Quorate alone, and prints its latency and its memory for each interval. */
@@ -141,7 +194,7 @@ final class BenchmarkMain {
     }
     List<String> flags = new ArrayList<>(Ensemble.FLAGS);
     flags.add("-Xmx512m"); // the default of the start script
-    try (Processes processes = processes(flags)) {
+    try (Processes processes = processes("soak", new Setup(znodes, flags))) {
       out.print("warming up ");
       warmUp(processes, Workload.of(SOAK), Side.QUORATE);
       int intervals = (int) (TimeUnit.MINUTES.toMillis(soakMinutes) / SOAK_INTERVAL_MILLIS);
@@ -161,9 +214,21 @@ final class BenchmarkMain {
     return 0;
   }
 
-  private Processes processes(List<String> flags) throws IOException {
-    Directories.delete(directory.resolve("processes"));
-    return new Processes(directory.resolve("processes"), znodes, flags);
+  private int timeline() throws IOException, InterruptedException {
+    Network network = Network.calibrated();
+    out.print(Tables.of(results.withRoundTrip(network.roundTripNanos())));
+    Setup setup = new Setup(znodes, Ensemble.FLAGS).with(network);
+    for (Workload workload : workloads.isEmpty() ? Timeline.WORKLOADS : workloads) {
+      for (Side side : List.of(Side.QUORATE, Side.ZOOKEEPER)) {
+        out.print(Timeline.of(workload, side, directory.resolve("timeline"), setup, millis));
+        out.flush();
+      }
+    }
+    return 0;
+  }
+
+  private Processes processes(String name, Setup setup) throws IOException {
+    return new Processes(directory.resolve(name), setup);
   }
 
   private static String conditions() {
@@ -174,24 +239,42 @@ final class BenchmarkMain {
             String.join(" ", Ensemble.FLAGS));
   }
 
-  private Result measure(Processes processes, Workload workload)
+  private Result measure(Processes processes, Setup setup, Workload workload)
       throws IOException, InterruptedException {
+    List<Side> sides =
+        shortForm && !Target.needsRivals(workload) ? List.of(Side.QUORATE) : workload.sides();
     Map<Side, List<Measured>> measured = new EnumMap<>(Side.class);
-    workload.sides().forEach(side -> measured.put(side, new ArrayList<>()));
+    sides.forEach(side -> measured.put(side, new ArrayList<>()));
     Result result = new Result(workload.id, measured);
-    if (!workload.group.measuresPause()) {
-      for (Side side : workload.sides()) {
+    boolean cold = workload.group == Workload.Group.COLD;
+    if (workload.group.unit == Workload.Unit.RATE) {
+      for (Side side : sides) {
         warmUp(processes, workload, side);
       }
+    } else if (workload.group.isDelayed() && !cold) {
+      processes.warmUp(workload, sides, millis * (warm ? NEXT_WARM_UP : FIRST_WARM_UP));
+      warm = true;
     }
     for (int round = 1; round <= rounds; round++) {
-      for (Side side : workload.sides()) {
-        measured.get(side).add(processes.run(workload, side, round, millis));
+      for (Side side : sides) {
+        measured
+            .get(side)
+            .add(
+                cold
+                    ? runCold(setup, workload, side)
+                    : processes.run(workload, side, round, millis));
       }
-      out.printf(Locale.ROOT, " %.1f", result.ratios(workload.sides().get(0)).get(round - 1));
+      out.printf(Locale.ROOT, " %.1f", result.ratios(sides.get(0)).get(round - 1));
       out.flush();
     }
     return result;
+  }
+
+  private Measured runCold(Setup setup, Workload workload, Side side)
+      throws IOException, InterruptedException {
+    try (Processes fresh = processes("cold", setup)) {
+      return fresh.run(workload, side, 1, millis);
+    }
   }
 
   /** Repeats a workload until the JVM has compiled it and it no longer becomes faster. */
@@ -229,14 +312,14 @@ final class BenchmarkMain {
 
   /** Writes the last results to the documentation. */
   private int publish() throws IOException {
-    Results results = Results.read(directory.resolve("results.json"));
-    Files.writeString(DOCS.resolve("benchmark.svg"), Chart.of(results));
+    Results last = Results.read(file());
+    Files.writeString(DOCS.resolve("benchmark.svg"), Chart.of(last));
     Path page = DOCS.resolve("figures.md");
     String text = Files.readString(page);
     int begin = text.indexOf(TABLES_BEGIN) + TABLES_BEGIN.length();
     int end = text.indexOf(TABLES_END);
     Files.writeString(
-        page, text.substring(0, begin) + "\n" + Tables.of(results) + "\n" + text.substring(end));
+        page, text.substring(0, begin) + "\n" + Tables.of(last) + "\n" + text.substring(end));
     return 0;
   }
 }

@@ -4,14 +4,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 
-/**
- * The operations of one client library. Each call does what the library's documentation recommends,
- * with the default settings.
- */
-interface Contender extends AutoCloseable {
-
-  /** The connect strings, which the clients use in turn by their numbers. */
-  List<String> servers();
+/** A client library with a tree of znodes, discovery and queues. */
+interface Contender extends Coordinator {
 
   /** The operations on znodes. Each returns when the server has answered. */
   interface Client {
@@ -28,25 +22,6 @@ interface Contender extends AutoCloseable {
     List<String> children(String path) throws Exception;
   }
 
-  /** A lock as seen by one client; confined to one thread. */
-  interface Lock {
-    void acquire() throws Exception;
-
-    void release() throws Exception;
-  }
-
-  /** A resource that must be closed. */
-  interface Handle extends AutoCloseable {
-    @Override
-    void close() throws Exception;
-  }
-
-  /** Changes one value. */
-  interface Writer extends Handle {
-    /** Returns when the value is written. */
-    void write(String value) throws Exception;
-  }
-
   /** A queue with a producer and a consumer, each with its own session. */
   interface Queue extends Handle {
     /** May return before the item is safe, as the method of the library does. */
@@ -56,15 +31,6 @@ interface Contender extends AutoCloseable {
   /** Returns a client with its own session. The same number is the same session. */
   Client client(int number) throws Exception;
 
-  /** Returns the lock at {@code path}, for the client with this number. */
-  Lock lock(int client, String path) throws Exception;
-
-  /**
-   * Returns a writer on client 0 for a value that client 1 watches. Client 1 has read the present
-   * value when this returns.
-   */
-  Writer value(String path, Consumer<String> onChange) throws Exception;
-
   /** Reports all ids of a service to client 1 whenever they change. */
   Handle watchService(String service, Consumer<Collection<String>> onChange) throws Exception;
 
@@ -73,7 +39,4 @@ interface Contender extends AutoCloseable {
 
   /** Delivers each item at least once, one at a time. An item is done when the consumer returns. */
   Queue queue(String path, Consumer<String> onItem) throws Exception;
-
-  @Override
-  void close();
 }

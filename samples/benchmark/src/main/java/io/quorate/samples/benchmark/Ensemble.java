@@ -1,9 +1,12 @@
 package io.quorate.samples.benchmark;
 
 import io.quorate.server.cli.launcher.ServerProcess;
+import io.quorate.server.config.HostPort;
+import io.quorate.server.config.PeerAddress;
 import io.quorate.server.embedded.CertificateAuthority;
 import io.quorate.server.embedded.FreePorts;
 import java.io.BufferedReader;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -47,15 +50,16 @@ final class Ensemble implements AutoCloseable {
 
   private final Side side;
   private final Path directory;
-  private final List<String> flags;
+  private final Setup setup;
+  private final List<Closeable> relays = new ArrayList<>();
   private final List<Ports> ports;
   private final Process[] processes = new Process[SERVERS];
 
   /** Starts the servers, and waits until all serve clients. */
-  Ensemble(Side side, Path directory, List<String> flags) throws IOException, InterruptedException {
+  Ensemble(Side side, Path directory, Setup setup) throws IOException, InterruptedException {
     this.side = side;
     this.directory = directory;
-    this.flags = flags;
+    this.setup = setup;
     Iterator<Integer> free = FreePorts.find(3 * SERVERS).iterator();
     ports =
         Stream.generate(() -> new Ports(free.next(), free.next(), free.next()))
@@ -64,27 +68,39 @@ final class Ensemble implements AutoCloseable {
     if (side.usesTls()) {
       new CertificateAuthority("CN=Benchmark").issue(directory, "CN=server", "127.0.0.1");
     }
+    if (setup.network().isPresent()) {
+      for (Ports each : ports) {
+        relays.add(setup.network().get().relay(each.peer()));
+        relays.add(setup.network().get().relay(each.election()));
+      }
+    }
     for (int i = 0; i < SERVERS; i++) {
       start(i);
     }
     awaitService();
   }
 
-  private void start(int index) throws IOException {
+  private void start(int index) throws IOException, InterruptedException {
     Path home = Files.createDirectories(directory.resolve("server-" + (index + 1)));
     Path log = home.resolve(ServerProcess.LOG_FILE);
     processes[index] =
         switch (side) {
-          case ZOOKEEPER, ZOOKEEPER_TLS -> side.start(flags, zooKeeper(home, index), log);
-          case QUORATE, QUORATE_TLS -> startQuorate(home, index);
-          case LIMIT -> side.start(flags, limit(home, index), log);
+          case ZOOKEEPER, ZOOKEEPER_TLS ->
+              side.start(setup, setup.serverFlags(), zooKeeper(home, index), log);
+          case QUORATE, QUORATE_EMPTY, QUORATE_TLS -> startQuorate(home, index);
+          case ETCD -> Etcd.start(etcd(home, index), log);
+          case LIMIT -> side.start(setup, setup.serverFlags(), limit(home, index), log);
           default -> throw new IllegalArgumentException(side + " has no servers of its own");
         };
   }
 
   private void awaitService() throws IOException, InterruptedException {
     for (String address : servers().split(",", -1)) {
-      RawConnection.open(address, 1).close();
+      if (side == Side.ETCD) {
+        Etcd.awaitService(address);
+      } else {
+        RawConnection.open(address, 1).close();
+      }
     }
   }
 
@@ -111,6 +127,21 @@ final class Ensemble implements AutoCloseable {
     }
   }
 
+  /** Returns the size of all live objects of the first server. */
+  long heapBytes() throws IOException {
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    Process histogram =
+        new ProcessBuilder(jcmd, Long.toString(processes[0].pid()), "GC.class_histogram").start();
+    try (BufferedReader lines = histogram.inputReader(StandardCharsets.UTF_8)) {
+      return lines
+          .lines()
+          .filter(line -> line.startsWith("Total"))
+          .mapToLong(line -> Long.parseLong(line.substring(line.lastIndexOf(' ') + 1)))
+          .findFirst()
+          .orElseThrow(() -> new IOException(jcmd + " printed no histogram of the heap"));
+    }
+  }
+
   /** Writes the settings of ZooKeeper's sample file, without the admin server. */
   private List<String> zooKeeper(Path home, int index) throws IOException {
     Path data = Files.createDirectories(home.resolve("data"));
@@ -134,9 +165,13 @@ final class Ensemble implements AutoCloseable {
                 list(
                     "\n",
                     id ->
-                        "server.%d=127.0.0.1:%d:%d"
+                        "server.%d=%s:%d:%d"
                             .formatted(
-                                id, ports.get(id - 1).peer(), ports.get(id - 1).election()))));
+                                id,
+                                // ZooKeeper listens at the address in its own line.
+                                id == index + 1 ? Network.NEAR : setup.peerHost(),
+                                ports.get(id - 1).peer(),
+                                ports.get(id - 1).election()))));
     appendIfTls(
         config,
         """
@@ -156,7 +191,10 @@ final class Ensemble implements AutoCloseable {
     ServerProcess.configure(
         home,
         index + 1,
-        ServerProcess.onLoopback(ports.stream().map(Ports::peer).toList()),
+        IntStream.rangeClosed(1, SERVERS)
+            .mapToObj(
+                id -> new PeerAddress(id, new HostPort(setup.peerHost(), ports.get(id - 1).peer())))
+            .toList(),
         ServerProcess.onLoopback(ports.stream().map(Ports::client).toList()),
         "admin.port = off");
     appendIfTls(
@@ -167,8 +205,24 @@ final class Ensemble implements AutoCloseable {
         tls.certificate = %1$s/tls-combined.pem
         tls.trust = %1$s/ca.crt
         """);
-    List<String> options = Stream.concat(flags.stream(), Stream.of(Side.LOGGING)).toList();
-    return ServerProcess.start(home, ServerProcess.program(options, side.classPath())).process();
+    List<String> options =
+        Stream.concat(setup.serverFlags().stream(), Stream.of(Side.LOGGING)).toList();
+    return ServerProcess.start(home, ServerProcess.program(options, side.classPath(setup)))
+        .process();
+  }
+
+  /** Returns only names and addresses, so that etcd has its default settings. */
+  private List<String> etcd(Path home, int index) {
+    IntFunction<String> peer = id -> "http://" + setup.peerHost() + ":" + ports.get(id - 1).peer();
+    String near = "http://" + Network.NEAR + ":";
+    return List.of(
+        "--name=" + (index + 1),
+        "--data-dir=" + home.resolve("data"),
+        "--listen-client-urls=" + near + ports.get(index).client(),
+        "--advertise-client-urls=" + near + ports.get(index).client(),
+        "--listen-peer-urls=" + near + ports.get(index).peer(),
+        "--initial-advertise-peer-urls=" + peer.apply(index + 1),
+        "--initial-cluster=" + list(",", id -> id + "=" + peer.apply(id)));
   }
 
   /** The client port also accepts plain text, with which the benchmark looks for the leader. */
@@ -187,7 +241,8 @@ final class Ensemble implements AutoCloseable {
 
   private List<String> limit(Path home, int index) {
     Stream<Object> args =
-        Stream.of(LimitMain.class.getName(), home.resolve("log"), ports.get(0).peer());
+        Stream.of(
+            LimitMain.class.getName(), home.resolve("log"), setup.peerHost(), ports.get(0).peer());
     Stream<Object> clients = index == 0 ? Stream.of(ports.get(0).client()) : Stream.empty();
     return Stream.concat(args, clients).map(Object::toString).toList();
   }
@@ -269,9 +324,10 @@ final class Ensemble implements AutoCloseable {
     awaitService();
   }
 
-  private int leader() throws IOException {
+  /** Returns the position of the leader in {@link #servers} and {@link #pids}. */
+  int leader() throws IOException {
     for (int i = 0; i < SERVERS; i++) {
-      if (RawConnection.isLeader("127.0.0.1:" + ports.get(i).client())) {
+      if (side.isLeader("127.0.0.1:" + ports.get(i).client())) {
         return i;
       }
     }
@@ -291,11 +347,16 @@ final class Ensemble implements AutoCloseable {
     for (Process process : processes) {
       end(process);
     }
+    for (Closeable relay : relays) {
+      relay.close();
+    }
   }
 
   /** Ends a process by closing its standard input. */
   static void end(Process process) throws IOException, InterruptedException {
-    process.getOutputStream().close();
+    if (process.isAlive()) {
+      process.getOutputStream().close();
+    }
     if (!process.waitFor(ENDING_SECONDS, TimeUnit.SECONDS)) {
       process.destroyForcibly().waitFor();
     }

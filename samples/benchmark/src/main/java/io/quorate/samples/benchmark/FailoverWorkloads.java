@@ -12,6 +12,9 @@ final class FailoverWorkloads {
   private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
   private static final byte[] DATA = new byte[100];
 
+  /** A shorter round could end before the leader fails, and report no pause. */
+  private static final long ROUND_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
+
   private FailoverWorkloads() {}
 
   static List<Workload> all() {
@@ -34,7 +37,8 @@ final class FailoverWorkloads {
       client.create(path, DATA);
       operations.add(() -> set(client, path, failed));
     }
-    return Crowd.run(round.nanos(), operations).withFailed(failed.sum());
+    long nanos = round.number() > 0 ? Math.max(round.nanos(), ROUND_NANOS_MIN) : round.nanos();
+    return Crowd.run(nanos, operations).withFailed(failed.sum());
   }
 
   private static void set(Contender.Client client, String path, LongAdder failed) throws Exception {

@@ -47,19 +47,19 @@ final class LimitMain {
   /**
    * Runs one of the three processes.
    *
-   * @param args the file to write, the port for the followers, and the port for clients. A follower
-   *     has no port for clients.
+   * @param args the file to write, the host and the port at which the followers reach the leader,
+   *     and the port for clients. A follower has no port for clients.
    */
   public static void main(String... args) throws IOException, InterruptedException {
     ReferenceServerMain.endWithInput();
     try (FileChannel file =
         FileChannel.open(Path.of(args[0]), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       LimitMain limit = new LimitMain(file);
-      int port = Integer.parseInt(args[1]);
-      if (args.length == 2) {
-        limit.follow(connect(port));
+      int port = Integer.parseInt(args[2]);
+      if (args.length == 3) {
+        limit.follow(connect(args[1], port));
       } else {
-        limit.new Leader(accept(port)).serve(listen(Integer.parseInt(args[2])));
+        limit.new Leader(accept(port)).serve(listen(Integer.parseInt(args[3])));
       }
     }
   }
@@ -211,11 +211,11 @@ final class LimitMain {
   }
 
   /** Connects to the leader when it listens. */
-  private static SocketChannel connect(int port) throws IOException, InterruptedException {
+  private static SocketChannel connect(String host, int port)
+      throws IOException, InterruptedException {
     while (true) {
       try {
-        SocketChannel channel =
-            SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        SocketChannel channel = SocketChannel.open(new InetSocketAddress(host, port));
         channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
         return channel;
       } catch (ConnectException e) {

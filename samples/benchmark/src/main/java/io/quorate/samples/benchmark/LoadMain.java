@@ -19,12 +19,12 @@ final class LoadMain {
 
   private final Side side;
   private final String connectString;
-  private Contender contender;
+  private Coordinator coordinator;
 
   private LoadMain(Side side, String connectString) {
     this.side = side;
     this.connectString = connectString;
-    contender = side.connect(List.of(connectString));
+    coordinator = side.connect(List.of(connectString));
   }
 
   public static void main(String... args) throws IOException {
@@ -37,7 +37,7 @@ final class LoadMain {
     for (String order = orders.readLine(); order != null; order = orders.readLine()) {
       answers.println(load.answer(order.split(" ", -1)));
     }
-    load.contender.close();
+    load.coordinator.close();
   }
 
   private String answer(String... order) {
@@ -47,13 +47,14 @@ final class LoadMain {
           workload.group == Workload.Group.FAILOVER
               ? List.of(connectString)
               : followersFirst(connectString);
-      if (!servers.equals(contender.servers())) {
-        contender.close();
-        contender = side.connect(servers);
+      if (!servers.equals(coordinator.servers())) {
+        coordinator.close();
+        coordinator = side.connect(servers);
       }
       Round round =
           new Round(
-              contender,
+              side,
+              coordinator,
               side + "-" + order[0] + "-" + order[1],
               Integer.parseInt(order[1]),
               TimeUnit.MILLISECONDS.toNanos(Long.parseLong(order[2])),
@@ -66,14 +67,14 @@ final class LoadMain {
   }
 
   /**
-   * Returns the single servers, with the leader last. A write at the leader needs two fewer
-   * messages, so a library that chose its server at random would make the ratios random too.
+   * Returns the single servers, with the leader last. A write at the leader needs fewer messages,
+   * so a library that chose its server at random would make the ratios random too.
    */
-  private static List<String> followersFirst(String connectString) throws IOException {
+  private List<String> followersFirst(String connectString) throws IOException {
     List<String> servers = List.of(connectString.split(",", -1));
     List<String> sorted = new ArrayList<>(servers);
     for (String server : servers) {
-      if (servers.size() > 1 && RawConnection.isLeader(server)) {
+      if (servers.size() > 1 && side.isLeader(server)) {
         sorted.remove(server);
         sorted.add(server);
       }

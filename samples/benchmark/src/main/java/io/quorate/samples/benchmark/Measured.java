@@ -15,6 +15,7 @@ import java.util.stream.LongStream;
  * @param slowNanos the 99th percentile of the latency
  * @param longestNanos the longest latency
  * @param cpuNanos processor time of the servers
+ * @param heapBytes of one server for each znode; 0 unless the workload measures it
  */
 record Measured(
     long count,
@@ -23,7 +24,8 @@ record Measured(
     long medianNanos,
     long slowNanos,
     long longestNanos,
-    long cpuNanos) {
+    long cpuNanos,
+    long heapBytes) {
 
   double perSecond() {
     return count * (double) TimeUnit.SECONDS.toNanos(1) / nanos;
@@ -32,26 +34,48 @@ record Measured(
   /** Scales the result for operations that each stand for {@code factor} operations. */
   Measured times(int factor) {
     return new Measured(
-        count * factor, failed, nanos, medianNanos, slowNanos, longestNanos, cpuNanos);
+        count * factor, failed, nanos, medianNanos, slowNanos, longestNanos, cpuNanos, heapBytes);
+  }
+
+  /** Scales the result for operations that each consist of {@code steps} of the measured ones. */
+  Measured inSeries(int steps) {
+    return new Measured(
+        count,
+        failed,
+        nanos * steps,
+        medianNanos * steps,
+        slowNanos * steps,
+        longestNanos * steps,
+        cpuNanos * steps,
+        heapBytes);
+  }
+
+  Measured withHeap(long bytes) {
+    return new Measured(
+        count, failed, nanos, medianNanos, slowNanos, longestNanos, cpuNanos, bytes);
   }
 
   Measured withFailed(long operations) {
-    return new Measured(count, operations, nanos, medianNanos, slowNanos, longestNanos, cpuNanos);
+    return new Measured(
+        count, operations, nanos, medianNanos, slowNanos, longestNanos, cpuNanos, heapBytes);
   }
 
   Measured withCpu(long used) {
-    return new Measured(count, failed, nanos, medianNanos, slowNanos, longestNanos, used);
+    return new Measured(
+        count, failed, nanos, medianNanos, slowNanos, longestNanos, used, heapBytes);
   }
 
   /** Returns one line, for another process. */
   String toLine() {
-    return LongStream.of(count, failed, nanos, medianNanos, slowNanos, longestNanos, cpuNanos)
+    return LongStream.of(
+            count, failed, nanos, medianNanos, slowNanos, longestNanos, cpuNanos, heapBytes)
         .mapToObj(Long::toString)
         .collect(Collectors.joining(" "));
   }
 
   static Measured fromLine(String line) {
     long[] parts = Arrays.stream(line.split(" ", -1)).mapToLong(Long::parseLong).toArray();
-    return new Measured(parts[0], parts[1], parts[2], parts[3], parts[4], parts[5], parts[6]);
+    return new Measured(
+        parts[0], parts[1], parts[2], parts[3], parts[4], parts[5], parts[6], parts[7]);
   }
 }

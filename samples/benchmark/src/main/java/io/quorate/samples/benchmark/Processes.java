@@ -1,5 +1,6 @@
 package io.quorate.samples.benchmark;
 
+import io.quorate.server.cli.launcher.Directories;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -15,20 +16,15 @@ import java.util.Map;
 /** The servers and clients of all sides. Each starts when it is first needed. */
 final class Processes implements AutoCloseable {
   private final Path directory;
-  private final int znodes;
-  private final List<String> serverFlags;
+  private final Setup setup;
   private final Map<Side, Ensemble> ensembles = new EnumMap<>(Side.class);
   private final Map<Side, Load> loads = new EnumMap<>(Side.class);
 
-  /**
-   * @param directory for data and logs
-   * @param znodes for the workloads with many of them
-   * @param serverFlags JVM options of the servers
-   */
-  Processes(Path directory, int znodes, List<String> serverFlags) {
+  /** Empties the directory, which then takes the data and the logs. */
+  Processes(Path directory, Setup setup) throws IOException {
+    Directories.delete(directory);
     this.directory = directory;
-    this.znodes = znodes;
-    this.serverFlags = serverFlags;
+    this.setup = setup;
   }
 
   /** Returns the servers of a side. */
@@ -36,21 +32,48 @@ final class Processes implements AutoCloseable {
     Side owner = side.servers();
     Ensemble ensemble = ensembles.get(owner);
     if (ensemble == null) {
-      ensemble = new Ensemble(owner, directory.resolve(owner.name()), serverFlags);
+      ensemble = new Ensemble(owner, directory.resolve(owner.name()), setup);
       ensembles.put(owner, ensemble);
     }
     return ensemble;
+  }
+
+  private Load load(Side side) throws IOException, InterruptedException {
+    Load load = loads.get(side);
+    if (load == null) {
+      load = new Load(side, ensemble(side).servers());
+      loads.put(side, load);
+    }
+    return load;
+  }
+
+  /** Runs one round on all sides at once. That saves time if the sides mostly wait. */
+  void warmUp(Workload workload, List<Side> sides, long millis)
+      throws IOException, InterruptedException {
+    for (Side side : sides) {
+      load(side);
+    }
+    for (Side side : sides) {
+      load(side).start(workload, 0, millis, ensemble(side).pids());
+    }
+    IOException failure = null;
+    for (Side side : sides) {
+      try {
+        load(side).result();
+      } catch (IOException e) { // An unread answer would be taken for that of the next round.
+        failure = e;
+      }
+    }
+    if (failure != null) {
+      throw failure;
+    }
   }
 
   /** Runs one round for about {@code millis}. */
   Measured run(Workload workload, Side side, int round, long millis)
       throws IOException, InterruptedException {
     Ensemble ensemble = ensemble(side);
-    Load load = loads.get(side);
-    if (load == null) {
-      load = new Load(side, ensemble.servers());
-      loads.put(side, load);
-    }
+    Load load = load(side);
     if (workload.group == Workload.Group.FAILOVER) {
       // A short round connects the clients first. Otherwise the fault could precede the timing.
       load.start(workload, -round, 1, ensemble.pids());
@@ -60,6 +83,9 @@ final class Processes implements AutoCloseable {
     if (workload.fault == Fault.ALL_KILLED) {
       load.result();
       return ensemble.killAndStartAll();
+    }
+    if (workload.group.unit == Workload.Unit.HEAP) {
+      return load.result().withHeap(ensemble.heapBytes() / setup.znodes());
     }
     try (Ensemble.Repair repair = ensemble.fail(workload.fault)) {
       return load.result();
@@ -90,10 +116,11 @@ final class Processes implements AutoCloseable {
           side.usesTls() ? directory.resolve(side.name()).resolve("ca.crt").toString() : "";
       process =
           side.start(
+              setup,
               List.of(
                   "-Xmx512m",
                   "-XX:+UseG1GC",
-                  "-Dbenchmark.znodes=" + znodes,
+                  "-Dbenchmark.znodes=" + (side == Side.QUORATE_EMPTY ? 0 : setup.znodes()),
                   "-D" + TlsChannel.TRUST + "=" + trust),
               List.of(LoadMain.class.getName(), side.name(), servers),
               log);

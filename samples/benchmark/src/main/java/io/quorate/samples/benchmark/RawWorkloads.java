@@ -1,6 +1,7 @@
 package io.quorate.samples.benchmark;
 
 import io.quorate.samples.benchmark.Workload.Group;
+import io.quorate.samples.benchmark.Workload.Job;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -30,12 +31,10 @@ final class RawWorkloads {
     }
   }
 
+  private static final Mix WRITES = new Mix("writes", 0, 100);
+
   private static final List<Mix> MIXES =
-      List.of(
-          new Mix("reads", 100, 0),
-          new Mix("mixed", 90, 10),
-          new Mix("writes", 0, 100),
-          new Mix("creates", 0, 0));
+      List.of(new Mix("reads", 100, 0), new Mix("mixed", 90, 10), WRITES, new Mix("creates", 0, 0));
 
   private static final Mix INSERT = new Mix("insert", 0, 0);
 
@@ -53,6 +52,9 @@ final class RawWorkloads {
   private static final int FEW = 1000;
   private static final int MANY = Integer.getInteger("benchmark.znodes", 1_000_000);
 
+  /** Snapshots of a large tree are rare, so a short round could miss their cost. */
+  private static final int LONG_ROUND = 5;
+
   private RawWorkloads() {}
 
   static List<Workload> all() {
@@ -61,23 +63,20 @@ final class RawWorkloads {
     for (Mix mix : MIXES) {
       for (int inFlight : IN_FLIGHT) {
         for (int connections : CONNECTIONS) {
-          all.add(
-              new Workload(
-                  Group.RAW,
-                  "%s-%dx%d".formatted(mix.name, connections, inFlight),
-                  title(mix, connections, inFlight),
-                  round -> run(round, mix, few, FEW, connections, inFlight)));
+          Job job = round -> run(round, mix, few, FEW, connections, inFlight);
+          String id = "%s-%dx%d".formatted(mix.name, connections, inFlight);
+          Workload workload = new Workload(Group.RAW, id, title(mix, connections, inFlight), job);
+          all.add(mix.equals(WRITES) ? workload.withLimit(job) : workload);
         }
       }
     }
-    Mix writes = MIXES.get(2);
     for (int[] shape : new int[][] {{16, 32}, {16, 1}, {1, 1}}) {
       all.add(
           new Workload(
               Group.TLS,
               "tls-%dx%d".formatted(shape[0], shape[1]),
-              title(writes, shape[0], shape[1]),
-              round -> run(round, writes, few, FEW, shape[0], shape[1])));
+              title(WRITES, shape[0], shape[1]),
+              round -> run(round, WRITES, few, FEW, shape[0], shape[1])));
     }
     Records many = new Records("/ycsb", MANY, 64);
     // Each round adds an equal share of the znodes.
@@ -102,6 +101,22 @@ final class RawWorkloads {
               "YCSB " + mix.name.substring(5).toUpperCase(Locale.ROOT),
               round -> run(round, mix, many, MANY, 16, 32)));
     }
+    all.add(
+        new Workload(
+            Group.TREE_SIZE,
+            "writes-million",
+            title(WRITES, 16, 32) + ", beside a million znodes",
+            round -> {
+              many.resize(round.contender().servers(), MANY);
+              round.lengthen(round.number() > 0 ? LONG_ROUND : 1);
+              return run(round, WRITES, few, FEW, 16, 32);
+            }));
+    all.add(
+        new Workload(
+            Group.HEAP,
+            "heap",
+            "heap per znode, with a million znodes",
+            round -> run(round, MIXES.get(0), many, MANY, 1, 1)));
     all.add(
         new Workload(
             Group.RESTART,

@@ -36,7 +36,7 @@ final class RecipeWorkloads {
   }
 
   /** Counts its holders. Only the lock protects {@code grants}. */
-  private static final class Protected {
+  static final class Protected {
     private final AtomicInteger inside = new AtomicInteger();
     private long grants;
 
@@ -57,7 +57,7 @@ final class RecipeWorkloads {
         all.add(new Protected());
       }
       Protected used = all.get(i % locks);
-      Contender.Lock lock = round.contender().lock(i, "/lock-" + round.name() + "-" + i % locks);
+      Coordinator.Lock lock = round.contender().lock(i, "/lock-" + round.name() + "-" + i % locks);
       operations.add(
           () -> {
             lock.acquire();
@@ -74,20 +74,28 @@ final class RecipeWorkloads {
     return measured;
   }
 
-  private static Measured config(Round round) throws Exception {
-    BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+  private record Notification(String value, long nanos) {}
+
+  /** Measures until the listener runs, which can be before the writer has its answer. */
+  static Measured config(Round round) throws Exception {
+    BlockingQueue<Notification> seen = new LinkedBlockingQueue<>();
     Recorder recorder = new Recorder();
-    try (Contender.Writer writer = round.contender().value("/config-" + round.name(), seen::add)) {
+    try (Coordinator.Writer writer =
+        round
+            .coordinator()
+            .value(
+                "/config-" + round.name(),
+                value -> seen.add(new Notification(value, System.nanoTime())))) {
       long end = System.nanoTime() + round.nanos();
-      for (int i = 0; System.nanoTime() - end < 0; i++) {
+      for (int i = 0; i == 0 || System.nanoTime() - end < 0; i++) {
         String value = "value-" + i;
         long start = System.nanoTime();
         writer.write(value);
-        String found = seen.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
-        recorder.add(start);
-        if (!value.equals(found)) {
+        Notification found = seen.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        if (found == null || !value.equals(found.value())) {
           throw new IllegalStateException("expected notification of " + value + ", found " + found);
         }
+        recorder.add(start, found.nanos());
       }
     }
     return recorder.measured();
@@ -97,12 +105,12 @@ final class RecipeWorkloads {
     BlockingQueue<Collection<String>> seen = new LinkedBlockingQueue<>();
     Recorder recorder = new Recorder();
     String service = "pay-" + round.name();
-    try (Contender.Handle watching = round.contender().watchService(service, seen::add)) {
+    try (Coordinator.Handle watching = round.contender().watchService(service, seen::add)) {
       long end = System.nanoTime() + round.nanos();
       for (int i = 0; System.nanoTime() - end < 0; i++) {
         String id = "instance-" + i;
         long start = System.nanoTime();
-        Contender.Handle registration = round.contender().register(service, id);
+        Coordinator.Handle registration = round.contender().register(service, id);
         await(seen, id, true);
         recorder.add(start);
         registration.close();

@@ -42,6 +42,7 @@ final class Recorder {
         histogram.getValueAtPercentile(50),
         histogram.getValueAtPercentile(99),
         histogram.getMaxValue(),
+        0,
         0);
   }
 }

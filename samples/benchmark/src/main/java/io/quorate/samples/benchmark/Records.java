@@ -44,7 +44,7 @@ final class Records {
   /** Creates or deletes znodes until there are {@code size}. */
   void resize(List<String> servers, int size) throws IOException, InterruptedException {
     if (count < 0) {
-      ranks = zipf(sizeMax);
+      ranks = zipf(Math.max(1, sizeMax));
       RawLoad.run(servers, 1, 1, Long.MAX_VALUE, this::createParent);
     }
     if (count != size) {

@@ -6,10 +6,11 @@ import java.util.Optional;
 
 /** One round of a workload on one side. */
 final class Round {
-  private final Contender contender;
+  private final Side side;
+  private final Coordinator coordinator;
   private final String name;
   private final int number;
-  private final long nanos;
+  private long nanos;
   private final List<ProcessHandle> servers;
   private long cpuBefore;
 
@@ -19,8 +20,10 @@ final class Round {
    * @param nanos how long the round lasts, roughly
    * @param servers the process ids of the servers
    */
-  Round(Contender contender, String name, int number, long nanos, List<Long> servers) {
-    this.contender = contender;
+  Round(
+      Side side, Coordinator coordinator, String name, int number, long nanos, List<Long> servers) {
+    this.side = side;
+    this.coordinator = coordinator;
     this.name = name;
     this.number = number;
     this.nanos = nanos;
@@ -28,8 +31,17 @@ final class Round {
     prepared();
   }
 
+  Side side() {
+    return side;
+  }
+
+  Coordinator coordinator() {
+    return coordinator;
+  }
+
+  /** Returns the client library, for a workload that does not run on etcd. */
   Contender contender() {
-    return contender;
+    return (Contender) coordinator;
   }
 
   String name() {
@@ -42,6 +54,10 @@ final class Round {
 
   long nanos() {
     return nanos;
+  }
+
+  void lengthen(int factor) {
+    nanos *= factor;
   }
 
   /** Marks the end of the preparation. The servers' processor time until now does not count. */

@@ -7,7 +7,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One contestant: a client library and its servers. The constants are in the order of the table
@@ -17,11 +19,17 @@ enum Side {
   QUORATE("Quorate"),
   ZOOKEEPER("ZooKeeper"),
   CURATOR("Curator"),
+  ETCD("etcd"),
+  /** Servers of its own, which never get the many znodes. */
+  QUORATE_EMPTY("Quorate with an empty tree"),
   ZOOKEEPER_ON_QUORATE("ZooKeeper's client on Quorate"),
   QUORATE_TLS("Quorate with TLS"),
   ZOOKEEPER_TLS("ZooKeeper with TLS"),
   /** The least work for a replicated write: {@link LimitMain}. */
   LIMIT("limit");
+
+  private static final Pattern OF_JETCD =
+      Pattern.compile("/(io/(etcd|grpc|vertx|perfmark)|dev/failsafe|com/google/api)/");
 
   final String title;
 
@@ -44,21 +52,28 @@ enum Side {
   }
 
   /** Returns the client library. It connects when it is first used. */
-  Contender connect(List<String> servers) {
+  Coordinator connect(List<String> servers) {
     return switch (this) {
       case ZOOKEEPER, ZOOKEEPER_ON_QUORATE, ZOOKEEPER_TLS -> new ZooKeeperContender(servers);
       case CURATOR -> new CuratorContender(servers);
-      case QUORATE, QUORATE_TLS, LIMIT -> new QuorateContender(servers);
+      case ETCD -> new EtcdCoordinator(servers);
+      case QUORATE, QUORATE_EMPTY, QUORATE_TLS, LIMIT -> new QuorateContender(servers);
     };
   }
 
+  /** Asks the server with this address for clients whether it leads. */
+  boolean isLeader(String address) throws IOException {
+    return this == ETCD ? Etcd.isLeader(address) : RawConnection.isLeader(address);
+  }
+
   /** Starts a JVM without the libraries of the other sides. */
-  Process start(List<String> flags, List<String> program, Path log) throws IOException {
+  Process start(Setup setup, List<String> flags, List<String> program, Path log)
+      throws IOException {
     List<String> command = new ArrayList<>();
     command.add(ProcessHandle.current().info().command().orElse("java"));
     command.addAll(flags);
     command.add(LOGGING);
-    command.addAll(List.of("-cp", classPath()));
+    command.addAll(List.of("-cp", classPath(setup)));
     command.addAll(program);
     return new ProcessBuilder(command)
         .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
@@ -68,20 +83,24 @@ enum Side {
   /** Selects the benchmark's logging, which shows only warnings. */
   static final String LOGGING = "-Dlogback.configurationFile=logback.xml";
 
-  String classPath() {
-    return Arrays.stream(
-            ManagementFactory.getRuntimeMXBean().getClassPath().split(File.pathSeparator, -1))
-        .filter(this::mayUse)
+  String classPath(Setup setup) {
+    String all = ManagementFactory.getRuntimeMXBean().getClassPath();
+    return Stream.concat(
+            setup.probes().map(Path::toString).stream(),
+            Arrays.stream(all.split(File.pathSeparator, -1)).filter(this::mayUse))
         .collect(Collectors.joining(File.pathSeparator));
   }
 
   private boolean mayUse(String entry) {
-    String normal = entry.replace('\\', '/');
-    // ZooKeeper needs Netty on its class path even though it does not use it by default, so it gets
-    // ours.
-    if (this == QUORATE || this == QUORATE_TLS || this == LIMIT) {
-      return !normal.contains("/org/apache/");
+    String normal = entry.replace(File.separatorChar, '/');
+    if (OF_JETCD.matcher(normal).find()) {
+      return this == ETCD;
     }
-    return !normal.contains("/quorate-") && !normal.contains("/protobuf-");
+    // All sides get our Netty. ZooKeeper needs it even though it does not use it by default.
+    return switch (this) {
+      case QUORATE, QUORATE_EMPTY, QUORATE_TLS, LIMIT -> !normal.contains("/org/apache/");
+      case ETCD -> !normal.contains("/org/apache/") && !normal.contains("/quorate-");
+      default -> !normal.contains("/quorate-") && !normal.contains("/protobuf-");
+    };
   }
 }

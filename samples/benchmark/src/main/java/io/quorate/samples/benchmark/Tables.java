@@ -13,14 +13,32 @@ import java.util.stream.Stream;
 
 /** The results as Markdown: a table for each group of workloads. */
 final class Tables {
+  /** A column with a figure of all services. */
+  private record Detail(String head, String format, ToDoubleFunction<Measured> value) {}
+
+  private static final Detail MEDIAN =
+      new Detail("median ms", "%.2f", each -> each.medianNanos() / 1e6);
+  private static final Detail SLOW = new Detail("99% ms", "%.1f", each -> each.slowNanos() / 1e6);
+  private static final Detail CPU =
+      new Detail("CPU s per million", "%.0f", each -> each.cpuNanos() / 1e3 / each.count());
+
   private Tables() {}
 
   static String of(Results results) {
+    String roundTrip =
+        results.roundTripNanos() == 0
+            ? ""
+            : String.format(
+                Locale.ROOT,
+                "\nThe measured round trip of the network is %.2f ms.\n",
+                results.roundTripNanos() / 1e6);
     return results.conditions()
         + "\n"
+        + roundTrip
         + Arrays.stream(Group.values())
             .map(group -> table(group, results))
-            .collect(Collectors.joining());
+            .collect(Collectors.joining())
+        + Target.table(results);
   }
 
   private static String table(Group group, Results results) {
@@ -28,54 +46,56 @@ final class Tables {
         results.workloads().stream()
             .filter(each -> Workload.of(each.workload()).group == group)
             .toList();
-    if (rows.isEmpty()) {
-      return "";
-    }
     List<Side> sides =
         Arrays.stream(Side.values())
             .filter(side -> rows.stream().anyMatch(row -> row.rounds().containsKey(side)))
             .toList();
     List<String> heads = new ArrayList<>(List.of(""));
     sides.forEach(side -> heads.add(side.title));
-    if (!group.measuresPause()) {
-      heads.addAll(List.of("median ms", "99% ms", "CPU s per million"));
+    details(group).forEach(each -> heads.add(each.head()));
+    return markdown(
+        group.title, heads, rows.stream().map(row -> cells(group, row, sides)).toList());
+  }
+
+  /** Returns a table with a title, or nothing if it has no rows. */
+  static String markdown(String title, List<String> heads, List<List<String>> rows) {
+    if (rows.isEmpty()) {
+      return "";
     }
     List<List<String>> lines = new ArrayList<>();
     lines.add(heads);
     lines.add(Collections.nCopies(heads.size(), "---"));
-    rows.forEach(row -> lines.add(cells(group, row, sides)));
+    lines.addAll(rows);
     return "\n**"
-        + group.title
+        + title
         + "**\n\n"
         + lines.stream()
             .map(line -> "| " + String.join(" | ", line) + " |\n")
             .collect(Collectors.joining());
   }
 
+  private static List<Detail> details(Group group) {
+    return switch (group.unit) {
+      case RATE -> List.of(MEDIAN, SLOW, CPU);
+      case LATENCY -> List.of(SLOW, CPU);
+      case PAUSE, HEAP -> List.of();
+    };
+  }
+
   private static List<String> cells(Group group, Result row, List<Side> sides) {
     Stream<String> results =
         sides.stream().map(side -> row.rounds().containsKey(side) ? result(group, row, side) : "");
-    Stream<String> details =
-        group.measuresPause()
-            ? Stream.empty()
-            : Stream.of(
-                details(row, sides, "%.2f", each -> each.medianNanos() / 1e6),
-                details(row, sides, "%.1f", each -> each.slowNanos() / 1e6),
-                details(row, sides, "%.0f", each -> each.cpuNanos() / 1e3 / each.count()));
+    Stream<String> details = details(group).stream().map(each -> cell(row, sides, each));
     return Stream.of(Stream.of(Workload.of(row.workload()).title), results, details)
         .flatMap(cells -> cells)
         .toList();
   }
 
   private static String result(Group group, Result row, Side side) {
-    String result =
-        group.measuresPause()
-            ? String.format(
-                Locale.ROOT,
-                "%.1f s, %.0f failed",
-                row.median(side, each -> each.longestNanos() / 1e9),
-                row.median(side, Measured::failed))
-            : String.format(Locale.ROOT, "%,.0f/s", row.median(side, Measured::perSecond));
+    String result = row.print(side);
+    if (group.unit == Workload.Unit.PAUSE) {
+      result += String.format(Locale.ROOT, ", %.0f failed", row.median(side, Measured::failed));
+    }
     return side == group.subject() || side == Side.LIMIT
         ? result
         : result + ratio(group.subject(), row.ratios(side));
@@ -92,11 +112,10 @@ final class Tables {
   }
 
   /** Returns the medians of all services, in the order of the columns. */
-  private static String details(
-      Result row, List<Side> sides, String format, ToDoubleFunction<Measured> value) {
+  private static String cell(Result row, List<Side> sides, Detail detail) {
     return sides.stream()
         .filter(side -> side != Side.LIMIT)
-        .map(side -> String.format(Locale.ROOT, format, row.median(side, value)))
+        .map(side -> String.format(Locale.ROOT, detail.format(), row.median(side, detail.value())))
         .collect(Collectors.joining(", "));
   }
 }

@@ -3,34 +3,86 @@ package io.quorate.samples.benchmark;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A load with a name. */
 final class Workload {
+  /** The figure by which the sides are compared. */
+  enum Unit {
+    RATE("%,.0f/s"),
+    /** The median. */
+    LATENCY("%.3g ms"),
+    /** The longest one. */
+    PAUSE("%.1f s"),
+    HEAP("%.0f bytes");
+
+    private final String format;
+
+    Unit(String format) {
+      this.format = format;
+    }
+
+    double of(Measured measured) {
+      return switch (this) {
+        case RATE -> measured.perSecond();
+        case LATENCY -> measured.medianNanos() / 1e6;
+        case PAUSE -> measured.longestNanos() / 1e9;
+        case HEAP -> (double) measured.heapBytes();
+      };
+    }
+
+    /** Returns how many times as good as the other result the first one is. */
+    double ratio(Measured subject, Measured other) {
+      return this == RATE ? of(subject) / of(other) : of(other) / of(subject);
+    }
+
+    String print(double value) {
+      return String.format(Locale.ROOT, format, value);
+    }
+  }
+
   /** Workloads with the same sides and the same kind of result. They share a table. */
   enum Group {
-    FAILOVER("The leader fails", Side.CURATOR, Side.QUORATE),
-    RAW("Requests without a client library", Side.ZOOKEEPER, Side.QUORATE),
-    TLS("Writes with TLS", Side.ZOOKEEPER_TLS, Side.ZOOKEEPER, Side.QUORATE, Side.QUORATE_TLS),
+    /** Each round has new servers and a new client. */
+    COLD("Across a network, without warm-up", Unit.LATENCY, Side.CURATOR, Side.ETCD, Side.QUORATE),
+    NETWORK("Across a network", Unit.LATENCY, Side.CURATOR, Side.ETCD, Side.QUORATE),
+    /** The workloads of the {@link Timeline}. */
+    ONE_WRITE("One write across a network", Unit.LATENCY, Side.ZOOKEEPER, Side.QUORATE),
+    FAILOVER("The leader fails", Unit.PAUSE, Side.CURATOR, Side.QUORATE),
+    RAW("Requests without a client library", Unit.RATE, Side.ZOOKEEPER, Side.QUORATE),
+    TLS(
+        "Writes with TLS",
+        Unit.RATE,
+        Side.ZOOKEEPER_TLS,
+        Side.ZOOKEEPER,
+        Side.QUORATE,
+        Side.QUORATE_TLS),
     CALLS(
         "One call after the other",
+        Unit.RATE,
         Side.ZOOKEEPER,
         Side.CURATOR,
         Side.ZOOKEEPER_ON_QUORATE,
         Side.QUORATE),
-    RECIPES("Recipes", Side.CURATOR, Side.QUORATE),
+    RECIPES("Recipes", Unit.RATE, Side.CURATOR, Side.QUORATE),
     /** Runs late, because its znodes stay in the servers. */
-    YCSB("A million znodes", Side.ZOOKEEPER, Side.QUORATE),
-    RESTART("All servers fail", Side.ZOOKEEPER, Side.QUORATE);
+    YCSB("A million znodes", Unit.RATE, Side.ZOOKEEPER, Side.QUORATE),
+    TREE_SIZE(
+        "The cost of a large tree", Unit.RATE, Side.ZOOKEEPER, Side.QUORATE_EMPTY, Side.QUORATE),
+    HEAP("Memory", Unit.HEAP, Side.ZOOKEEPER, Side.QUORATE),
+    RESTART("All servers fail", Unit.PAUSE, Side.ZOOKEEPER, Side.QUORATE);
 
     final String title;
+    final Unit unit;
 
     @SuppressWarnings("ImmutableEnumChecker") // List.of
     private final List<Side> sides;
 
-    Group(String title, Side... sides) {
+    Group(String title, Unit unit, Side... sides) {
       this.title = title;
+      this.unit = unit;
       this.sides = List.of(sides);
     }
 
@@ -39,14 +91,9 @@ final class Workload {
       return sides.get(sides.size() - 1);
     }
 
-    /** Whether the result is the longest pause instead of a rate. */
-    boolean measuresPause() {
-      return this == FAILOVER || this == RESTART;
-    }
-
-    /** Returns how good a result is: the rate, or the inverse of the longest pause. */
-    double score(Measured measured) {
-      return measuresPause() ? 1e9 / measured.longestNanos() : measured.perSecond();
+    /** Whether the servers have a {@link Network} between them. */
+    boolean isDelayed() {
+      return unit == Unit.LATENCY;
     }
   }
 
@@ -58,6 +105,7 @@ final class Workload {
 
   static final List<Workload> ALL =
       Stream.of(
+              NetworkWorkloads.all(),
               FailoverWorkloads.all(),
               RawWorkloads.all(),
               CallWorkloads.all(),
@@ -71,17 +119,34 @@ final class Workload {
   final String title;
   final Fault fault;
   private final Job job;
+  private final boolean hasLimit;
 
   Workload(Group group, String id, String title, Job job) {
     this(group, id, title, Fault.NONE, job);
   }
 
   Workload(Group group, String id, String title, Fault fault, Job job) {
+    this(group, id, title, fault, job, false);
+  }
+
+  private Workload(Group group, String id, String title, Fault fault, Job job, boolean hasLimit) {
     this.group = group;
     this.id = id;
     this.title = title;
     this.fault = fault;
     this.job = job;
+    this.hasLimit = hasLimit;
+  }
+
+  /** Returns this workload with one more side, the limit, which does this job. */
+  Workload withLimit(Job limit) {
+    return new Workload(
+        group,
+        id,
+        title,
+        fault,
+        round -> (round.side() == Side.LIMIT ? limit : job).run(round),
+        true);
   }
 
   static Workload of(String id) {
@@ -97,9 +162,9 @@ final class Workload {
                             ALL.stream().map(each -> each.id).collect(Collectors.joining(" ")))));
   }
 
-  /** Returns the sides to measure. The limit is included only for writes. */
+  /** Returns the sides to measure. */
   List<Side> sides() {
-    return id.startsWith("writes-")
+    return hasLimit
         ? Stream.concat(group.sides.stream(), Stream.of(Side.LIMIT)).toList()
         : group.sides;
   }

@@ -2,20 +2,29 @@ package io.quorate.samples.benchmark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.quorate.samples.benchmark.Results.Result;
 import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
 import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Goal: the benchmark runs, and reports what it has measured. */
@@ -24,7 +33,7 @@ class BenchmarkTest {
   @Test
   void ratio_isTheMedianOfTheRounds(@TempDir Path directory) throws Exception {
     Results results =
-        new Results("two processors", List.of())
+        new Results("two processors", 0, List.of())
             .with(
                 new Result(
                     "reads-16x32",
@@ -37,7 +46,80 @@ class BenchmarkTest {
 
     assertThat(Tables.of(Results.read(file)))
         .contains("| reads, 16 connections x 32 | 8,000/s | 2,000/s, Quorate 3.0x (2.0 to 9.0) |");
-    assertThat(Chart.of(results)).contains("reads, 16 connections x 32").contains(">3.0<");
+  }
+
+  private static Results acrossTheNetwork() {
+    return new Results("two processors", 2_030_000, List.of())
+        .with(
+            new Result(
+                "lock-new",
+                Map.of(
+                    Side.QUORATE, millis(10, 8, 12),
+                    Side.CURATOR, millis(28, 28, 28),
+                    Side.ETCD, millis(14, 16, 12),
+                    Side.LIMIT, millis(5, 5, 5))))
+        .with(new Result("leader-freeze", Map.of(Side.QUORATE, millis(1500, 1400, 4000))));
+  }
+
+  @Test
+  void target_comparesWithTheFastestRival() {
+    assertThat(Tables.of(acrossTheNetwork()))
+        .contains("round trip of the network is 2.03 ms")
+        .contains("| 10.0 ms | etcd, 14.0 ms | 5.00 ms | 1.40 (1.00 to 2.00) | 1.50 | NO |")
+        .contains("| the leader fails: frozen | 1.5 s |  |  |  | at most 2.0 s | yes |");
+  }
+
+  @Test
+  void chart_showsTheWaitOfEachSystem() {
+    assertThat(Chart.of(acrossTheNetwork()))
+        .containsSubsequence(
+            "lock with a new name",
+            "10.0 ms",
+            "Quorate",
+            "28.0 ms",
+            "ZooKeeper",
+            "14.0 ms",
+            "etcd");
+  }
+
+  @Test
+  void relay_passesAllBytesInOrderAndThenTheEnd() throws Exception {
+    byte[] sent = new byte[300_000];
+    new SplittableRandom(1).nextBytes(sent);
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName(Network.NEAR));
+        Closeable relay = new Network(1000).relay(server.getLocalPort())) {
+      try (Socket client = new Socket(Network.FAR, server.getLocalPort())) {
+        client.getOutputStream().write(sent);
+      }
+      try (Socket accepted = server.accept()) {
+        assertThat(accepted.getInputStream().readAllBytes()).isEqualTo(sent);
+      }
+    }
+  }
+
+  @Test
+  void probes_nameMethodsThatExist(@TempDir Path directory) {
+    assertThatNoException().isThrownBy(() -> Probes.write(Side.QUORATE, directory, 1));
+    assertThatNoException().isThrownBy(() -> Probes.write(Side.ZOOKEEPER, directory, 1));
+  }
+
+  @Test
+  void timeline_showsTheMedianOfEachStepOfMostWrites() {
+    List<Timeline.Event> events = new ArrayList<>();
+    for (long syncMicros : List.of(100, 300, 900)) {
+      long begin = syncMicros * 1_000_000;
+      events.add(new Timeline.Event(begin, "client", "main", Probes.BEGIN));
+      events.add(new Timeline.Event(begin + 2_000_000, "client", "main", Probes.END));
+      events.add(new Timeline.Event(begin + 50_000, "leader", "log", "syncs"));
+      events.add(
+          new Timeline.Event(begin + 50_000 + syncMicros * 1000, "leader", "log", "has synced"));
+    }
+    events.add(new Timeline.Event(100_001_000, "leader", "node", "sends Heartbeat"));
+
+    assertThat(Timeline.table("title", List.of(), events))
+        .containsSubsequence(
+            Probes.BEGIN, " 50 (   +50)", "syncs", " 350 (  +300)", "has synced", Probes.END)
+        .doesNotContain("Heartbeat");
   }
 
   @Test
@@ -66,25 +148,82 @@ class BenchmarkTest {
 
   private static List<Measured> perSecond(long... rates) {
     return LongStream.of(rates)
-        .mapToObj(rate -> new Measured(rate, 0, 1_000_000_000, 1, 1, 1, 1))
+        .mapToObj(rate -> new Measured(rate, 0, 1_000_000_000, 1, 1, 1, 1, 0))
         .toList();
   }
 
-  /** The rounds are too short for meaningful results. */
-  @Test
-  @Tag("long")
-  void workloadsOfAllGroups_runOnAllSides(@TempDir Path directory) throws Exception {
+  private static List<Measured> millis(long... latencies) {
+    return LongStream.of(latencies)
+        .map(TimeUnit.MILLISECONDS::toNanos)
+        .mapToObj(nanos -> new Measured(1, 0, nanos, nanos, nanos, nanos, 1, 0))
+        .toList();
+  }
+
+  /** Runs the benchmark with rounds that are too short for meaningful results. */
+  private static String run(Path directory, String arguments) throws Exception {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     String options = "--rounds 1 --millis 1 --znodes 2000 --dir " + directory;
-    String workloads =
-        " leader-kill writes-16x32 creates-16x1 insert ycsb-d get delete lock-ten lock-shared"
-            + " config register queue-many tls-16x32 kill-all";
 
     int exit =
         BenchmarkMain.run(
             new PrintStream(out, true, StandardCharsets.UTF_8),
-            (options + workloads).split(" ", -1));
+            (options + " " + arguments).split(" ", -1));
 
-    assertThat(exit).as(out.toString(StandardCharsets.UTF_8)).isZero();
+    String printed = out.toString(StandardCharsets.UTF_8);
+    assertThat(exit).as(printed).isZero();
+    return printed;
+  }
+
+  @Test
+  @Tag("programs")
+  @Timeout(value = 10, unit = TimeUnit.MINUTES)
+  void workloadsWithANetwork_runOnAllSides(@TempDir Path directory) throws Exception {
+    String workloads = "lock-cold lock-follower lock-leader lock-new hand-over notify lock-cached";
+
+    assertThat(run(directory, workloads))
+        .contains("|  | Quorate | Curator | etcd | limit |")
+        .containsSubsequence(
+            "**Targets**",
+            "at a follower",
+            "without warm-up",
+            "at the leader",
+            "new name",
+            "holder",
+            "listener",
+            "cached");
+  }
+
+  @Test
+  @Tag("slow")
+  @Timeout(value = 10, unit = TimeUnit.MINUTES)
+  void workloadsWithALargeTree_runOnAllSides(@TempDir Path directory) throws Exception {
+    assertThat(run(directory, "writes-million heap"))
+        .containsSubsequence(
+            "**Targets**", "ZooKeeper, ", "Quorate with an empty tree, ", " bytes");
+  }
+
+  @Test
+  @Tag("slow")
+  @Timeout(value = 10, unit = TimeUnit.MINUTES)
+  void timeline_followsAWriteThroughAllProcesses(@TempDir Path directory) throws Exception {
+    assertThat(run(directory, "--timeline write-follower"))
+        .containsSubsequence(
+            "**Quorate",
+            "| follower 1 | node | encodes Forward",
+            "| leader | node | has read Forward",
+            Probes.END,
+            "**ZooKeeper",
+            "forwards",
+            "proposes",
+            Probes.END);
+  }
+
+  @Test
+  @Tag("long")
+  void workloadsOnLoopback_runOnAllSides(@TempDir Path directory) throws Exception {
+    run(
+        directory,
+        "leader-kill writes-16x32 creates-16x1 insert ycsb-d get delete lock-ten lock-shared"
+            + " config register queue-many tls-16x32 kill-all");
   }
 }

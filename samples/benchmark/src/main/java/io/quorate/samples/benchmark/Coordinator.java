@@ -1,0 +1,50 @@
+package io.quorate.samples.benchmark;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The locks and notifications of one client library. Each call does what the library's
+ * documentation recommends, with the default settings.
+ */
+interface Coordinator extends AutoCloseable {
+
+  /** The connect strings, which the clients use in turn by their numbers. */
+  List<String> servers();
+
+  /** A lock as seen by one client; confined to one thread. */
+  interface Lock {
+    void acquire() throws Exception;
+
+    void release() throws Exception;
+  }
+
+  /** A resource that must be closed. */
+  interface Handle extends AutoCloseable {
+    @Override
+    void close() throws Exception;
+  }
+
+  /** Changes one value. */
+  interface Writer extends Handle {
+    /** Returns when the value is written. */
+    void write(String value) throws Exception;
+  }
+
+  /** Returns the lock at {@code path}, for the client with this number. */
+  Lock lock(int client, String path) throws Exception;
+
+  /** Returns a lock that its client keeps after a release, if the library offers that. */
+  default Lock cachedLock(int client, String path) throws Exception {
+    return lock(client, path);
+  }
+
+  /**
+   * Returns a writer on client 0 for a value that client 1 watches. Client 1 has read the present
+   * value when this returns.
+   */
+  Writer value(String path, Consumer<String> onChange) throws Exception;
+
+  @Override
+  void close();
+}
