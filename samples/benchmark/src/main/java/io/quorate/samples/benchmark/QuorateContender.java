@@ -88,7 +88,15 @@ final class QuorateContender implements Contender {
 
   @Override
   public Lock lock(int client, String path) {
-    DistributedLock lock = recipes(client).lock(path);
+    return adapt(recipes(client).lock(path));
+  }
+
+  @Override
+  public Lock cachedLock(int client, String path) {
+    return adapt(recipes(client).lock(path).cached());
+  }
+
+  private static Lock adapt(DistributedLock lock) {
     return new Lock() {
       private @Nullable Grant held;
 
