@@ -179,8 +179,24 @@ public sealed interface WriteOp {
      * @param inheritsAcl whether the znode gets the list that its parent has at that moment
      * @param parents how many missing parents to create as containers
      */
-    public Create {
-      parents =
+    public Create(
+        String path,
+        byte @Nullable [] data,
+        CreateMode mode,
+        List<Acl> acl,
+        long ttlMillis,
+        long expireAfterMillis,
+        boolean inheritsAcl,
+        int parents) {
+      // Not compact, because JDK 17 would drop the annotation of the data.
+      this.path = path;
+      this.data = data;
+      this.mode = mode;
+      this.acl = acl;
+      this.ttlMillis = ttlMillis;
+      this.expireAfterMillis = expireAfterMillis;
+      this.inheritsAcl = inheritsAcl;
+      this.parents =
           path.length() > PARENTS_PATH_CHARS_MAX ? 0 : Math.max(0, Math.min(parents, PARENTS_MAX));
     }
 
