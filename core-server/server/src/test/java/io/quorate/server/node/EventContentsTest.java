@@ -1,6 +1,5 @@
 package io.quorate.server.node;
 
-import static io.quorate.server.node.TestClient.create;
 import static io.quorate.server.node.TestClient.set;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -31,7 +30,8 @@ class EventContentsTest {
     ensemble = new TestEnsemble(1, settings);
     ensemble.awaitServing();
     client = TestClient.open(ensemble, ensemble.server(1));
-    write(create("/q", ""), create("/q/a", ""), create("/q/b", ""));
+    write(
+        TestClient.create("/q", ""), TestClient.create("/q/a", ""), TestClient.create("/q/b", ""));
   }
 
   private void watch(TestClient watcher, String path, WatchKind kind) {
@@ -92,7 +92,10 @@ class EventContentsTest {
   @Test
   void largeData_andManyNames_areLeftOut() {
     start();
-    write(IntStream.range(0, 256).mapToObj(i -> create("/q/" + i, "")).toArray(WriteOp[]::new));
+    write(
+        IntStream.range(0, 256)
+            .mapToObj(i -> TestClient.create("/q/" + i, ""))
+            .toArray(WriteOp[]::new));
     watch(client, "/q/a", WatchKind.PERSISTENT);
 
     assertBare(write(set("/q/a", "x".repeat(16 << 10))));
