@@ -236,6 +236,7 @@ final class DemoShop implements AutoCloseable {
   @Override
   public void close() throws InterruptedException {
     threads.shutdownNow();
-    threads.awaitTermination(1, TimeUnit.SECONDS);
+    // The leaked sessions close one after the other, which takes a while on a busy machine.
+    threads.awaitTermination(3, TimeUnit.SECONDS);
   }
 }
