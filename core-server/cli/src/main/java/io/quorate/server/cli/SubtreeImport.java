@@ -316,9 +316,24 @@ final class SubtreeImport {
           try {
             client.join(result);
           } catch (QuorateException e) {
-            throw incomplete(target, e);
+            if (!(e instanceof NoNodeException && hasExpired(target))) {
+              throw incomplete(target, e);
+            }
           }
         });
+  }
+
+  /**
+   * An expiry that has passed deletes the znode and its subtree while the import writes to them.
+   */
+  private static boolean hasExpired(Target target) {
+    for (Target each = target; each != null; each = each.parent) {
+      long at = each.content.lifetime().expiresAtMillis();
+      if (at != 0 && at <= System.currentTimeMillis()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private CommandFailure incomplete(Target target, RuntimeException cause) {

@@ -121,6 +121,21 @@ class ExportImportTest {
         .contains("left 1 unchanged");
   }
 
+  /** The subtree is so large that the servers delete it before the import has written all to it. */
+  @Test
+  void subtreeThatExpiresDuringTheImport_isNoFailure() throws InterruptedException {
+    String line =
+        "{\"path\":\"%s\",\"acl\":[\"world:anyone:r\"],\"expiresAt\":\"2001-01-01T00:00:00Z\"}\n";
+    StringBuilder text = new StringBuilder("{\"path\":\"/\"}\n" + line.formatted("/old"));
+    for (int i = 0; i < 2_000; i++) {
+      text.append(line.formatted("/old/" + i));
+    }
+
+    assertThat(importText(text.toString(), "/expired", "-").err()).contains("created 2002 znodes");
+
+    Await.until("the expiry", () -> run("ls", "/expired").out().isEmpty());
+  }
+
   @Test
   void protectedZnodes_needCredentials_andGetTheirOwnListsBack() {
     String hash = Identity.digest("ann", "secret").text();
