@@ -28,6 +28,7 @@ import java.util.List;
  *   bytes                 length 4, bytes
  *   log entry             zxid 8, chain hash 8, time 8, kind 1, payload as bytes
  *   boundary              zxid 8, chain hash 8
+ *   counted voter         id 4, incarnation 8
  *   staged snapshot       zxid 8, length 8, checksum 4, offset 8, sealed 1, last zxid 8, hash 8
  *   state                 zxid 8, version 4, digest 8
  *   membership            as {@link Membership#encode} writes it
@@ -49,6 +50,11 @@ public final class PeerMessageCodec {
     } else if (message instanceof Message.Ack m) {
       out.putByte(16).putLongs(m.epoch(), m.syncId(), m.incarnation(), m.round());
       out.putLongs(m.durableZxid(), m.receivedZxid());
+    } else if (message instanceof Message.LeaderAck m) {
+      out.putByte(27).putLongs(m.epoch(), m.durableZxid()).putInt(m.majority());
+      out.putList(m.voters(), voter -> out.putInt(voter.id()).putLong(voter.incarnation()));
+    } else if (message instanceof Message.PeerAck m) {
+      out.putByte(28).putLongs(m.epoch(), m.incarnation(), m.durableZxid());
     } else if (message instanceof Message.Heartbeat m) {
       out.putByte(15).putLongs(m.epoch(), m.syncId(), m.round(), m.commitZxid(), m.sentZxid());
     } else if (message instanceof Message.Forward m) {
@@ -239,6 +245,8 @@ public final class PeerMessageCodec {
       case 24 -> new Message.SteppingDown(in.readLong());
       case 25 -> new Message.EntriesWanted(in.readLong(), in.readLong(), in.readLong());
       case 26 -> new Message.EntriesFound(readEntries(in));
+      case 27 -> new Message.LeaderAck(in.readLong(), in.readLong(), in.readInt(), readVoters(in));
+      case 28 -> new Message.PeerAck(in.readLong(), in.readLong(), in.readLong());
       default -> throw in.malformed("unknown type of peer message: " + type);
     };
   }
@@ -263,6 +271,12 @@ public final class PeerMessageCodec {
   private static List<EpochBoundary> readBoundaries(ByteReader in) {
     return in.readList(
         2 * LONG_BYTES, element -> new EpochBoundary(element.readLong(), element.readLong()));
+  }
+
+  private static List<Message.CountedVoter> readVoters(ByteReader in) {
+    return in.readList(
+        Integer.BYTES + LONG_BYTES,
+        element -> new Message.CountedVoter(element.readInt(), element.readLong()));
   }
 
   private static List<LogEntry> readEntries(ByteReader in) {

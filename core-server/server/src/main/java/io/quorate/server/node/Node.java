@@ -478,11 +478,11 @@ public final class Node {
   }
 
   private void confirm() {
-    if (!server.role().serving()) {
-      return;
-    }
-    Confirmations.Batch batch = requests.confirmations().next();
-    if (batch != null) {
+    while (server.role().serving()) {
+      Confirmations.Batch batch = requests.confirmations().next();
+      if (batch == null) {
+        return;
+      }
       driver.step(new Input.Confirm(batch.token(), batch.sessionIds()));
     }
   }

@@ -55,6 +55,8 @@ final class ReplicaDriver {
   /** What the replica was told last, see {@link Input.Backlog}. */
   private boolean backlogIsFull;
 
+  private boolean leaderAcksAllowed;
+
   /** The newest epoch in which this server was a candidate. */
   private long stoodForEpoch;
 
@@ -174,10 +176,21 @@ final class ReplicaDriver {
       step(new Input.Backlog(backlogIsFull));
       more |= !backlogIsFull; // the step may have delivered entries
     }
+    allowLeaderAcks();
     digests.advanced();
     server.noteApplied();
     outbox.flush();
     return more;
+  }
+
+  /** A server of an older release would reset the link, because it does not know the message. */
+  private void allowLeaderAcks() {
+    if (!leaderAcksAllowed
+        && !applied.isLoading()
+        && applied.machine().version() >= StateMachine.THIRD_VERSION) {
+      leaderAcksAllowed = true;
+      step(new Input.AllowLeaderAcks());
+    }
   }
 
   /** Whether no entry is applied in part. The other servers have the same state at some time. */

@@ -31,6 +31,7 @@ final class Follower implements Role {
   private final NodeState node;
   private final int leader;
   private final long epoch;
+  private final FollowerQuorum quorum;
 
   /** The follower looks for another leader after this silence. */
   private final long patienceNanos;
@@ -61,6 +62,7 @@ final class Follower implements Role {
     this.node = node;
     this.leader = leader;
     this.epoch = epoch;
+    quorum = new FollowerQuorum(node, leader, epoch);
     patienceNanos =
         node.randomNanos(
             node.config.electionTimeoutMinNanos(), node.config.electionTimeoutMaxNanos());
@@ -92,7 +94,7 @@ final class Follower implements Role {
 
   @Override
   public long leaderCommitZxid() {
-    return leaderCommitZxid;
+    return Math.max(leaderCommitZxid, node.log.committedZxid());
   }
 
   Phase phase() {
@@ -134,6 +136,7 @@ final class Follower implements Role {
 
   @Override
   public void onPeerDown(int peer, String reason) {
+    quorum.onPeerDown(peer);
     if (peer == leader) {
       node.roles.becomeSearching(
           "leader lost: the link with server "
@@ -145,12 +148,19 @@ final class Follower implements Role {
 
   @Override
   public void onMessage(int from, Message message) {
+    if (message instanceof Message.PeerAck ack) {
+      quorum.onPeerAck(from, ack);
+      advanceCommit();
+    }
     if (!(message instanceof Message.FromLeader told) || from != leader || told.epoch() != epoch) {
       return;
     }
     lastContactNanos = node.now();
     if (message instanceof Message.Append append) {
       onAppend(append);
+    } else if (message instanceof Message.LeaderAck ack) {
+      quorum.onLeaderAck(ack);
+      advanceCommit();
     } else if (message instanceof Message.Heartbeat heartbeat) {
       onHeartbeat(heartbeat);
     } else if (message instanceof Message.Synchronize synchronize) {
@@ -395,9 +405,13 @@ final class Follower implements Role {
     }
   }
 
-  /** Commits what the leader has committed, as far as it is durable here. */
+  /** Commits the entries that a majority has on its disks, as far as they are durable here. */
   private void advanceCommit() {
-    node.log.commit(Math.min(leaderCommitZxid, node.log.durableZxid()));
+    if (phase != Phase.STREAM) {
+      return;
+    }
+    long committedZxid = Math.max(leaderCommitZxid, quorum.committedZxid());
+    node.log.commit(Math.min(committedZxid, node.log.durableZxid()));
     if (serving() && !served) {
       served = true;
       whySynchronizedAgain = null;
@@ -417,6 +431,9 @@ final class Follower implements Role {
     tellPosition();
     advanceSnapshot();
     acknowledge();
+    if (phase == Phase.STREAM) {
+      quorum.acknowledge(leaderCommitZxid);
+    }
   }
 
   private void acknowledge() {

@@ -178,7 +178,7 @@ final class Followers {
       bytes += entry.bodyLength();
     }
     follower.sent(batch.get(batch.size() - 1), bytes);
-    follower.toldCommitZxid = commit;
+    follower.toldCommitZxid = Math.max(follower.toldCommitZxid, commit);
   }
 
   /** Whether this server still leads, and the follower waits for a read in that mode. */
@@ -277,6 +277,23 @@ final class Followers {
     }
   }
 
+  /** Sends the leader's own acknowledgement to the servers that receive entries. */
+  void acknowledge(Message.LeaderAck ack) {
+    for (Progress follower : progress.values()) {
+      boolean counts =
+          ack.voters().contains(new Message.CountedVoter(follower.peer, follower.incarnation));
+      if (counts) {
+        follower.countedForZxid = ack.durableZxid();
+      }
+      if (follower.mode == Sync.STREAM) {
+        node.send(follower.peer, ack);
+        if (!FollowerQuorum.needsPeerAcks(counts, ack.majority())) {
+          follower.toldCommitZxid = ack.durableZxid();
+        }
+      }
+    }
+  }
+
   /** Tells the followers of a commit that they have not been told yet. */
   void tellCommit(long round) {
     for (Progress follower : progress.values()) {
@@ -293,6 +310,6 @@ final class Followers {
         follower.peer,
         new Message.Heartbeat(
             epoch, follower.syncId, round, commit, streams ? follower.sentZxid : Zxid.NONE));
-    follower.toldCommitZxid = commit;
+    follower.toldCommitZxid = Math.max(follower.toldCommitZxid, commit);
   }
 }

@@ -39,6 +39,8 @@ public sealed interface Input {
   /**
    * Touch these sessions at the leader and confirm it by a later quorum round. Only legal while
    * serving; lost as proposals are.
+   *
+   * @param sessionIds empty for linearizable reads, which need a stronger confirmation than pings
    */
   record Confirm(long token, List<Long> sessionIds) implements Input {}
 
@@ -55,6 +57,9 @@ public sealed interface Input {
    * @param wanted from the newest applied state; the incarnations do not matter
    */
   record Reconfigure(Membership wanted) implements Input {}
+
+  /** All members know {@link Message.LeaderAck}, so this server may send it when it leads. */
+  record AllowLeaderAcks() implements Input {}
 
   record HardStateSaved() implements Input {}
 

@@ -42,6 +42,9 @@ final class Leader implements Role {
   /** The newest entry that ends a silent session, or a later one. */
   private long lastEndZxid;
 
+  /** Of the newest {@link Message.LeaderAck}. A follower may have committed up to here. */
+  private long acknowledgedZxid;
+
   /** Draining ends in another leader, not in another epoch of this one. */
   private boolean handsOver;
 
@@ -244,6 +247,25 @@ final class Leader implements Role {
     }
   }
 
+  /**
+   * Tells the followers how far the own disk has come, so that they need not wait for the commit.
+   * They count by the present voters, so the record of this epoch and the newest membership must be
+   * committed.
+   */
+  private void acknowledge() {
+    long durableZxid = node.log.durableZxid();
+    long committedZxid = node.log.committedZxid();
+    if (node.leaderAcksAllowed
+        && durableZxid > Math.max(acknowledgedZxid, committedZxid)
+        && committedZxid >= Math.max(epochZxid(), node.membership().zxid())
+        && quorum.countsItself()) {
+      acknowledgedZxid = durableZxid;
+      followers.acknowledge(
+          new Message.LeaderAck(
+              epoch, durableZxid, node.membership().majority(), quorum.countedFollowers()));
+    }
+  }
+
   @Override
   public void onPropose(int count, byte[] commands, boolean endsSessions) {
     propose(count, commands);
@@ -354,9 +376,11 @@ final class Leader implements Role {
     if (phase != Phase.ESTABLISHED) {
       return;
     }
-    // No client was told of an entry that is not committed. But a session must not be confirmed
-    // once its end is in the log.
-    long zxid = Math.max(node.log.committedZxid(), lastEndZxid);
+    // A read must see all entries that a follower may have committed before this leader. A ping
+    // may miss those of which the leader is about to hear, so sessions outlast disks that hang.
+    long elsewhere = sessionIds.isEmpty() ? acknowledgedZxid : quorum.committedInSilenceZxid();
+    // A session must not be confirmed once its end is in the log.
+    long zxid = Math.max(Math.max(node.log.committedZxid(), elsewhere), lastEndZxid);
     if (rounds.add(peer, token, zxid) && !sessionIds.isEmpty()) {
       node.emit(new Effect.Touched(sessionIds));
     }
@@ -448,6 +472,7 @@ final class Leader implements Role {
     for (Progress follower : followers.all()) {
       followers.pump(follower);
     }
+    acknowledge();
     followers.tellCommit(rounds.begun());
     if (rounds.wanted()) {
       beginRound();

@@ -2,6 +2,7 @@ package io.quorate.server.replication;
 
 import io.quorate.data.Zxid;
 import io.quorate.server.replication.quorum.Majority;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -34,6 +35,37 @@ final class LeaderQuorum {
     return counts(member, follower.incarnation) ? follower.matchedZxid : Zxid.NONE;
   }
 
+  /** Whether the disk of this leader counts for a majority. */
+  boolean countsItself() {
+    EnsembleMember self = node.membership().member(node.id());
+    return self != null && self.voter() && counts(self, node.hardState.durable().incarnation());
+  }
+
+  /** The followers whose acknowledgements count. */
+  List<Message.CountedVoter> countedFollowers() {
+    List<Message.CountedVoter> voters = new ArrayList<>();
+    for (EnsembleMember member : node.membership().members()) {
+      if (member.voter() && member.id() != node.id()) {
+        long incarnation = followers.get(member.id()).incarnation;
+        if (incarnation != 0 && counts(member, incarnation)) {
+          voters.add(new Message.CountedVoter(member.id(), incarnation));
+        }
+      }
+    }
+    return voters;
+  }
+
+  /** The newest entry that a follower may have committed with the disk of a silent voter. */
+  long committedInSilenceZxid() {
+    long zxid = Zxid.NONE;
+    for (Progress follower : followers.all()) {
+      if (isSilent(follower)) {
+        zxid = Math.max(zxid, follower.countedForZxid);
+      }
+    }
+    return zxid;
+  }
+
   /** The newest round that a majority has answered. */
   long round(Rounds rounds) {
     return reached(member -> answered(member, rounds));
@@ -58,8 +90,11 @@ final class LeaderQuorum {
     }
     Progress follower = followers.get(member.id());
     boolean mayCount = follower.incarnation == 0 || counts(member, follower.incarnation);
-    long silence = node.now() - follower.heardNanos;
-    return mayCount && silence < node.config.electionTimeoutMaxNanos();
+    return mayCount && !isSilent(follower);
+  }
+
+  private boolean isSilent(Progress follower) {
+    return node.now() - follower.heardNanos >= node.config.electionTimeoutMaxNanos();
   }
 
   private boolean counts(EnsembleMember member, long incarnation) {

@@ -218,6 +218,29 @@ public sealed interface Message {
       long epoch, long syncId, long incarnation, long round, long durableZxid, long receivedZxid)
       implements ToLeader {}
 
+  /** A voter whose disk counts for a majority, as long as it runs in that incarnation. */
+  record CountedVoter(int id, long incarnation) {}
+
+  /**
+   * The leader has synced its log up to {@code durableZxid}, so a follower can find out by itself
+   * which entries are committed. See {@link FollowerQuorum}.
+   *
+   * @param majority number of voters that commit an entry, including the leader
+   * @param voters the followers that count
+   */
+  record LeaderAck(long epoch, long durableZxid, int majority, List<CountedVoter> voters)
+      implements FromLeader {
+    public LeaderAck {
+      if (majority < 2) {
+        throw new IllegalArgumentException("expected a majority of 2 or more, found " + majority);
+      }
+      voters = List.copyOf(voters);
+    }
+  }
+
+  /** From one follower to another: the sender has synced the log of the leader up to this zxid. */
+  record PeerAck(long epoch, long incarnation, long durableZxid) implements Message {}
+
   /** Commands for the leader, which are the payload of one entry. */
   record Forward(long epoch, int count, byte[] commands) implements ToLeader {}
 

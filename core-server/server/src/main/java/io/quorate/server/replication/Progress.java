@@ -38,8 +38,11 @@ final class Progress {
 
   long sentHash;
 
-  /** Newest commit that the peer was told. */
+  /** Newest commit that the peer was told, or will find out by itself. */
   long toldCommitZxid = Zxid.NONE;
+
+  /** Of the newest {@link Message.LeaderAck} that has named the peer as a voter that counts. */
+  long countedForZxid = Zxid.NONE;
 
   /** Whether storage reads the log or the snapshot for this peer. */
   boolean reading;

@@ -114,6 +114,8 @@ public final class Replica {
       }
     } else if (input instanceof Input.Start start) {
       start(start.recovered());
+    } else if (input instanceof Input.AllowLeaderAcks) {
+      node.leaderAcksAllowed = true;
     } else if (input instanceof Input.HandOver) {
       node.leaving = true;
       if (node.role() instanceof Leader leader) {

@@ -1,6 +1,5 @@
 package io.quorate.server.request;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,9 +9,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests that wait for a quorum round: pings, linearizable reads and syncs. All requests of a
- * turn share one round. Each attempt has its own token, so that a late answer to an earlier attempt
- * is ignored.
+ * Requests that wait for a quorum round: pings, linearizable reads and syncs. The pings of a turn
+ * share one round, and so do its other requests. Each attempt has its own token, so that a late
+ * answer to an earlier attempt is ignored.
  *
  * <p>A request waits for the next round, for its confirmation by the leader, and until its index is
  * applied here.
@@ -34,11 +33,12 @@ public final class Confirmations {
    */
   public record Batch(long token, List<Long> sessionIds) {}
 
-  private record Confirmed(long zxid, List<Waiter> waiters) {}
-
   private final List<Waiter> gathered = new ArrayList<>();
   private final TreeMap<Long, List<Waiter>> underWay = new TreeMap<>();
-  private final ArrayDeque<Confirmed> unapplied = new ArrayDeque<>();
+
+  /** Confirmed requests by their index. A ping can have a lower one than an earlier read. */
+  private final TreeMap<Long, List<Waiter>> unapplied = new TreeMap<>();
+
   private long lastToken;
 
   /**
@@ -58,21 +58,27 @@ public final class Confirmations {
     add(new Waiter(wanted, 0, action));
   }
 
-  /** Returns the next round; null if no request waits for one. */
+  /** Returns the next round, for reads before pings; null if no request waits for one. */
   public @Nullable Batch next() {
     gathered.removeIf(waiter -> !waiter.isLive().getAsBoolean());
     if (gathered.isEmpty()) {
       return null;
     }
-    Set<Long> touched = new LinkedHashSet<>();
+    List<Waiter> reads = new ArrayList<>();
+    List<Waiter> pings = new ArrayList<>();
     for (Waiter waiter : gathered) {
-      if (waiter.touchedSession() != 0) {
-        touched.add(waiter.touchedSession());
-      }
+      (waiter.touchedSession() == 0 ? reads : pings).add(waiter);
     }
-    lastToken++;
-    underWay.put(lastToken, List.copyOf(gathered));
     gathered.clear();
+    lastToken++;
+    if (!reads.isEmpty()) {
+      gathered.addAll(pings);
+      underWay.put(lastToken, reads);
+      return new Batch(lastToken, List.of());
+    }
+    Set<Long> touched = new LinkedHashSet<>();
+    pings.forEach(ping -> touched.add(ping.touchedSession()));
+    underWay.put(lastToken, pings);
     return new Batch(lastToken, List.copyOf(touched));
   }
 
@@ -80,14 +86,14 @@ public final class Confirmations {
   public void confirmed(long token, long zxid) {
     List<Waiter> waiters = underWay.remove(token);
     if (waiters != null) {
-      unapplied.add(new Confirmed(zxid, waiters));
+      unapplied.computeIfAbsent(zxid, index -> new ArrayList<>()).addAll(waiters);
     }
   }
 
-  /** Settles the requests whose index is applied now, in their order. */
+  /** Settles the requests whose index is applied now. */
   void applied(long zxid) {
-    while (!unapplied.isEmpty() && unapplied.element().zxid() <= zxid) {
-      for (Waiter waiter : unapplied.remove().waiters()) {
+    while (!unapplied.isEmpty() && unapplied.firstKey() <= zxid) {
+      for (Waiter waiter : unapplied.pollFirstEntry().getValue()) {
         if (waiter.isLive().getAsBoolean()) {
           waiter.settled().run();
         }

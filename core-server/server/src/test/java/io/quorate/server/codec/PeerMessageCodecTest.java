@@ -83,6 +83,8 @@ class PeerMessageCodecTest {
         new Message.Append(1, 2, 3, 4, 5, List.of()),
         new Message.Heartbeat(1, 2, 3, 4, 5),
         new Message.Ack(1, 2, 3, 4, 5, 6),
+        new Message.LeaderAck(1, 2, 3, List.of(new Message.CountedVoter(4, -5))),
+        new Message.PeerAck(1, -2, 3),
         new Message.Forward(1, 2, new byte[] {3, 4}),
         new Message.ConfirmRequest(1, 2, List.of(3L, -4L)),
         new Message.ConfirmReply(1, 2, 3),
@@ -97,7 +99,10 @@ class PeerMessageCodecTest {
   void messages_coverEveryKind() {
     assertThat(messages().stream().<Class<?>>map(Message::getClass).distinct())
         .containsExactlyInAnyOrderElementsOf(
-            Arrays.stream(Message.class.getDeclaredClasses()).filter(Class::isRecord).toList());
+            Arrays.stream(Message.class.getDeclaredClasses())
+                .filter(Class::isRecord)
+                .filter(Message.class::isAssignableFrom)
+                .toList());
   }
 
   /** Arrays inside records have no equality, so the bytes are compared. */

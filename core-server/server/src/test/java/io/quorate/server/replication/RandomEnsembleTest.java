@@ -198,6 +198,7 @@ class RandomEnsembleTest {
               .anyMatch(
                   other ->
                       other.id() != id
+                          && zxid > other.disk().ids().baseZxid() // the base is not readable
                           && other.disk().ids().contains(zxid, hash)
                           && !other.disk().isDamaged(zxid));
       if (elsewhere && pick(ensemble, 8) == 0) {
@@ -223,7 +224,9 @@ class RandomEnsembleTest {
         proposed.add(id);
       }
     }
-    assertThat(proposed).as("servers that serve").hasSize(servers);
+    List<String> reasons =
+        ensemble.nodes().stream().map(node -> node.replica().whyNotServing()).toList();
+    assertThat(proposed).as("servers that serve; %s", reasons).hasSize(servers);
     // An epoch change drops pending proposals, and the driver must submit them again.
     for (int attempt = 0; attempt < 3; attempt++) {
       for (int id = 1; id <= servers; id++) {

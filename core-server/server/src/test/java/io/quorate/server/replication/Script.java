@@ -25,7 +25,8 @@ import java.util.Map;
  *   heal                                ends partitions and blocks
  *   flap 1 2                            the link goes down and up
  *   propose 1 TEXT...                   at that server, an entry for each word
- *   confirm 1 TOKEN
+ *   confirm 1 TOKEN                     as for a ping
+ *   sync 1 TOKEN                        as for a linearizable read
  *   snapshot 1
  *   list 3 4                            the configuration of server 3 also names server 4
  *   provide 4                           a further machine, down and with an empty disk
@@ -100,6 +101,8 @@ final class Script {
         }
       }
       case "confirm" -> ensemble.confirm(number(words, 1, 0), number(words, 2, 0));
+      case "sync" ->
+          ensemble.step(number(words, 1, 0), new Input.Confirm(number(words, 2, 0), List.of()));
       case "disk" ->
           ensemble.disk(
               number(words, 1, 0), DiskSpace.Level.valueOf(words[2].toUpperCase(Locale.ROOT)));

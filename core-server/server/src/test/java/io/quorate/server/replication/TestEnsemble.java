@@ -188,6 +188,9 @@ final class TestEnsemble {
     ReplicaConfig config = ReplicaConfig.defaults(id, new Membership(0, listed));
     node.up(new Replica(configuration.apply(config), random));
     step(id, new Input.Start(node.disk().start(random)));
+    if (node.isUp()) {
+      step(id, new Input.AllowLeaderAcks());
+    }
     connect();
   }
 
@@ -448,7 +451,11 @@ final class TestEnsemble {
     if (verbose) {
       note(id + " <- " + input);
     }
-    for (Effect effect : replica.step(input, nowNanos, wallMillis)) {
+    List<Effect> effects = replica.step(input, nowNanos, wallMillis);
+    if (replica.status().serving()) {
+      checkCommitted(node, replica.status().committedZxid());
+    }
+    for (Effect effect : effects) {
       handle(node, effect);
     }
     if (node.isUp()) {
@@ -553,9 +560,6 @@ final class TestEnsemble {
         throw new AssertionError(
             "servers " + other + " and " + node.id() + " lead epoch " + status.epoch());
       }
-      if (status.serving()) {
-        checkCommitted(node, status.committedZxid());
-      }
     }
     if (status.durableZxid() > node.disk().ids().lastZxid()) {
       throw new AssertionError(
@@ -568,8 +572,8 @@ final class TestEnsemble {
     }
   }
 
-  private void checkCommitted(TestNode leader, long zxid) {
-    LogIdentifiers ids = leader.disk().ids();
+  private void checkCommitted(TestNode server, long zxid) {
+    LogIdentifiers ids = server.disk().ids();
     if (!committed.isEmpty() && committed.lastKey() > zxid) {
       return;
     }
@@ -582,10 +586,10 @@ final class TestEnsemble {
     for (Map.Entry<Long, Long> entry : committed.tailMap(ids.baseZxid(), false).entrySet()) {
       if (!ids.contains(entry.getKey(), entry.getValue())) {
         throw new AssertionError(
-            "leader " + leader.id() + " lacks committed " + describe(entry.getKey()));
+            "server " + server.id() + " lacks committed " + describe(entry.getKey()));
       }
     }
-    Membership members = leader.replica().membership();
+    Membership members = server.replica().membership();
     int copies = 0;
     for (TestNode node : nodes.values()) {
       boolean has = node.disk().ids().contains(zxid, hash) || isBelow(node, zxid);
@@ -597,7 +601,7 @@ final class TestEnsemble {
     }
     for (int i = 0; i < ids.size() && ids.zxidAt(i) <= zxid; i++) {
       committed.putIfAbsent(ids.zxidAt(i), ids.hashAt(i));
-      committedIn.putIfAbsent(ids.zxidAt(i), leader.replica().status().epoch());
+      committedIn.putIfAbsent(ids.zxidAt(i), server.replica().status().epoch());
     }
   }
 
@@ -644,6 +648,10 @@ final class TestEnsemble {
     if (message instanceof Message.Position position) {
       claimed = position.lastZxid();
     } else if (message instanceof Message.Ack ack) {
+      claimed = ack.durableZxid();
+    } else if (message instanceof Message.LeaderAck ack) {
+      claimed = ack.durableZxid();
+    } else if (message instanceof Message.PeerAck ack) {
       claimed = ack.durableZxid();
     } else if (message instanceof Message.VoteRequest request) {
       claimed = request.lastZxid();

@@ -101,6 +101,7 @@ final class BareServer {
     worker = new StorageWorker(storage, clock, event -> {});
     replica = new Replica(config, random);
     step(new Input.Start(worker.recover(null, random)));
+    step(new Input.AllowLeaderAcks());
     tick(replica);
   }
 

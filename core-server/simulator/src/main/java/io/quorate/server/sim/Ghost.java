@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The global truth that no single server knows. It records each entry of the committed sequence C
- * when a leader first declares it committed. It computes the resulting state twice: with the
+ * when a server first declares it committed. It computes the resulting state twice: with the
  * reference model and with its own state machine.
  */
 final class Ghost {
@@ -203,23 +203,23 @@ final class Ghost {
     return last == null ? Zxid.NONE : Math.min(last.zxid(), commonWith(machine.log()));
   }
 
-  /** A leader declares everything up to {@code zxid} committed. */
-  void declared(Machine leader, long zxid) {
+  /** A server declares everything up to {@code zxid} committed. */
+  void declared(Machine server, long zxid) {
     if (zxid <= lastZxid()) {
       LogEntry entry = zxid == 0 ? null : find(zxid);
       if (zxid != 0 && entry == null) {
         throw new Violation(
             RULE,
-            leader.id(),
+            server.id(),
             String.format(
                 "declares 0x%x committed, which the committed sequence passed over", zxid));
       }
       return;
     }
-    List<LogEntry> fresh = path(leader, zxid);
+    List<LogEntry> fresh = path(server, zxid);
     for (LogEntry entry : fresh) {
-      requireQuorum(leader, entry);
-      add(leader, entry);
+      requireQuorum(server, entry);
+      add(server, entry);
     }
   }
 
@@ -228,7 +228,7 @@ final class Ghost {
    * quorum is evaluated for each entry in turn, because one entry may readmit a server that counts
    * for the next.
    */
-  private List<LogEntry> path(Machine leader, long zxid) {
+  private List<LogEntry> path(Machine server, long zxid) {
     for (Machine machine : machines) {
       EpochBoundary end = machine.log().floor(zxid);
       if (end == null || end.lastZxid() != zxid) {
@@ -254,7 +254,7 @@ final class Ghost {
       if (at != null && at.lastZxid() <= lastZxid()) {
         throw new Violation(
             RULE,
-            leader.id(),
+            server.id(),
             String.format(
                 "declares 0x%x committed on a history that lacks committed 0x%x",
                 zxid, lastZxid()));
@@ -262,7 +262,7 @@ final class Ghost {
     }
     throw new Violation(
         RULE,
-        leader.id(),
+        server.id(),
         String.format(
             "declares 0x%x committed, but no quorum of %d holds it durably:%s",
             zxid, majority(), logs()));
@@ -278,12 +278,12 @@ final class Ghost {
     return logs.toString();
   }
 
-  private void requireQuorum(Machine leader, LogEntry entry) {
+  private void requireQuorum(Machine server, LogEntry entry) {
     int holding = quorumHolding(entry.zxid(), entry.chainHash());
     if (holding < majority()) {
       throw new Violation(
           RULE,
-          leader.id(),
+          server.id(),
           String.format(
               "declares 0x%x committed, durable on %d counted servers of %d needed",
               entry.zxid(), holding, majority()));
@@ -324,16 +324,16 @@ final class Ghost {
     return (members.voterCount() + 1) / 2;
   }
 
-  private void add(Machine leader, LogEntry entry) {
+  private void add(Machine server, LogEntry entry) {
     LogEntry last = committed.isEmpty() ? null : committed.get(committed.size() - 1);
     if (!entry.follows(last == null ? 0 : last.chainHash())) {
       throw new Violation(
           "S6 NoGap",
-          leader.id(),
+          server.id(),
           String.format("0x%x does not follow 0x%x by its hash", entry.zxid(), lastZxid()));
     }
     committed.add(entry);
-    ReplicaStatus status = leader.status();
+    ReplicaStatus status = server.status();
     long before = committedIn.isEmpty() ? 0 : committedIn.get(committedIn.size() - 1);
     committedIn.add(Math.max(before, status == null ? Zxid.epoch(entry.zxid()) : status.epoch()));
     committedAt.add(world.now());
@@ -342,7 +342,7 @@ final class Ghost {
         .add(
             world.now(),
             Trace.Kind.COMMIT,
-            leader.id(),
+            server.id(),
             entry.zxid(),
             entry.chainHash(),
             describe(entry));
@@ -352,14 +352,14 @@ final class Ghost {
       long zxid = entry.zxid() - fresh.size();
       for (Command command : fresh) {
         zxid++;
-        apply(leader, zxid, entry.timeMillis(), command);
+        apply(server, zxid, entry.timeMillis(), command);
       }
     } else {
       shadow.advance(entry.zxid(), entry.timeMillis());
       if (entry.kind() == EntryKind.MEMBERSHIP) {
         Membership previous = members;
         members = Membership.decode(ByteBuffer.wrap(entry.payload()));
-        operator.changed(leader.id(), previous, members);
+        operator.changed(server.id(), previous, members);
         readmit(members);
       }
     }
@@ -371,16 +371,16 @@ final class Ghost {
     return shadow.znodeCount() > 4;
   }
 
-  private void apply(Machine leader, long zxid, long timeMillis, Command command) {
+  private void apply(Machine server, long zxid, long timeMillis, Command command) {
     commands.put(zxid, command);
     if (command.kind() == Command.Kind.RAISE_VERSION && !shadow.isNew()) {
       world.marks().hit(Mark.VERSION_RAISED);
     }
     ApplyResult result = shadow.apply(zxid, timeMillis, command);
     boolean lacksMemory = CeilingHolds.refusal(zxid, command, result) != null;
-    compare(leader, zxid, command, model.apply(zxid, timeMillis, command, lacksMemory), result);
+    compare(server, zxid, command, model.apply(zxid, timeMillis, command, lacksMemory), result);
     for (Checker checker : checkers) {
-      checker.committed(leader.id(), zxid, command, result);
+      checker.committed(server.id(), zxid, command, result);
     }
   }
 
@@ -415,7 +415,7 @@ final class Ghost {
   }
 
   private void compare(
-      Machine leader,
+      Machine server,
       long zxid,
       Command command,
       ReferenceModel.Answer expected,
@@ -425,7 +425,7 @@ final class Ghost {
         || !model.hasSameEvents(found.changes())) {
       throw new Violation(
           "S5 StateEqualsFold",
-          leader.id(),
+          server.id(),
           String.format(
               "0x%x %s: expected %s at 0x%x with %s, found %s at 0x%x with %s",
               zxid,

@@ -296,6 +296,36 @@ record MutantHunt(Mutant mutant, Preset preset) {
                       "return !member.voter() || !followers.hasLostData(member.id())"),
               Preset.NET),
           hunt(
+              "follower-commits-alone",
+              REPLICATION + "FollowerQuorum.java",
+              "return Math.min(atFollowers, ack.durableZxid());",
+              "return atFollowers;",
+              Preset.SLOW_DISK),
+          hunt(
+              "follower-needs-no-peer",
+              REPLICATION + "FollowerQuorum.java",
+              "durable[durable.length - (ack.majority() - 1)]",
+              "durable[durable.length - 1]",
+              Preset.SLOW_DISK),
+          hunt(
+              "leader-ack-before-fsync",
+              REPLICATION + "Leader.java",
+              "long durableZxid = node.log.durableZxid();",
+              "long durableZxid = node.log.lastZxid();",
+              Preset.SLOW_DISK),
+          hunt(
+              "leader-ack-names-wiped-node",
+              REPLICATION + "LeaderQuorum.java",
+              "incarnation != 0 && counts(member, incarnation)",
+              "incarnation != 0",
+              Preset.DISK),
+          hunt(
+              "read-misses-followers-commit",
+              REPLICATION + "Leader.java",
+              "sessionIds.isEmpty() ? acknowledgedZxid :",
+              "sessionIds.isEmpty() ? Zxid.NONE :",
+              Preset.NET),
+          hunt(
               "read-without-round",
               REPLICATION + "Leader.java",
               "rounds.confirm(quorum.round(rounds))",

@@ -34,9 +34,15 @@ final class TinyTruth {
 
   /** Called after each step of a replica, before its effects are executed. */
   void stepped(TinyServer server, ReplicaStatus status) {
-    if (status.role() != ReplicaStatus.Role.LEADER) {
-      return;
+    if (status.role() == ReplicaStatus.Role.LEADER) {
+      leads(server, status);
     }
+    if (status.serving() && status.committedZxid() > committed.lastZxid()) {
+      declared(server, status.committedZxid());
+    }
+  }
+
+  private void leads(TinyServer server, ReplicaStatus status) {
     Integer other = leaders.putIfAbsent(status.epoch(), server.id());
     require(
         other == null || other == server.id(),
@@ -56,13 +62,10 @@ final class TinyTruth {
           status.epoch(),
           server.log().lastZxid(),
           committed.lastZxid());
-      if (status.committedZxid() > committed.lastZxid()) {
-        declared(server, status.committedZxid());
-      }
     }
   }
 
-  private void declared(TinyServer leader, long zxid) {
+  private void declared(TinyServer server, long zxid) {
     for (TinyServer holder : servers) {
       LogIdentifiers log = holder.log().identifiers();
       int end = log.indexOf(zxid);
@@ -70,7 +73,7 @@ final class TinyTruth {
         require(
             holds(holder.log(), committed.lastZxid(), committed.lastHash()),
             "Z10 CommittedNeverLost",
-            leader,
+            server,
             "declares 0x%x committed on a history that lacks committed 0x%x",
             zxid,
             committed.lastZxid());
@@ -84,7 +87,7 @@ final class TinyTruth {
     }
     throw new Violation(
         "Z10 CommittedNeverLost",
-        leader.id(),
+        server.id(),
         "declares " + Zxid.format(zxid) + " committed, but no quorum holds it durably");
   }
 

@@ -226,6 +226,7 @@ final class TinyWorld {
     try {
       Input input = server.start(configured, chances(server.id(), incarnation));
       step(server, input);
+      step(server, new Input.AllowLeaderAcks());
     } catch (CrashError e) {
       strike();
       return;

@@ -34,7 +34,13 @@ class ExplorerTest {
 
   static List<String> mistakes() {
     return Boolean.getBoolean("quorate.long")
-        ? List.of("ack-before-fsync", "epoch-before-history", "vote-forgotten", "wiped-node-votes")
+        ? List.of(
+            "ack-before-fsync",
+            "epoch-before-history",
+            "vote-forgotten",
+            "wiped-node-votes",
+            "follower-commits-alone",
+            "leader-ack-before-fsync")
         : List.of("wiped-node-votes");
   }
 
