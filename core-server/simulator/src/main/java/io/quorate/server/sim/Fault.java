@@ -23,6 +23,11 @@ enum Fault {
   PARTITION(4),
   /** The leader is isolated or paused, while clients keep sending requests to both sides. */
   DEPOSE(5),
+  /**
+   * Followers commit before the leader does: the acknowledgements of half of them are late, and the
+   * disks of the others are slow.
+   */
+  LEADER_BEHIND(6),
   /** A client's connection is cut. */
   CLIENT_CUT(3),
   /** A client is paused. */

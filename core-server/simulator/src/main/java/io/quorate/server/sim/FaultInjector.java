@@ -64,6 +64,7 @@ final class FaultInjector {
       case BLACKHOLE -> blackhole();
       case PARTITION -> partition();
       case DEPOSE -> depose();
+      case LEADER_BEHIND -> leaderBehind();
       case CLIENT_CUT -> clientCut();
       case CLIENT_PAUSE -> clientPause();
       case CLIENT_ISOLATION -> clientIsolation();
@@ -296,15 +297,36 @@ final class FaultInjector {
     act(Verb.PROBE, leader.id(), millis(nanos) + 200);
   }
 
+  private void leaderBehind() {
+    Machine leader = simulation.leader();
+    if (leader == null) {
+      return;
+    }
+    long byMillis = random.between(50, 600);
+    long millis = random.between(400, 2_500);
+    boolean isAhead = random.chance(1, 2);
+    for (Machine machine : simulation.machines()) {
+      if (machine != leader && machine.isVoter()) {
+        if (isAhead) {
+          act(Verb.SLOW_LINK, machine.id(), leader.id(), byMillis, millis);
+        } else {
+          act(Verb.SLOW_DISK, machine.id(), byMillis, millis);
+        }
+        isAhead = !isAhead;
+      }
+    }
+    act(Verb.PROBE, leader.id(), millis);
+  }
+
   /** Makes clients read from this server the data that they change through other servers. */
-  void probe(int deposed, long untilNanos) {
+  void probe(int server, long untilNanos) {
     if (stopped || world.now() >= untilNanos) {
       return;
     }
     for (SimClient client : simulation.clients()) {
-      client.probe(deposed);
+      client.probe(server);
     }
-    world.after(probes.around(PROBE_NANOS), () -> probe(deposed, untilNanos));
+    world.after(probes.around(PROBE_NANOS), () -> probe(server, untilNanos));
   }
 
   private SimClient anyClient() {

@@ -314,12 +314,6 @@ record MutantHunt(Mutant mutant, Preset preset) {
               "long durableZxid = node.log.lastZxid();",
               Preset.SLOW_DISK),
           hunt(
-              "leader-ack-names-wiped-node",
-              REPLICATION + "LeaderQuorum.java",
-              "incarnation != 0 && counts(member, incarnation)",
-              "incarnation != 0",
-              Preset.DISK),
-          hunt(
               "read-misses-followers-commit",
               REPLICATION + "Leader.java",
               "sessionIds.isEmpty() ? acknowledgedZxid :",

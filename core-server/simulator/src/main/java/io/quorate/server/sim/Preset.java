@@ -77,6 +77,7 @@ enum Preset {
               .with(Fault.BLACKHOLE, 2)
               .with(Fault.PARTITION, 3)
               .with(Fault.DEPOSE, 4)
+              .with(Fault.LEADER_BEHIND, 4)
               .with(Fault.CLIENT_CUT, 2)
               .with(Fault.CLIENT_ISOLATION, 4);
       case CRASH ->
