@@ -49,7 +49,7 @@ final class FileDescriptors {
    */
   static ServerConfig fit(ServerConfig config, long limit, long open) {
     long free = limit - open - RESERVE;
-    long wantedSegments = segments(config.storage());
+    long wantedSegments = segments(config);
     int wantedPending = config.client().pendingConnectionsMax();
     int wantedClients = config.client().connectionsMax();
     long pending = Math.min(wantedPending, free / PENDING_PART / PORTS);
@@ -74,8 +74,11 @@ final class FileDescriptors {
   }
 
   /** Each segment stays open. The log is twice as long as usual if snapshots are delayed. */
-  private static long segments(StorageConfig storage) {
-    long betweenSnapshots = storage.snapshotEveryBytes() / storage.segmentBytes() + 1;
+  private static long segments(ServerConfig config) {
+    StorageConfig storage = config.storage();
+    long stateBytesMax = Math.min(config.memoryBudgetBytes(), Runtime.getRuntime().maxMemory());
+    long betweenSnapshots =
+        storage.bytesBetweenSnapshots(stateBytesMax) / storage.segmentBytes() + 1;
     long kept = storage.logKeptBytes() / storage.segmentBytes();
     return 2 * (storage.snapshotsKept() + 1L) * betweenSnapshots + kept;
   }

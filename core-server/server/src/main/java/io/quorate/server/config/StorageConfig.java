@@ -42,7 +42,9 @@ public record StorageConfig(
             value = "200_000",
             min = "100",
             max = "1_000_000_000",
-            doc = "Number of applied commands after which the server takes a snapshot.")
+            doc =
+                "Number of applied commands after which the server takes a snapshot. If the state"
+                    + " is larger than 32MiB, the number grows in proportion.")
         long snapshotEveryCommands,
     @Setting(
             name = "snapshot.every.bytes",
@@ -52,7 +54,7 @@ public record StorageConfig(
             max = "1024GiB",
             doc =
                 "Size of the log after which the server takes a snapshot, if that comes"
-                    + " first.")
+                    + " first. If the state is larger than 256MiB, the size grows in proportion.")
         long snapshotEveryBytes,
     @Setting(
             name = "snapshot.write.rate",
@@ -89,6 +91,28 @@ public record StorageConfig(
    * whole length is allocated at once.
    */
   public static final int RESERVE_SEGMENTS_MIN = 16;
+
+  // Up to these sizes of the state, the intervals of snapshots are the configured ones.
+  private static final long SMALL_STATE_FOR_COMMANDS = 32L << 20;
+  private static final long SMALL_STATE_FOR_BYTES = 256L << 20;
+
+  /**
+   * Returns the number of commands after a snapshot of this size until the next one is due. It
+   * grows with the size, so that snapshots cost each write the same in any tree (Ongaro,
+   * "Consensus: Bridging Theory and Practice", section 5.1.2).
+   */
+  public long commandsBetweenSnapshots(long stateBytes) {
+    return inProportion(snapshotEveryCommands, stateBytes, SMALL_STATE_FOR_COMMANDS);
+  }
+
+  /** Returns the size of the log after a snapshot of this size until the next one is due. */
+  public long bytesBetweenSnapshots(long stateBytes) {
+    return inProportion(snapshotEveryBytes, stateBytes, SMALL_STATE_FOR_BYTES);
+  }
+
+  private static long inProportion(long interval, long stateBytes, long smallBytes) {
+    return Math.max(interval, (long) ((double) interval * stateBytes / smallBytes));
+  }
 
   /** Free disk space below which nothing is logged any more. */
   public long scarceBelowBytes() {

@@ -41,11 +41,21 @@ final class SnapshotCoordinator {
 
   private final BackupRequest backup = new BackupRequest();
 
-  private boolean appliedSince;
   private boolean hurried;
   private long hurriedNanos;
-  private long commandsLeft;
-  private long bytesLeft;
+
+  /** Whether the next snapshot is due, however short the log is. */
+  private boolean requested;
+
+  // The log since the last snapshot.
+  private long commands;
+  private long bytes;
+
+  /** The size of the state at the last snapshot, or less if it has shrunk since. */
+  private long stateBytes;
+
+  /** The present interval is so much of the configured one. */
+  private int percent;
 
   /** The view that waits for the agreement of the other servers; null if there is none. */
   private @Nullable CapturedState taken;
@@ -84,10 +94,9 @@ final class SnapshotCoordinator {
   }
 
   /** So many more commands are applied. */
-  void applies(int commands, int bytes) {
-    appliedSince = true;
-    commandsLeft -= commands;
-    bytesLeft -= bytes;
+  void applies(int moreCommands, int moreBytes) {
+    commands += moreCommands;
+    bytes += moreBytes;
   }
 
   /** The history was replaced by a snapshot. The next one is due after a whole interval. */
@@ -103,10 +112,10 @@ final class SnapshotCoordinator {
    * snapshot allows the server to delete the log and the older snapshots.
    */
   private void hurry(long nowNanos) {
-    if (taken == null && appliedSince && (!hurried || nowNanos - hurriedNanos >= HURRY_NANOS)) {
+    if (taken == null && commands > 0 && (!hurried || nowNanos - hurriedNanos >= HURRY_NANOS)) {
       hurried = true;
       hurriedNanos = nowNanos;
-      commandsLeft = 0;
+      requested = true;
     }
   }
 
@@ -118,7 +127,7 @@ final class SnapshotCoordinator {
     backup.dropTaken();
     if (taken != null) {
       dropTaken();
-      commandsLeft = 0;
+      requested = true;
     }
   }
 
@@ -136,7 +145,7 @@ final class SnapshotCoordinator {
     views.limitTo(bytesMax);
     if (own != null && wasIntact && own.isRevoked()) {
       dropTaken();
-      commandsLeft = 0;
+      requested = true;
       gaveUp = true;
       gaveUpNanos = nowNanos;
       String text =
@@ -166,8 +175,12 @@ final class SnapshotCoordinator {
     if (!disk.space().isAmple()) {
       hurry(nowNanos);
     }
-    boolean due = commandsLeft <= 0 || bytesLeft <= 0;
     long neededBytes = state.stateBytes();
+    stateBytes = Math.min(stateBytes, neededBytes);
+    boolean due =
+        requested
+            || commands >= config.commandsBetweenSnapshots(stateBytes) * percent / 100
+            || bytes >= config.bytesBetweenSnapshots(stateBytes) * percent / 100;
     if ((due || taken != null) && !disk.holdsSnapshot(neededBytes, othersKeepWriting(replica))) {
       postpone(neededBytes);
       return;
@@ -176,6 +189,7 @@ final class SnapshotCoordinator {
     if (taken == null && due) {
       taken = CapturedState.of(state, replica);
       restart();
+      stateBytes = neededBytes;
     }
     CapturedState agreed = taken;
     if (agreed != null && agreed.meta().zxid() <= agreedZxid) {
@@ -214,13 +228,10 @@ final class SnapshotCoordinator {
   }
 
   private void restart() {
-    appliedSince = false;
-    commandsLeft = shortened(config.snapshotEveryCommands());
-    bytesLeft = shortened(config.snapshotEveryBytes());
-  }
-
-  private long shortened(long amount) {
-    long span = amount * JITTER_PERCENT / 100;
-    return amount - (span == 0 ? 0 : jitter.nextBelow(span));
+    requested = false;
+    commands = 0;
+    bytes = 0;
+    stateBytes = Long.MAX_VALUE;
+    percent = 100 - (int) jitter.nextBelow(JITTER_PERCENT);
   }
 }
