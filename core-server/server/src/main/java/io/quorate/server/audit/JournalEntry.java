@@ -65,7 +65,10 @@ public record JournalEntry(
     }
 
     static List<Acl> readersIn(List<Acl> whole) {
-      List<Acl> acl = whole == Acl.OPEN ? whole : whole.stream().limit(EXAMINED_MAX).toList();
+      if (whole == Acl.OPEN) {
+        return whole;
+      }
+      List<Acl> acl = whole.stream().limit(EXAMINED_MAX).toList();
       if (Access.allows(acl, Acl.READ, List.of())) {
         return Acl.OPEN;
       }

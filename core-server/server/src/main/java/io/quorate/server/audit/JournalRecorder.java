@@ -86,6 +86,10 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
    */
   private String clientName = "";
 
+  // Most commands have the same client as the previous one, so its description is kept.
+  private Actor actor = Actor.ENSEMBLE;
+  private List<Identity> identities = List.of();
+
   /**
    * Also begins the audit log, if the configuration names a file.
    *
@@ -134,8 +138,12 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
 
   @Override
   public void commandApplying(Command command, StateMachine state) {
-    SessionInfo session = hasConsole ? state.session(sessionOf(command)) : null;
-    clientName = session == null ? "" : session.clientName();
+    if (hasConsole && sessionOf(command) == actor.sessionId()) {
+      clientName = actor.clientName();
+    } else {
+      SessionInfo session = hasConsole ? state.session(sessionOf(command)) : null;
+      clientName = session == null ? "" : session.clientName();
+    }
   }
 
   @Override
@@ -148,11 +156,15 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
     if (!hasConsole && file == null) {
       return;
     }
-    List<Identity> identities =
+    List<Identity> present =
         command instanceof Command.Write write ? write.identities() : List.of();
+    if (sessionOf(command) != actor.sessionId() || !present.equals(identities)) {
+      actor = Actor.of(sessionOf(command), clientName, present);
+      identities = present;
+    }
     Source source =
         new Source(
-            Actor.of(sessionOf(command), clientName, identities),
+            actor,
             position,
             file != null && position.isAfter(lastAudited) && !isExcluded(identities));
     if (file != null && position.isAfter(lastAudited)) {
@@ -195,7 +207,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
     }
     // Nobody could read the data under an access control list from the middle of a transaction.
     boolean setsAcl = ops.size() > 1 && ops.stream().anyMatch(WriteOp.SetAcl.class::isInstance);
-    IdentityHashMap<List<Acl>, List<Acl>> readersByAcl = new IdentityHashMap<>(1);
+    IdentityHashMap<List<Acl>, List<Acl>> readersByAcl = null;
     Iterator<WriteOp> rest = ops.iterator();
     boolean isParent = false;
     for (AppliedChange applied : result.changes()) {
@@ -209,8 +221,11 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
       isParent = applied.createsParent();
       JournalEntry.Change change = null;
       if (hasConsole) {
-        List<Acl> readers =
-            readersByAcl.computeIfAbsent(applied.acl(), JournalEntry.Change::readersIn);
+        List<Acl> readers = applied.acl();
+        if (readers != Acl.OPEN) {
+          readersByAcl = readersByAcl == null ? new IdentityHashMap<>(1) : readersByAcl;
+          readers = readersByAcl.computeIfAbsent(readers, JournalEntry.Change::readersIn);
+        }
         change =
             applied.type() == null || setsAcl
                 ? new JournalEntry.Change(applied.type(), readers, null, null)
