@@ -27,6 +27,7 @@ import java.util.List;
  *   |         |      |                mzxid long, cversion int                      |
  *   |         |   8  | RaiseVersion   version int                                   |
  *   |         |   9  | CloseRoot                                                    |
+ *   |         |  10  | Write          as 5, but its answer is not stored            |
  *
  *   identities and operation: see {@link OperationFormat}
  * </pre>
@@ -46,8 +47,11 @@ public final class CommandCodec {
   private CommandCodec() {}
 
   public static byte[] encode(Command command) {
-    ByteWriter out =
-        new ByteWriter(USUAL_BYTES).putByte(LAYOUT).putByte(command.kind().wireNumber());
+    int number =
+        command instanceof Command.Write write && !write.keepsAnswer()
+            ? Command.Write.WITHOUT_ANSWER
+            : command.kind().wireNumber();
+    ByteWriter out = new ByteWriter(USUAL_BYTES).putByte(LAYOUT).putByte(number);
     if (command instanceof Command.OpenSession open) {
       out.putInt(open.origin()).putLong(open.tag()).putBytes(open.secretHash());
       out.putLong(open.timeoutMillis()).putString(open.clientName());

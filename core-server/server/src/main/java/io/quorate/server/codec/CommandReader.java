@@ -36,7 +36,11 @@ final class CommandReader {
       throw in.malformed(
           "layout " + CommandCodec.LAYOUT + " of a command expected, found " + layout);
     }
-    return switch (Command.Kind.ofWireNumber(in.readByte())) {
+    int number = in.readByte();
+    if (number == Command.Write.WITHOUT_ANSWER) {
+      return readWrite(false);
+    }
+    return switch (Command.Kind.ofWireNumber(number)) {
       case OPEN_SESSION ->
           new Command.OpenSession(
               in.readInt(), in.readLong(), in.readBytes(), in.readLong(), in.readString());
@@ -44,14 +48,7 @@ final class CommandReader {
           new Command.AttachSession(in.readInt(), in.readLong(), in.readLong(), in.readBytes());
       case CLOSE_SESSION -> new Command.CloseSession(in.readLong(), in.readLong());
       case EXPIRE_SESSION -> new Command.ExpireSession(in.readLong(), in.readLong());
-      case WRITE ->
-          new Command.Write(
-              in.readLong(),
-              in.readLong(),
-              in.readLong(),
-              in.readLong(),
-              readIdentities(),
-              OperationFormat.readOperation(in));
+      case WRITE -> readWrite(true);
       case REFUSED_WRITE ->
           new Command.RefusedWrite(
               in.readLong(),
@@ -66,6 +63,17 @@ final class CommandReader {
       case RAISE_VERSION -> new Command.RaiseVersion(in.readInt());
       case CLOSE_ROOT -> new Command.CloseRoot();
     };
+  }
+
+  private Command readWrite(boolean keepsAnswer) {
+    return new Command.Write(
+        in.readLong(),
+        in.readLong(),
+        in.readLong(),
+        in.readLong(),
+        readIdentities(),
+        OperationFormat.readOperation(in),
+        keepsAnswer);
   }
 
   private List<Identity> readIdentities() {

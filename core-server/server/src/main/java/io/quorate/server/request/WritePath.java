@@ -194,10 +194,20 @@ final class WritePath {
                     request.number(),
                     request.confirmedUpTo(),
                     withCeiling(identities, logged),
-                    logged));
+                    logged,
+                    keepsAnswers(connection)));
     return payload != null
         ? payload
         : refused(connection, request, ErrorCode.REQUEST_TOO_LARGE, 0, 0, 0);
+  }
+
+  /**
+   * ZooKeeper's clients never repeat a write. If this server proposes one twice, it answers the
+   * client when it applies the first copy.
+   */
+  private boolean keepsAnswers(ClientState connection) {
+    return !connection.client().speaksZooKeeper()
+        || applied.machine().version() < StateMachine.THIRD_VERSION;
   }
 
   /** Older servers cannot create parents. The client then gets NO_NODE and creates them itself. */

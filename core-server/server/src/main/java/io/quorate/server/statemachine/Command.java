@@ -16,7 +16,10 @@ import java.util.List;
  */
 public sealed interface Command {
 
-  /** The number of each command in the log. Numbers are never reused. */
+  /**
+   * The number of each command in the log. Numbers are never reused, and {@link
+   * Write#WITHOUT_ANSWER} is taken.
+   */
   enum Kind {
     OPEN_SESSION(1, OpenSession.class),
     ATTACH_SESSION(2, AttachSession.class),
@@ -91,6 +94,8 @@ public sealed interface Command {
    * A write of a client. {@code ClientMessage.Write} explains the numbers.
    *
    * @param identities of the client's connection, added by the server that received the write
+   * @param keepsAnswer whether the servers store the answer, because the client may send the write
+   *     again. ZooKeeper's clients never do. False needs version 3
    */
   record Write(
       long sessionId,
@@ -98,10 +103,25 @@ public sealed interface Command {
       long number,
       long confirmedUpTo,
       List<Identity> identities,
-      WriteOp op)
+      WriteOp op,
+      boolean keepsAnswer)
       implements Command {
+    /** The number in the log of a write whose answer is not stored. */
+    public static final int WITHOUT_ANSWER = 10;
+
     public Write {
       identities = List.copyOf(identities);
+    }
+
+    /** Creates a write whose answer is stored. */
+    public Write(
+        long sessionId,
+        long attachZxid,
+        long number,
+        long confirmedUpTo,
+        List<Identity> identities,
+        WriteOp op) {
+      this(sessionId, attachZxid, number, confirmedUpTo, identities, op, true);
     }
 
     /** Creates a write of a connection without identities. */

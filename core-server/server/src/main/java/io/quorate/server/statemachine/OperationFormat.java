@@ -8,6 +8,7 @@ import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodeStat;
+import io.quorate.data.Zxid;
 import io.quorate.server.base.ByteReader;
 import io.quorate.server.base.ByteWriter;
 import io.quorate.server.base.InvariantViolation;
@@ -192,12 +193,18 @@ public final class OperationFormat {
     return out.toBytes();
   }
 
+  /** Stands for the answer to a write whose client never repeats it. */
+  static final byte[] NO_ANSWER = {};
+
   /**
    * Returns the answer with those bytes, as the result of an entry that changes nothing.
    *
    * @throws IllegalArgumentException if they are no answer
    */
   static ApplyResult decodeAnswer(byte[] bytes) {
+    if (bytes.length == 0) {
+      return new ApplyResult(OpResult.Failure.of(ErrorCode.OUTCOME_UNKNOWN), Zxid.NONE, List.of());
+    }
     ByteReader in = new ByteReader(bytes);
     long zxid = in.readLong();
     OpResult result = readResult(in, true);

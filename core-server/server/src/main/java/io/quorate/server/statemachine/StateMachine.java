@@ -131,7 +131,8 @@ public final class StateMachine {
    * <p>The answer is {@code Done} for session commands, the result of the operation for writes, or
    * a {@code Failure}. If a write is refused because of its session or number (SESSION_EXPIRED,
    * SESSION_MOVED, WRITE_GAP, TOO_MANY_IN_FLIGHT, MALFORMED), it changes nothing, and its number
-   * can be used again. All other answers, including failures, are stored for repeated requests.
+   * can be used again. All other answers, including failures, are stored for repeated requests,
+   * unless the client never repeats any.
    *
    * @param zxid of the entry, above {@link #appliedZxid}
    * @param timeMillis of the entry
@@ -402,7 +403,7 @@ public final class StateMachine {
             write.attachZxid(),
             write.number(),
             write.confirmedUpTo(),
-            Operations.answerBytesMax(write.op()));
+            write.keepsAnswer() ? Operations.answerBytesMax(write.op()) : 0);
     if (repeated != null) {
       return OperationFormat.decodeAnswer(repeated);
     }
@@ -416,7 +417,10 @@ public final class StateMachine {
     if (quotaWarnings.size() < QuotaIndex.WARNINGS_MAX) {
       quotaWarnings.addAll(context.warnings());
     }
-    sessions.settle(OperationFormat.encodeAnswer(zxid, result));
+    sessions.settle(
+        write.keepsAnswer()
+            ? OperationFormat.encodeAnswer(zxid, result)
+            : OperationFormat.NO_ANSWER);
     return new ApplyResult(result, zxid, context.changes());
   }
 

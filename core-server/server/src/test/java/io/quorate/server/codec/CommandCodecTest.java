@@ -129,6 +129,16 @@ class CommandCodecTest {
             new Command.RefusedWrite(
                 0x1_0000_000AL, 0x1_0000_000BL, 3, 2, ErrorCode.REQUEST_TOO_LARGE, 6, 4, 5),
             "01 06 " + IDS + "fffffc13 00000006 0000000000000004 0000000000000005"),
+        arguments(
+            new Command.Write(
+                0x1_0000_000AL,
+                0x1_0000_000BL,
+                3,
+                2,
+                List.of(),
+                new WriteOp.Delete("/a", 1),
+                false),
+            "01 0a " + IDS + NOBODY + "02 00000002 2f61 00000001"),
         arguments(new Command.CloseRoot(), "01 09"),
         arguments(new Command.RaiseVersion(2), "01 08 00000002"));
   }

@@ -33,6 +33,9 @@ final class TestClient implements ClientConnection {
   /** The identities that the transport has verified. */
   List<Identity> verified = List.of();
 
+  /** Whether the server takes it for one of ZooKeeper's clients. */
+  boolean speaksZooKeeper;
+
   /** Whether the client accepts a read-only server. */
   boolean takesReadOnly;
 
@@ -236,6 +239,11 @@ final class TestClient implements ClientConnection {
   @Override
   public List<Identity> verifiedIdentities() {
     return verified;
+  }
+
+  @Override
+  public boolean speaksZooKeeper() {
+    return speaksZooKeeper;
   }
 
   @Override

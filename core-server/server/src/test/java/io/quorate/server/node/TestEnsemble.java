@@ -8,7 +8,9 @@ import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Membership;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -51,6 +53,9 @@ final class TestEnsemble {
 
   /** The configuration for servers that start from now on. */
   ServerConfig config;
+
+  /** The first bytes of all messages between the servers so far. */
+  final Set<Byte> messageTypes = new HashSet<>();
 
   private final TreeMap<Integer, TestServer> servers = new TreeMap<>();
   private final TreeSet<String> cuts = new TreeSet<>();
@@ -207,6 +212,7 @@ final class TestEnsemble {
 
   void send(int from, int to, byte[] body) {
     if (links.contains(link(from, to))) {
+      messageTypes.add(body[0]);
       longestMessage = Math.max(longestMessage, body.length);
       mail.get(to).add(new Mail(from, body));
     }

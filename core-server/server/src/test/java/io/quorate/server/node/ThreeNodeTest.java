@@ -19,6 +19,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three servers: forwarding, moves, loss of the leader, expiry, linearizable reads. */
 class ThreeNodeTest {
@@ -231,11 +233,13 @@ class ThreeNodeTest {
 
   // --- losing the leader -------------------------------------------------------------------------
 
-  @Test
-  void pendingWrites_areProposedAgainAfterTheLossOfTheLeader() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void pendingWrites_areProposedAgainAfterTheLossOfTheLeader(boolean speaksZooKeeper) {
     TestServer leader = ensemble.leader();
     TestServer survivor = ensemble.follower();
     TestClient client = TestClient.open(ensemble, survivor, 30_000);
+    client.speaksZooKeeper = speaksZooKeeper;
     // The leader gets them, but they are durable nowhere.
     for (int id = 1; id <= 3; id++) {
       ensemble.server(id).holdDisk(true);
