@@ -108,7 +108,8 @@ public record CreateOptions(
 
   /**
    * {@return a copy that creates missing parents in the same transaction} They are containers
-   * without data, and each inherits the access control list of its own parent.
+   * without data, and each inherits the access control list of its own parent. If the client may
+   * not create a parent, the message of the {@link NoAuthException} names that parent.
    *
    * <p>The create still fails with {@link NoNodeException} if more than 16 parents or the namespace
    * are missing, if the path has more than 2,048 characters, or if the ensemble has not finished

@@ -15,6 +15,10 @@ final class Failures {
   /** The name of a multi in messages. */
   static final String MULTI = "multi";
 
+  private static final String PARENTS_NOT_CREATED =
+      ". The ensemble does not create it if the namespace is missing, if more than %d parents are missing, or before its upgrade has finished."
+          .formatted(WriteOp.Create.PARENTS_MAX);
+
   private Failures() {}
 
   /**
@@ -43,13 +47,27 @@ final class Failures {
           failure.found());
     }
     if (code == ErrorCode.NO_NODE && op.write() instanceof WriteOp.Create) {
-      return new NoNodeException(where + ": the parent does not exist", path, index);
+      String why = op.write().parents() == 0 ? "" : PARENTS_NOT_CREATED;
+      return new NoNodeException(where + ": the parent does not exist" + why, path, index);
     }
     if (code == ErrorCode.INVALID_ACL) {
       String why = invalidEntry(op.write().acl(), failure.found());
       return new InvalidAclException(where + ": " + why, path, index);
     }
+    long level = failure.parentLevel();
+    if (level > 0 && level <= op.write().parents()) {
+      where += ": cannot create " + above(path, level);
+    }
     return of(where, path, failure, index);
+  }
+
+  /** Returns an ancestor. The path of a sequential znode may end in a slash. */
+  private static String above(String path, long levels) {
+    int end = path.length();
+    for (int i = 0; i < levels; i++) {
+      end = path.lastIndexOf('/', end - 1);
+    }
+    return path.substring(0, end);
   }
 
   /**

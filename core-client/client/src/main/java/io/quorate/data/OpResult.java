@@ -250,7 +250,7 @@ public sealed interface OpResult {
    * @param code the reason
    * @param opIndex the index of the failed operation in its multi; 0 for a single operation
    * @param expected the expected version or czxid, or the limit; 0 if there is none
-   * @param found the value that differs from it; 0 if there is none
+   * @param found the value that differs from it, or the {@link #parentLevel}; 0 if there is none
    */
   record Failure(ErrorCode code, int opIndex, long expected, long found) implements OpResult {
     /**
@@ -260,6 +260,23 @@ public sealed interface OpResult {
      */
     public static Failure of(ErrorCode code) {
       return new Failure(code, 0, 0, 0);
+    }
+
+    /**
+     * {@return how many levels above the path of a create the refused parent is} It is 0 if the
+     * znode itself was refused, or if the reason does not depend on a single parent.
+     */
+    public long parentLevel() {
+      return namesParent() ? found : 0;
+    }
+
+    /** {@return this refusal of a missing parent as the failure of its child} */
+    public Failure forChild() {
+      return namesParent() ? new Failure(code, opIndex, expected, found + 1) : this;
+    }
+
+    private boolean namesParent() {
+      return code == ErrorCode.NO_AUTH || code == ErrorCode.NO_CHILDREN_FOR_EPHEMERALS;
     }
   }
 }

@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
 import io.quorate.client.CreateOptions;
+import io.quorate.client.Deadline;
 import io.quorate.client.NoAuthException;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
 import io.quorate.client.QuotaExceededException;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
@@ -32,11 +34,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Everything that a tenant creates is as protected as its subtree, below a closed root. */
@@ -56,20 +60,21 @@ class TenantTest {
           entry("lockAll", (q, path) -> q.lockAll(path + "/1", path + "/2").acquire(LONG)),
           entry("readWriteLock", (q, path) -> q.readWriteLock(path).writeLock().acquire(LONG)),
           entry("semaphore", (q, path) -> q.semaphore(path, 2).acquire(LONG)),
-          entry("leader", (q, path) -> q.leader(path, "a").lockDelay(LONG).start().await(LONG)),
+          entry("leader", (q, path) -> ready(q.leader(path, "a").lockDelay(LONG).start()::await)),
           entry("config", (q, path) -> setTwice(q.config(path, Codec.TEXT).history(3))),
           entry("configTree", (q, path) -> q.configTree(path).update(Map.of("a/b", "1"))),
           entry("queue", TenantTest::putAndTake),
           entry(
               "register",
-              (q, path) -> q.register("pay", Instance.at("h", 1)).root(path).start().await(LONG)),
+              (q, path) -> ready(q.register("pay", Instance.at("h", 1)).root(path).start()::await)),
           entry(
               "persistentNode",
-              (q, path) -> q.persistentNode(path, Codec.TEXT, "a").start().await(LONG)),
-          entry("group", (q, path) -> q.group(path, Codec.TEXT).join("a", "b").start().await(LONG)),
+              (q, path) -> ready(q.persistentNode(path, Codec.TEXT, "a").start()::await)),
+          entry(
+              "group", (q, path) -> ready(q.group(path, Codec.TEXT).join("a", "b").start()::await)),
           entry(
               "partitioner",
-              (q, path) -> q.partitioner(path, "a", List.of("i")).start().await(LONG)),
+              (q, path) -> ready(q.partitioner(path, "a", List.of("i")).start()::await)),
           entry("atomicLong", (q, path) -> q.atomicLong(path).incrementAndGet()),
           entry("atomicValue", (q, path) -> q.atomicValue(path, Codec.TEXT, "a").set("b")),
           entry("ids", (q, path) -> q.ids(path, 10).next()),
@@ -82,6 +87,25 @@ class TenantTest {
 
   private EmbeddedEnsemble ensemble;
   private QuorateClient admin;
+
+  private interface Wait {
+    void atMost(Duration timeout) throws InterruptedException;
+  }
+
+  /** Waits for a background recipe, or for its first refusal, which it would retry forever. */
+  private static void ready(Wait wait) throws InterruptedException {
+    Deadline deadline = Deadline.after(LONG, System::nanoTime);
+    while (true) {
+      try {
+        wait.atMost(Duration.ofMillis(50));
+        return;
+      } catch (QuorateException e) {
+        if (deadline.hasPassed() || e.getMessage().contains("not permitted")) {
+          throw e;
+        }
+      }
+    }
+  }
 
   private static void setTwice(Config<String> config) throws InterruptedException {
     config.set("a");
@@ -192,6 +216,36 @@ class TenantTest {
           .isInstanceOf(NoAuthException.class)
           .hasMessageContaining("create /missing:");
     }
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @MethodSource("recipes")
+  void everyRecipe_namesTheParentThatItMayNotCreate(String recipe) {
+    try (Quorate quorate = Quorate.on(client("ann", "/"))) {
+      assertThatThrownBy(() -> RECIPES.get(recipe).of(quorate, "/missing/a/b"))
+          .hasMessageContaining("create /missing: not permitted");
+    }
+  }
+
+  static Stream<String> recipes() {
+    return RECIPES.keySet().stream().sorted();
+  }
+
+  @Test
+  void refusedParent_isNamedInsideTheNamespace_andARefusedChildNamesNoParent()
+      throws InterruptedException {
+    protect("/closed", OF_ANN);
+    protect("/closed/there", OF_ANN);
+    QuorateClient bob = client("bob", "/closed");
+    CreateOptions options = CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL).withParents();
+
+    assertThatThrownBy(() -> bob.create("/there/a/b/", null, options))
+        .isInstanceOfSatisfying(
+            NoAuthException.class, e -> assertThat(e.path()).isEqualTo("/there/a/b/"))
+        .hasMessage("create /there/a/b/: cannot create /there/a: not permitted for this client");
+    assertThatThrownBy(() -> bob.create("/there/a", null, options))
+        .hasMessage("create /there/a: not permitted for this client");
   }
 
   @Test

@@ -29,9 +29,7 @@ enum SwappedChecks {
           String parent = slash == 0 ? ZnodePath.ROOT : given.substring(0, slash);
           unless(!isCallersAlready(context, op), ErrorCode.NODE_EXISTS);
           if (op.parents() > 0 && context.tree().at(parent) == null) {
-            WriteOp.Create container = new WriteOp.Create(parent, null, CreateMode.CONTAINER);
-            create(context, container.withParents(op.parents() - 1), cause);
-            context.addWork(WriteCost.ofParent(parent));
+            createParent(context, parent, op.parents() - 1, cause);
           }
           FoundZnode parentFound = context.require(parent, op);
       """);

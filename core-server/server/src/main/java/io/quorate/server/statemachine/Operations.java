@@ -150,9 +150,7 @@ final class Operations {
     String parent = slash == 0 ? ZnodePath.ROOT : given.substring(0, slash);
     unless(!isCallersAlready(context, op), ErrorCode.NODE_EXISTS);
     if (op.parents() > 0 && context.tree().at(parent) == null) {
-      WriteOp.Create container = new WriteOp.Create(parent, null, CreateMode.CONTAINER);
-      create(context, container.withParents(op.parents() - 1), cause);
-      context.addWork(WriteCost.ofParent(parent));
+      createParent(context, parent, op.parents() - 1, cause);
     }
     FoundZnode parentFound = context.require(parent, op);
     String path = op.mode().isSequential() ? given + sequence(parentFound.creations()) : given;
@@ -165,6 +163,18 @@ final class Operations {
     context.requireQuota(path, 1, length(op.data()) + context.excessBytes(path, acl));
     return new OpResult.Created(
         path, context.create(op, cause, path, parent, parentFound, terms(context, op, acl)));
+  }
+
+  /** If the parent is refused, the answer says how far it is above the client's path. */
+  private static void createParent(ApplyContext context, String path, int parents, WriteOp cause) {
+    WriteOp.Create container = new WriteOp.Create(path, null, CreateMode.CONTAINER);
+    try {
+      create(context, container.withParents(parents), cause);
+    } catch (Refusal refusal) {
+      OpResult.Failure why = refusal.answer().forChild();
+      throw new Refusal(why.code(), why.expected(), why.found());
+    }
+    context.addWork(WriteCost.ofParent(path));
   }
 
   /**

@@ -501,7 +501,11 @@ final class ReferenceTree {
       WriteOp.Create container = new WriteOp.Create(parentPath, null, CreateMode.CONTAINER);
       if (create(container.withParents(op.parents() - 1), session, zxid, time)
           instanceof OpResult.Failure failure) {
-        return failure;
+        return switch (failure.code()) {
+          case NO_AUTH, NO_CHILDREN_FOR_EPHEMERALS ->
+              new OpResult.Failure(failure.code(), 0, 0, failure.found() + 1);
+          default -> failure;
+        };
       }
     }
     Node parent = nodes.get(parentPath);

@@ -6,7 +6,6 @@ import io.quorate.client.ConnectionState;
 import io.quorate.client.Deadline;
 import io.quorate.client.GrantLostException;
 import io.quorate.client.MultiResult;
-import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.NodeExistsException;
 import io.quorate.client.Op;
@@ -230,12 +229,6 @@ public final class Acquisition<G> {
         || (failure instanceof NodeExistsException exists
             && exists.path().equals(request.directory))) {
       createDirectory();
-    } else if (failure instanceof NoAuthException) {
-      Settled.then(
-          Parents.explain(patient, request.directory, failure),
-          executor,
-          this::fail,
-          other -> fail(failure));
     } else if (Settled.isSessionEnd(failure)) {
       enqueue();
     } else {

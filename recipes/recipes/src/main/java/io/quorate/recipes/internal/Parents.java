@@ -66,30 +66,6 @@ public final class Parents {
   }
 
   /**
-   * Returns the refusal of the highest missing parent, or else the given refusal. The ensemble
-   * reports a refused parent under the path of its child.
-   */
-  static CompletableFuture<Throwable> explain(
-      QuorateClient client, String directory, Throwable refusal) {
-    List<String> paths = parentsOf(ZnodePath.child(directory, RecipePaths.KEPT));
-    CompletableFuture<@Nullable Void> all = done();
-    for (String path : paths) {
-      all =
-          all.thenCompose(above -> client.existsAsync(path))
-              .thenCompose(
-                  stat ->
-                      stat.isPresent()
-                          ? done()
-                          : createOne(client, path, null, CreateOptions.of(CreateMode.CONTAINER)));
-    }
-    return all.handle(
-        (created, failure) ->
-            failure != null && Settled.unwrap(failure) instanceof NoAuthException own
-                ? own
-                : refusal);
-  }
-
-  /**
    * Returns whether a znode has never had data. Then it may exist only as the parent of another
    * recipe, for example of a lock at the same path.
    */
