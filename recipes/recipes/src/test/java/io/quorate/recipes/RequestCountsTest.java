@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
 import io.quorate.client.CreateOptions;
+import io.quorate.client.NoChildrenForEphemeralsException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
+import io.quorate.data.CreateMode;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.recipes.cache.NearCache;
 import io.quorate.recipes.cache.TreeChange;
@@ -221,6 +223,14 @@ class RequestCountsTest extends EnsembleFixture {
   }
 
   @Test
+  void parentsThatTheEnsembleDoesNotCreate_costOneWriteEach() throws Exception {
+    String deep = "/a".repeat(20);
+
+    // The refused request, 25 parents, the request and the release.
+    assertWrites(28, at -> counted.lock(at + deep).acquire(LONG).close());
+  }
+
+  @Test
   void parentsThatTheEnsembleDoesNotCreate_areCreatedOneByOne() throws Exception {
     String deep = "/a".repeat(20);
 
@@ -239,6 +249,26 @@ class RequestCountsTest extends EnsembleFixture {
     client.delete(path);
 
     assertThatThrownBy(() -> inside.create("/a/b", null, CreateOptions.DEFAULT.withParents()))
+        .isInstanceOf(NoNodeException.class)
+        .hasMessageContaining("the namespace is missing");
+  }
+
+  @Test
+  void deletedNamespace_failsAnAcquisition_insteadOfRepeatingItsWrites() throws Exception {
+    Quorate inside = Quorate.on(client(ensemble.clientBuilder("inside").namespace(path)));
+    client.delete(path);
+
+    assertThatThrownBy(() -> inside.lock("/a/b").acquire(LONG)).isInstanceOf(NoNodeException.class);
+    assertThatThrownBy(() -> inside.semaphore("/a/b", 2).acquire(LONG))
         .isInstanceOf(NoNodeException.class);
+  }
+
+  @Test
+  void parentBelowAnEphemeral_isNamed() throws Exception {
+    client.create(path, null, CreateOptions.of(CreateMode.EPHEMERAL).withParents());
+
+    assertThatThrownBy(() -> counted.lock(path + "/a/b").acquire(LONG))
+        .isInstanceOf(NoChildrenForEphemeralsException.class)
+        .hasMessageContaining("cannot create " + path + "/a: the parent is ephemeral");
   }
 }

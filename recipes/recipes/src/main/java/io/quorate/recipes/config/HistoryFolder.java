@@ -3,7 +3,6 @@ package io.quorate.recipes.config;
 import io.quorate.client.Children;
 import io.quorate.client.CreateOptions;
 import io.quorate.client.NoAuthException;
-import io.quorate.client.NoNodeException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.ZnodeAcl;
 import io.quorate.data.Acl;
@@ -57,12 +56,8 @@ record HistoryFolder(QuorateClient client, String config, String path) {
     if (present.isEmpty()) {
       CreateOptions container = CreateOptions.of(CreateMode.CONTAINER);
       CreateOptions options = canCopy ? container.withAcl(wanted) : container;
-      return Settled.recover(
-              NoNodeException.class,
-              client.createAsync(path, null, options.withParents()),
-              () ->
-                  Parents.create(client, ZnodePath.parent(path))
-                      .thenCompose(ready -> client.createAsync(path, null, options)))
+      return Parents.write(
+              client, path, () -> client.createAsync(path, null, options.withParents()))
           .thenCompose(created -> canCopy ? done() : protect());
     }
     boolean isSafe = covers(wanted, present);

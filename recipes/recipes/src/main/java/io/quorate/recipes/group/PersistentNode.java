@@ -2,7 +2,7 @@ package io.quorate.recipes.group;
 
 import io.quorate.client.BadVersionException;
 import io.quorate.client.ClientClosedException;
-import io.quorate.client.NoNodeException;
+import io.quorate.client.MultiResult;
 import io.quorate.client.NodeExistsException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
@@ -14,7 +14,6 @@ import io.quorate.client.Znode;
 import io.quorate.client.ZnodeEvent;
 import io.quorate.data.CreateMode;
 import io.quorate.data.DataLimits;
-import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.WaitTimeoutException;
@@ -392,15 +391,15 @@ public class PersistentNode<T> implements AutoCloseable {
     }
   }
 
-  /** Sends operations. The last one writes the newest value. */
-  private void store(Function<byte[], List<Op>> opsFor, Consumer<Throwable> onFailure) {
+  /** Sends a transaction whose last operation writes the newest value. */
+  private void store(
+      Function<byte[], CompletableFuture<MultiResult>> transaction, Consumer<Throwable> onFailure) {
     byte[] data = now().data();
-    List<Op> ops = opsFor.apply(data);
     List<CompletableFuture<Void>> served = List.copyOf(waiters);
     send(
-        patient.multiAsync(ops),
+        transaction.apply(data),
         result -> {
-          ZnodeStat stat = result.stat(ops.size() - 1);
+          ZnodeStat stat = result.stat(result.results().size() - 1);
           if (stat.ephemeralOwner() > lostSession && stat.mzxid() >= deletedZxid) {
             onStored(stat, data);
             served.forEach(waiter -> waiter.complete(null));
@@ -423,11 +422,13 @@ public class PersistentNode<T> implements AutoCloseable {
 
   private void create() {
     store(
-        data -> List.of(Parents.child(path, data, CreateMode.EPHEMERAL)),
+        data ->
+            Parents.write(
+                patient,
+                path,
+                () -> patient.multiAsync(Parents.child(path, data, CreateMode.EPHEMERAL))),
         failure -> {
-          if (failure instanceof NoNodeException) {
-            send(Parents.create(patient, ZnodePath.parent(path)), done -> {}, this::onFailure);
-          } else if (failure instanceof NodeExistsException) {
+          if (failure instanceof NodeExistsException) {
             look();
           } else {
             onFailure(failure);
@@ -453,7 +454,7 @@ public class PersistentNode<T> implements AutoCloseable {
   private void replace(long old) {
     store(
         data ->
-            List.of(
+            patient.multiAsync(
                 Op.checkCzxid(path, old),
                 Op.delete(path),
                 Op.create(path, data, CreateMode.EPHEMERAL)),
@@ -462,7 +463,7 @@ public class PersistentNode<T> implements AutoCloseable {
 
   private void write() {
     store(
-        data -> List.of(Op.checkCzxid(path, czxid), Op.set(path, data, version)),
+        data -> patient.multiAsync(Op.checkCzxid(path, czxid), Op.set(path, data, version)),
         failure -> {
           if (Settled.isGone(failure)) {
             onGone();

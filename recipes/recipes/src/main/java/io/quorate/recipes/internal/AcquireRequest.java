@@ -1,6 +1,8 @@
 package io.quorate.recipes.internal;
 
 import io.quorate.client.MultiResult;
+import io.quorate.client.NoNodeException;
+import io.quorate.client.NodeExistsException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.ZnodeEvent;
@@ -8,6 +10,7 @@ import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodePath;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -127,26 +130,44 @@ public final class AcquireRequest {
         client, holderDirectory, ownName, holderLabelOf == null ? labelOf : holderLabelOf);
   }
 
-  /** Returns the operations that create the request's znode and read the queue. */
-  List<Op> operations(QuorateClient client, int namesMax) {
+  /**
+   * Creates the request's znode and reads the queue, in one transaction. The results are the znode,
+   * the names, and the directory if it has data.
+   */
+  CompletableFuture<MultiResult> enqueue(QuorateClient client, int namesMax) {
     String path = ZnodePath.child(directory, prefix);
     Op names = Op.children(directory, "", namesMax);
+    if (directoryData == null) {
+      Op create = Parents.child(path, dataFor(client), CreateMode.EPHEMERAL_SEQUENTIAL);
+      return Parents.write(client, path, () -> client.multiAsync(create, names));
+    }
     // A directory with data cannot be created as a mere parent.
-    return directoryData == null
-        ? List.of(Parents.child(path, dataFor(client), CreateMode.EPHEMERAL_SEQUENTIAL), names)
-        : List.of(
-            Op.create(path, dataFor(client), CreateMode.EPHEMERAL_SEQUENTIAL),
-            names,
-            Op.get(directory));
+    Op create = Op.create(path, dataFor(client), CreateMode.EPHEMERAL_SEQUENTIAL);
+    List<Op> ops = List.of(create, names, Op.get(directory));
+    return Settled.recover(
+        NoNodeException.class,
+        client.multiAsync(ops),
+        () ->
+            Settled.recover(
+                NodeExistsException.class, // another client was faster
+                inNewDirectory(client, ops),
+                () -> enqueue(client, namesMax)));
+  }
+
+  /** Creates the directory in the same transaction. Returns only the results of {@code ops}. */
+  private CompletableFuture<MultiResult> inNewDirectory(QuorateClient client, List<Op> ops) {
+    List<Op> all = new ArrayList<>(ops);
+    all.add(0, Parents.child(directory, directoryData, CreateMode.CONTAINER));
+    return Parents.write(client, directory, () -> client.multiAsync(all))
+        .thenApply(done -> new MultiResult(done.zxid(), done.results().subList(1, all.size())));
   }
 
   byte[] dataFor(QuorateClient client) {
     return data == null ? client.clientName().getBytes(StandardCharsets.UTF_8) : data;
   }
 
-  CompletableFuture<@Nullable Void> createDirectory(QuorateClient client) {
-    return directoryData == null
-        ? Parents.create(client, directory)
-        : Parents.create(client, List.of(directory), directoryData, CreateMode.CONTAINER);
+  /** Writes the first data to a directory that was created as a parent. */
+  CompletableFuture<@Nullable Void> fillDirectory(QuorateClient client) {
+    return Parents.create(client, List.of(directory), directoryData, CreateMode.CONTAINER);
   }
 }

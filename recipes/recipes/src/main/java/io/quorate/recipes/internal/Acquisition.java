@@ -6,7 +6,6 @@ import io.quorate.client.ConnectionState;
 import io.quorate.client.Deadline;
 import io.quorate.client.GrantLostException;
 import io.quorate.client.MultiResult;
-import io.quorate.client.NoNodeException;
 import io.quorate.client.NodeExistsException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
@@ -14,7 +13,6 @@ import io.quorate.client.Subscription;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.Znode;
 import io.quorate.client.ZnodeEvent;
-import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.Decision;
 import io.quorate.recipes.LockHolder;
@@ -159,33 +157,8 @@ public final class Acquisition<G> {
   }
 
   private void enqueue() {
-    enqueue(List.of());
-  }
-
-  /**
-   * @param before operations that create the directory in the same transaction
-   */
-  private void enqueue(List<Op> before) {
-    List<Op> ops = new ArrayList<>(before);
-    ops.addAll(request.operations(client, FIRST_PAGE));
     Settled.then(
-        patient.multiAsync(ops),
-        executor,
-        all ->
-            onEnqueued(
-                new MultiResult(all.zxid(), all.results().subList(before.size(), ops.size()))),
-        failure -> {
-          if (!over
-              && before.isEmpty()
-              && request.directoryData != null
-              && failure instanceof NoNodeException) {
-            enqueue(
-                List.of(
-                    Parents.child(request.directory, request.directoryData, CreateMode.CONTAINER)));
-          } else {
-            onEnqueueFailed(failure);
-          }
-        });
+        request.enqueue(patient, FIRST_PAGE), executor, this::onEnqueued, this::onEnqueueFailed);
   }
 
   private void onEnqueued(MultiResult answer) {
@@ -198,7 +171,7 @@ public final class Acquisition<G> {
     if (directory != null && Parents.isUnwritten(directory.stat())) {
       // It was created as a parent of something else, and does not have its data yet.
       remove(znode, List.of());
-      createDirectory();
+      fillDirectory();
       return;
     }
     ChildrenPage page = answer.children(1);
@@ -225,20 +198,16 @@ public final class Acquisition<G> {
     if (over) {
       return;
     }
-    if (failure instanceof NoNodeException
-        || (failure instanceof NodeExistsException exists
-            && exists.path().equals(request.directory))) {
-      createDirectory();
-    } else if (Settled.isSessionEnd(failure)) {
+    if (Settled.isSessionEnd(failure)) {
       enqueue();
     } else {
       fail(failure);
     }
   }
 
-  private void createDirectory() {
+  private void fillDirectory() {
     Settled.then(
-        request.createDirectory(patient),
+        request.fillDirectory(patient),
         executor,
         done -> {
           if (!over) {

@@ -15,6 +15,7 @@ import io.quorate.data.ZnodeStat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,11 +30,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Parents {
   /**
-   * The first attempt leaves the parents to the ensemble. During the others, the ensemble can
-   * delete an empty container between the check that it exists and the creation of its child. The
-   * next attempt creates a new container, which is kept for longer.
+   * While parents are created one by one, the ensemble can delete an empty container before its
+   * child is created. The next retry creates a new container, which is kept for longer.
    */
-  private static final int ATTEMPTS = 4;
+  private static final int RETRIES = 3;
 
   private Parents() {}
 
@@ -54,12 +54,42 @@ public final class Parents {
    */
   public static CompletableFuture<@Nullable Void> create(
       QuorateClient client, List<String> paths, byte @Nullable [] data, CreateMode mode) {
-    return attempt(client, paths, data, mode, ATTEMPTS);
+    CreateOptions options = CreateOptions.of(mode);
+    return write(
+        client,
+        paths.get(0),
+        () -> {
+          CompletableFuture<@Nullable Void> all =
+              createOne(client, paths.get(0), data, options.withParents());
+          for (String path : paths.subList(1, paths.size())) {
+            all = after(all, createOne(client, path, data, options));
+          }
+          return all;
+        });
   }
 
   /**
-   * Returns the operation that creates a znode and its missing parents. If it fails with {@link
-   * NoNodeException}, call {@link #create} for the parent and try again.
+   * Sends a write that creates a znode with its parents. If the ensemble does not create the
+   * parents, this method creates them one by one and sends the write again.
+   *
+   * @param path the path of the new znode
+   * @param send sends the write. It must fail with {@link NoNodeException} only for a missing
+   *     parent
+   */
+  public static <T extends @Nullable Object> CompletableFuture<T> write(
+      QuorateClient client, String path, Supplier<CompletableFuture<T>> send) {
+    CompletableFuture<T> answer = send.get();
+    for (int i = 0; i < RETRIES; i++) {
+      answer =
+          Settled.recover(
+              NoNodeException.class, answer, () -> below(createParents(client, path), send.get()));
+    }
+    return answer;
+  }
+
+  /**
+   * Returns the operation that creates a znode and its missing parents. Send it through {@link
+   * #write} or {@link Attempts}, because the ensemble may not create them.
    */
   public static Op child(String path, byte @Nullable [] data, CreateMode mode) {
     return Op.create(path, data, CreateOptions.of(mode).withParents());
@@ -122,44 +152,31 @@ public final class Parents {
     return createOne(client, ZnodePath.child(path, RecipePaths.KEPT), null, CreateOptions.DEFAULT);
   }
 
-  private static CompletableFuture<@Nullable Void> attempt(
-      QuorateClient client,
-      List<String> paths,
-      byte @Nullable [] data,
-      CreateMode mode,
-      int attempts) {
+  private static CompletableFuture<@Nullable Void> createParents(
+      QuorateClient client, String path) {
     CompletableFuture<@Nullable Void> all = done();
-    CreateOptions options = CreateOptions.of(mode);
-    for (String parent : attempts == ATTEMPTS ? List.<String>of() : parentsOf(paths.get(0))) {
+    for (String parent : parentsOf(path)) {
       all = below(all, createOne(client, parent, null, CreateOptions.of(CreateMode.CONTAINER)));
     }
-    all = below(all, createOne(client, paths.get(0), data, options.withParents()));
-    for (String path : paths.subList(1, paths.size())) {
-      all = after(all, createOne(client, path, data, options));
-    }
-    return attempts == 1
-        ? all
-        : Settled.recover(
-            NoNodeException.class, all, () -> attempt(client, paths, data, mode, attempts - 1));
+    return all;
   }
 
   /**
    * A missing permission for a parent counts only if its child finds it missing. A parent that
    * exists may belong to somebody else.
    */
-  private static CompletableFuture<@Nullable Void> below(
-      CompletableFuture<@Nullable Void> parent, CompletableFuture<@Nullable Void> child) {
+  private static <T extends @Nullable Object> CompletableFuture<T> below(
+      CompletableFuture<@Nullable Void> parent, CompletableFuture<T> child) {
     return child.exceptionallyCompose(
         failure ->
             Settled.unwrap(failure) instanceof NoNodeException
                 ? after(parent, child)
-                : Settled.recover(NoAuthException.class, parent, () -> child)
-                    .thenCompose(created -> child));
+                : after(Settled.recover(NoAuthException.class, parent, Parents::done), child));
   }
 
   /** The first failure counts, because it may have caused the others. */
-  private static CompletableFuture<@Nullable Void> after(
-      CompletableFuture<@Nullable Void> before, CompletableFuture<@Nullable Void> sent) {
+  private static <T extends @Nullable Object> CompletableFuture<T> after(
+      CompletableFuture<@Nullable Void> before, CompletableFuture<T> sent) {
     return before.thenCompose(done -> sent);
   }
 

@@ -61,8 +61,8 @@ public record RecipeMutant(Mutant mutant, String test) {
           mutant(
               "update-by-delete-and-create",
               RECIPES + "group/PersistentNode.java",
-              "List.of(Op.checkCzxid(path, czxid), Op.set(path, data, version)),",
-              "List.of(Op.delete(path), Op.create(path, data, CreateMode.EPHEMERAL)),",
+              "multiAsync(Op.checkCzxid(path, czxid), Op.set(path, data, version)),",
+              "multiAsync(Op.delete(path), Op.create(path, data, CreateMode.EPHEMERAL)),",
               "recipes.discovery.DiscoveryTrapsTest#d7_updatedThenSessionLost_theNewestPayloadIsRegistered"),
           mutant(
               "wake-everybody",
