@@ -41,7 +41,8 @@ final class DemoCommand implements Callable<Integer> {
       ensemble.start(EnsembleLayout.prepare(directory, SERVERS, 0, basePort, context.err()));
       context.out().println("Waiting for the servers to elect a leader.");
       if (ensemble.awaitReady()) {
-        try (DemoShop shop = new DemoShop(ensemble.connectString(), context.out())) {
+        try (DemoShop shop =
+            new DemoShop(ensemble.connectString(), context.out(), context.stop())) {
           context.out().println("connect " + ensemble.connectString());
           context.out().println();
           context.out().println("Open the console: " + ensemble.consoleUrl());

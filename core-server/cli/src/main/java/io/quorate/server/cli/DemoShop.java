@@ -40,6 +40,7 @@ final class DemoShop implements AutoCloseable {
 
   private final String servers;
   private final PrintStream out;
+  private final StopSignal stop;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final AtomicInteger lastOrder = new AtomicInteger(1000);
 
@@ -52,9 +53,10 @@ final class DemoShop implements AutoCloseable {
     void run(Quorate quorate, String name) throws InterruptedException;
   }
 
-  DemoShop(String servers, PrintStream out) {
+  DemoShop(String servers, PrintStream out, StopSignal stop) {
     this.servers = servers;
     this.out = out;
+    this.stop = stop;
   }
 
   void start() {
@@ -237,6 +239,7 @@ final class DemoShop implements AutoCloseable {
   public void close() throws InterruptedException {
     threads.shutdownNow();
     // The leaked sessions close one after the other, which takes a while on a busy machine.
-    threads.awaitTermination(3, TimeUnit.SECONDS);
+    // The servers stop afterwards, and get the last third of the time.
+    threads.awaitTermination(stop.timeLeft().toMillis() * 2 / 3, TimeUnit.MILLISECONDS);
   }
 }

@@ -13,9 +13,6 @@ import java.util.List;
 
 /** The server processes of {@code quorate ensemble} and {@code quorate demo}. */
 final class LocalEnsemble implements AutoCloseable {
-  /** Time for the servers to shut down. This process itself has 5 s. */
-  private static final Duration CLOSE_MAX = Duration.ofMillis(4_500);
-
   private static final Duration POLL = Duration.ofMillis(50);
 
   /** Each survey opens three connections, and takes processor time from the starting servers. */
@@ -108,7 +105,7 @@ final class LocalEnsemble implements AutoCloseable {
 
   @Override
   public void close() throws InterruptedException {
-    long end = System.nanoTime() + CLOSE_MAX.toNanos();
+    long end = System.nanoTime() + context.stop().timeLeft().toNanos();
     all.forEach(ServerProcess::askToEnd);
     for (ServerProcess child : all) {
       child.awaitEnd(Duration.ofNanos(end - System.nanoTime()));

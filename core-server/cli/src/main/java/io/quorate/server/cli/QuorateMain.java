@@ -5,14 +5,10 @@ import java.io.FileOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 
 /** The main class of the distribution's {@code bin/quorate}. */
 public final class QuorateMain {
   private static final String CONNECT_DEFAULT = "127.0.0.1:2181";
-
-  /** Time that a server has to close. */
-  private static final Duration CLOSE_MAX = Duration.ofSeconds(5);
 
   private QuorateMain() {}
 
@@ -61,12 +57,13 @@ public final class QuorateMain {
     }
     int exitCode = ExitCodes.INTERNAL;
     try {
-      exitCode = stop.requestAndAwait(CLOSE_MAX);
+      exitCode = stop.requestAndAwait(StopSignal.CLOSE_MAX);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
     if (stop.isArmed()) {
-      err.println("quorate: not closed within " + CLOSE_MAX.toSeconds() + " s, ending anyway");
+      err.println(
+          "quorate: not closed within " + StopSignal.CLOSE_MAX.toSeconds() + " s, ending anyway");
     }
     out.flush();
     err.flush();

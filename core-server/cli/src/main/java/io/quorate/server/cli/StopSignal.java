@@ -9,8 +9,15 @@ import java.util.concurrent.TimeUnit;
  * resources. Thread-safe.
  */
 final class StopSignal {
+  /** The time from the request until the process ends, even if the command has not finished. */
+  static final Duration CLOSE_MAX = Duration.ofSeconds(5);
+
+  /** The last part of that time, in which a command kills its processes and deletes its files. */
+  private static final Duration CLEAN_UP = Duration.ofMillis(500);
+
   private final CountDownLatch requested = new CountDownLatch(1);
   private final CountDownLatch finished = new CountDownLatch(1);
+  private volatile long requestedNanos;
   private volatile boolean armed;
   private volatile int exitCode = ExitCodes.INTERNAL;
 
@@ -24,8 +31,20 @@ final class StopSignal {
     return armed && finished.getCount() > 0;
   }
 
-  void request() {
-    requested.countDown();
+  synchronized void request() {
+    if (!isRequested()) {
+      requestedNanos = System.nanoTime();
+      requested.countDown();
+    }
+  }
+
+  /**
+   * Returns how long a command may still wait for its resources to close. The time runs from the
+   * first request, so resources that close one after the other share it. It can be negative.
+   */
+  Duration timeLeft() {
+    long passedNanos = isRequested() ? System.nanoTime() - requestedNanos : 0;
+    return CLOSE_MAX.minus(CLEAN_UP).minusNanos(passedNanos);
   }
 
   boolean isRequested() {
