@@ -16,7 +16,7 @@ final class Company implements Application {
   /** This job runs alone, because its members join and leave all the time. */
   static final String PARTITION = "partition";
 
-  /** This job runs alone, because it would add too much load to the others on slow disks. */
+  /** This job is one of the default jobs. Alone, it makes many more grants from the cache. */
   static final String CACHED_LOCK = "cached-lock";
 
   private static final int PROGRAMS_MIN = 2;
@@ -73,13 +73,15 @@ final class Company implements Application {
   }
 
   /**
-   * @param job the only job to run; null for locks, leadership and queues together
+   * @param job the only job to run; null for locks, a cached lock, leadership and queues together
    */
   static Company of(Stage stage, @Nullable String job) {
     if (job == null) {
       QueueJob.Crew crew = new QueueJob.Crew();
       return new Company(
-          stage, List.of(LockJob::new, LeaderJob::new, one -> new QueueJob(one, crew)));
+          stage,
+          List.of(
+              LockJob::new, CachedLockJob::new, LeaderJob::new, one -> new QueueJob(one, crew)));
     }
     if (job.equals(PARTITION)) {
       PartitionJob.Table table = new PartitionJob.Table();

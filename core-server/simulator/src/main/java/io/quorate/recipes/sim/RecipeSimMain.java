@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *   --seeds N         N seeds, from --from (0) on
  *   --from S          the first of them
  *   --preset P        of faults, see samples/bin/dev sim; all: in turn (default)
- *   --job NAME        partition or cached-lock, instead of locks, leadership and queues
+ *   --job NAME        partition or cached-lock alone, instead of the default jobs
  *   --threads T       seeds at a time; 1 (default) or more
  *   --mutant M        a deliberate mistake: one of SimMutant or of RecipeMutant
  *   --log full        one line per event

@@ -238,10 +238,14 @@ final class Simulation {
       world.marks().hit(Mark.EXCUSED);
       return;
     }
+    if (application != null) {
+      // Its load must end like that of the clients. It can write as fast as the fastest majority of
+      // the disks allows, and a learner with a slower disk would never catch up.
+      application.settle();
+    }
     completeChange();
     List<Machine> core = chooseCore();
     if (application != null) {
-      application.settle();
       settle(
           "L1 ApplicationSettles",
           SETTLE_NANOS_MAX,

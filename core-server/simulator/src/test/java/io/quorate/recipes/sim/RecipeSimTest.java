@@ -124,6 +124,13 @@ class RecipeSimTest {
     }
   }
 
+  @Test
+  void learnerWithASlowDisk_isPromoted_becauseTheLoadEndsWithTheFaults() {
+    try (Totals totals = new Totals()) {
+      run(totals, new Run(7, "slow-disk", null));
+    }
+  }
+
   private static Stage.Outcome run(Totals totals, Run run) {
     Stage.Outcome outcome = totals.run(run.seed(), run.preset(), run.job(), null);
     assertThat(outcome.rule()).as(outcome.text()).isNull();
