@@ -5,6 +5,7 @@ import io.quorate.data.ReadOp;
 import io.quorate.data.WatchEvent;
 import io.quorate.data.WatchKind;
 import io.quorate.data.ZnodePath;
+import io.quorate.data.ZnodeStat;
 import io.quorate.protocol.message.ServerMessage.Fired;
 import io.quorate.server.serving.AppliedState;
 import io.quorate.server.tree.SystemPaths;
@@ -26,6 +27,9 @@ final class EventContents {
 
   private static final int NAMES_MAX = 256;
 
+  /** For all events of one entry. A name costs much more time than its bytes suggest. */
+  private static final int ENTRY_NAMES_MAX = 1 << 16;
+
   /** The size up to which contents may enlarge a message. */
   private static final int MESSAGE_BYTES_MAX = 128 << 10;
 
@@ -39,6 +43,9 @@ final class EventContents {
 
   /** What the reads for the present entry have cost. */
   private long spentBytes;
+
+  /** The rest of {@link #ENTRY_NAMES_MAX}. */
+  private int namesLeft;
 
   /** The value of {@link #spentBytes} at which the present message is full. */
   private long fullAtBytes;
@@ -59,6 +66,7 @@ final class EventContents {
 
   void beginEntry() {
     spentBytes = 0;
+    namesLeft = ENTRY_NAMES_MAX;
   }
 
   long spentBytes() {
@@ -84,25 +92,34 @@ final class EventContents {
   }
 
   private Fired filled(Fired event, ClientState connection) {
+    String path = event.path();
     boolean isDeleted = event.type() == WatchEvent.Type.NODE_DELETED;
     boolean wantsNames =
         (isDeleted || event.type() == WatchEvent.Type.NODE_CHILDREN_CHANGED)
             && watches.kindOf(connection.connectionId(), event.watchId()) == WatchKind.PERSISTENT;
-    if (isDeleted && !wantsNames) {
-      return event;
-    }
-    String path = isDeleted ? ZnodePath.parent(event.path()) : event.path();
-    if (!(read(new ReadOp.Get(path), connection) instanceof OpResult.Data znode)) {
-      return event;
-    }
-    List<String> names =
-        wantsNames
-                && znode.stat().numChildren() <= NAMES_MAX
-                && read(new ReadOp.Children(path, "", NAMES_MAX), connection)
-                    instanceof OpResult.ChildNames page
-            ? page.names()
+    OpResult.Data znode =
+        !isDeleted && read(new ReadOp.Get(path), connection) instanceof OpResult.Data data
+            ? data
             : null;
-    return new Fired(event.watchId(), event.type(), event.path(), isDeleted ? null : znode, names);
+    List<String> names =
+        wantsNames ? children(isDeleted ? ZnodePath.parent(path) : path, connection) : null;
+    return new Fired(event.watchId(), event.type(), path, znode, names);
+  }
+
+  /** Returns all names, or null. */
+  private @Nullable List<String> children(String path, ClientState connection) {
+    ZnodeStat stat =
+        read(new ReadOp.Exists(path), connection) instanceof OpResult.Existence found
+            ? found.stat()
+            : null;
+    if (stat == null || stat.numChildren() > Math.min(NAMES_MAX, namesLeft)) {
+      return null;
+    }
+    namesLeft -= stat.numChildren();
+    return read(new ReadOp.Children(path, "", NAMES_MAX), connection)
+            instanceof OpResult.ChildNames page
+        ? page.names()
+        : null;
   }
 
   /** Returns null if the answer would exceed a limit. */

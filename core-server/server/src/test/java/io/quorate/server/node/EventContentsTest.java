@@ -103,6 +103,31 @@ class EventContentsTest {
   }
 
   @Test
+  void names_doNotDependOnTheDataOfTheirParent() {
+    start();
+    write(set("/q", "x".repeat(16 << 10)));
+    watch(client, "/q/a", WatchKind.PERSISTENT);
+    watch(client, "/q", WatchKind.PERSISTENT);
+
+    assertThat(write(new WriteOp.Delete("/q/a", -1)))
+        .extracting(Fired::names)
+        .containsExactly(List.of("b"), List.of("b"));
+  }
+
+  @Test
+  void names_areCompleteOrLeftOut_alsoBesideTheBuiltInZnode() {
+    start();
+    write(
+        IntStream.range(0, 253)
+            .mapToObj(i -> TestClient.create("/" + i, ""))
+            .toArray(WriteOp[]::new));
+    watch(client, "/", WatchKind.PERSISTENT);
+
+    assertThat(write(TestClient.create("/x", "")).get(0).names()).hasSize(256);
+    assertThat(write(TestClient.create("/y", "")).get(0).names()).isNull();
+  }
+
+  @Test
   void manyWatches_doNotMultiplyTheDataBeyondTheLimitOfAMessage() {
     start();
     for (int i = 0; i < 100; i++) {
@@ -130,6 +155,28 @@ class EventContentsTest {
                 .filter(event -> event.znode() != null)
                 .count())
         .isBetween(1L, (1L << 20) / 15_000 + 1);
+  }
+
+  @Test
+  void manyConnections_shareALimitedNumberOfNames() {
+    start("limits.memory.budget", 1 << 30);
+    write(
+        IntStream.range(0, 250)
+            .mapToObj(i -> TestClient.create("/q/" + i, ""))
+            .toArray(WriteOp[]::new));
+    List<TestClient> watchers =
+        Stream.generate(() -> TestClient.open(ensemble, ensemble.server(1))).limit(300).toList();
+    watchers.forEach(watcher -> watch(watcher, "/q", WatchKind.PERSISTENT));
+
+    write(TestClient.create("/q/c", ""));
+    write(TestClient.create("/q/d", ""));
+
+    assertThat(
+            watchers.stream()
+                .map(each -> each.all(ServerMessage.Events.class).get(1).fired().get(0).names())
+                .mapToInt(names -> names == null ? 0 : names.size())
+                .sum())
+        .isBetween(65_000, 65_536);
   }
 
   @Test
