@@ -10,6 +10,7 @@ import io.quorate.client.NoNodeException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
+import io.quorate.data.ReadOp;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.recipes.cache.NearCache;
 import io.quorate.recipes.cache.TreeChange;
@@ -93,6 +94,12 @@ class RequestCountsTest extends EnsembleFixture {
     return waiter;
   }
 
+  /** The sync lets the server of the counted client see the lock, which another client created. */
+  private void awaitQueued(int count) {
+    get(client.syncAsync());
+    await(count + " requests", () -> client.children(path).names().size() == count);
+  }
+
   /** Asserts that a release is enough for a waiter, although its requests get no answers. */
   private void assertHandOver(Grant holder, CompletableFuture<? extends Grant> waiter) {
     assertThat(waiter).isNotDone();
@@ -111,7 +118,7 @@ class RequestCountsTest extends EnsembleFixture {
     DistributedLock lock = Quorate.on(client("others")).lock(path);
     Grant first = lock.acquire();
     CompletableFuture<Grant> second = lock.acquireAsync();
-    await("the second request", () -> client.children(path).names().size() == 2);
+    awaitQueued(2);
     CompletableFuture<Grant> third = waiting(counted.lock(path));
     first.close();
 
@@ -143,7 +150,7 @@ class RequestCountsTest extends EnsembleFixture {
     Grant first = semaphore.acquire();
     Grant second = semaphore.acquire();
     CompletableFuture<Grant> third = semaphore.acquireAsync();
-    await("the third request", () -> client.children(path).names().size() == 3);
+    awaitQueued(3);
     CompletableFuture<Grant> fourth = waiting(counted.semaphore(path, 2));
 
     first.close();
@@ -155,11 +162,45 @@ class RequestCountsTest extends EnsembleFixture {
   }
 
   @Test
+  void permitFromTwoReads_wakesAWaiterThatCameBetweenThem() throws Exception {
+    DistributedSemaphore others = Quorate.on(client("others")).semaphore(path, 1);
+    DistributedSemaphore last = counted.semaphore(path, 1);
+    CompletableFuture<Boolean> namesRead = new CompletableFuture<>();
+    CompletableFuture<Boolean> limitRaised = new CompletableFuture<>();
+    try (FaultProxy slow = new FaultProxy(ensemble.connectString(ensemble.leader()));
+        QuorateClient delayed = client(QuorateClient.builder(slow.address()))) {
+      DistributedSemaphore middle = Quorate.on(delayed).semaphore(path, 1);
+      // After a grant, they accept another limit.
+      middle.acquire(LONG).close();
+      last.acquire(LONG).close();
+      others.acquire(LONG);
+      slow.on(
+              message ->
+                  message instanceof ClientMessage.Read read
+                      && read.op() instanceof ReadOp.Get
+                      && namesRead.complete(true)
+                      && get(limitRaised),
+              1,
+              FaultProxy.Verb.DELAY_REPLY)
+          .release();
+      CompletableFuture<Grant> second = middle.acquireAsync();
+      get(namesRead);
+      CompletableFuture<Grant> third = waiting(last);
+
+      others.setLimit(3);
+      limitRaised.complete(true);
+
+      assertThat(get(second).isHeld()).isTrue();
+      assertThat(get(third).isHeld()).isTrue();
+    }
+  }
+
+  @Test
   void predecessorThatGivesUp_isNoRelease() throws Exception {
     DistributedLock lock = Quorate.on(client("others")).lock(path);
     Grant first = lock.acquire();
     CompletableFuture<Grant> second = lock.acquireAsync();
-    await("the second request", () -> client.children(path).names().size() == 2);
+    awaitQueued(2);
     CompletableFuture<Grant> third = waiting(counted.lock(path));
     long reads = proxy.reads();
 

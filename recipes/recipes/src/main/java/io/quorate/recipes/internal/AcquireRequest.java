@@ -100,7 +100,7 @@ public final class AcquireRequest {
     return this;
   }
 
-  /** Lets the grant write to its znode if another request is behind it and may watch it. */
+  /** Lets the grant write to its znode if another request may be behind it and watch it. */
   public AcquireRequest wakingNext() {
     this.wakesNext = true;
     return this;

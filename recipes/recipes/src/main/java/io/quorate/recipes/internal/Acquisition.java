@@ -95,7 +95,7 @@ public final class Acquisition<G> {
     /** The place in the queue, from 0, when it was last read. */
     private int index;
 
-    private boolean isFollowed;
+    private boolean mayBeFollowed;
     private Subscription watch = () -> {};
     private Decision.@Nullable Wait waitsFor;
 
@@ -250,7 +250,7 @@ public final class Acquisition<G> {
       return;
     }
     mine.index = queue.index();
-    mine.isFollowed = queue.isFollowed();
+    mine.mayBeFollowed = queue.mayBeFollowed();
     mine.deciding = true;
     CompletableFuture<Decision> decision = request.policy.decide(queue, mine.znode);
     Settled.then(
@@ -383,7 +383,7 @@ public final class Acquisition<G> {
             atRelease(answer),
             meters);
     grant.begin(request.listed);
-    if (request.wakesNext && mine.isFollowed) {
+    if (request.wakesNext && mine.mayBeFollowed) {
       grant.wakeNext(request.dataFor(client));
     }
     if (!result.complete(view.apply(grant))) {

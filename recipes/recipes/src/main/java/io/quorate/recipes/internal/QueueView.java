@@ -73,9 +73,12 @@ public record QueueView(
         .thenApply(names -> of(names, ownName, labelOf));
   }
 
-  /** Returns whether a contender is behind the own one. */
-  boolean isFollowed() {
-    return index < contenders.size() - 1;
+  /**
+   * Returns whether a contender may be behind the own one. One that came between the two reads is
+   * not among the names, and may have seen an older state of the directory.
+   */
+  boolean mayBeFollowed() {
+    return index < contenders.size() - 1 || !atOneZxid;
   }
 
   QueueView with(@Nullable Znode read, boolean together) {

@@ -110,8 +110,8 @@ public record RecipeMutant(Mutant mutant, String test) {
           mutant(
               "next-permit-not-woken",
               RECIPES + "internal/Acquisition.java",
-              "request.wakesNext && mine.isFollowed",
-              "request.wakesNext && !mine.isFollowed",
+              "request.wakesNext && mine.mayBeFollowed",
+              "request.wakesNext && !mine.mayBeFollowed",
               "recipes.RequestCountsTest#permitAfterAWait_wakesTheWaiterBehindIt"),
           mutant(
               "fence-admits-a-superseded-grant",
