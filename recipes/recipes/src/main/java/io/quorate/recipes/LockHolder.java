@@ -12,7 +12,8 @@ import java.time.Instant;
  * @param sessionId the session whose end releases the lock
  * @param fencingToken of its grant; if it waits, of its next grant
  * @param sinceMillis when it requested the lock, by the wall clock of the leader
- * @param idle whether it only caches the lock and does not use it. This can be two seconds behind
+ * @param idle whether it only caches the lock and does not use it. This can be two seconds behind,
+ *     and an occasional short use does not change it
  */
 public record LockHolder(
     String clientName, long sessionId, long fencingToken, long sinceMillis, boolean idle) {

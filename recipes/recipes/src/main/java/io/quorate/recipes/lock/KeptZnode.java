@@ -48,6 +48,10 @@ final class KeptZnode {
 
   private boolean keeping = true;
   private boolean shownAsIdle;
+
+  /** Whether the last tick found that the lock had been used since the tick before it. */
+  private boolean wasUsed;
+
   private Subscription tick = () -> {};
 
   /**
@@ -122,7 +126,7 @@ final class KeptZnode {
     }
   }
 
-  /** Shows tools whether the lock is idle. A short use between two ticks causes no write. */
+  /** Shows tools whether the lock is idle. A single short use causes no write. */
   private void onTick() {
     synchronized (monitor) {
       Duration unused = Duration.ofNanos(idle ? client.spi().nanoTime() - idleSinceNanos : 0);
@@ -130,10 +134,13 @@ final class KeptZnode {
         stopKeeping();
         return;
       }
-      if (shownAsIdle ? !idle : unused.compareTo(TICK) >= 0) {
-        shownAsIdle = idle;
+      boolean isUsed = unused.compareTo(TICK) < 0;
+      boolean isBusy = !idle || (isUsed && wasUsed);
+      wasUsed = isUsed;
+      if (shownAsIdle ? isBusy : !isUsed) {
+        shownAsIdle = !shownAsIdle;
         Settled.then(
-            znode.rewrite(CachedRequests.data(client.clientName(), idle)),
+            znode.rewrite(CachedRequests.data(client.clientName(), shownAsIdle)),
             client.spi().executor(),
             written -> {},
             failure -> stopKeeping());

@@ -67,10 +67,6 @@ final class LockCache {
     return request.result;
   }
 
-  synchronized int size() {
-    return lines.size() + idle.size();
-  }
-
   private final class Request {
     private final Duration timeout;
     private final Function<Duration, CompletableFuture<ZnodeGrant>> enqueue;

@@ -14,6 +14,7 @@ import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.jdbc.FencedTransactions;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
+import java.util.stream.Stream;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -260,14 +262,14 @@ class CachedLockTest extends LockTestBase {
   void lostConnection_dropsTheCache() throws InterruptedException {
     int server = ensemble.followers().get(0);
     Quorate ann = Quorate.on(clientOf(server, "ann"));
-    warm(ann.lock(path).cached());
+    WeakReference<String> used = warmAndForget(ann, path);
 
     ensemble.stop(server);
     await("the cut", () -> ann.client().state() != ConnectionState.CONNECTED);
-    await("an empty cache", () -> LockCache.of(ann.client()).size() == 0);
     ensemble.restart(server);
 
     awaitQueued(client("bob"), 0);
+    awaitForgotten(List.of(used));
   }
 
   @Test
@@ -303,23 +305,60 @@ class CachedLockTest extends LockTestBase {
   }
 
   @Test
+  void frequentShortUses_endTheIdleState() throws Exception {
+    DistributedLock lock = recipes("ann").lock(path).cached();
+    long token = warm(lock).fencingToken();
+    await("an idle holder", () -> lock.holder().orElseThrow().idle());
+
+    assertMeasured(
+        false,
+        () -> {
+          assertThat(lock.call(LONG, Grant::fencingToken)).isEqualTo(token);
+          ensemble.advance(KeptZnode.TICK.dividedBy(2));
+          return lock.holder().orElseThrow().idle();
+        });
+  }
+
+  /** Leaves a lock idle. Returns its path as an object that only the client refers to. */
+  private static WeakReference<String> warmAndForget(Quorate quorate, String path)
+      throws InterruptedException {
+    String copy = String.valueOf(path.toCharArray());
+    warm(quorate.lock(copy).cached());
+    return new WeakReference<>(copy);
+  }
+
+  private void awaitForgotten(List<WeakReference<String>> paths) {
+    await(
+        "a client that keeps nothing of the locks",
+        () -> {
+          System.gc();
+          return paths.stream().allMatch(each -> each.get() == null);
+        });
+  }
+
+  @Test
   void unusedLock_isReleasedInTheEnd() throws InterruptedException {
     Quorate ann = recipes("ann");
-    warm(ann.lock(path).cached());
+    WeakReference<String> used = warmAndForget(ann, path);
 
     ensemble.advance(KeptZnode.IDLE_MAX.plus(KeptZnode.TICK));
 
     awaitQueued(ann.client(), 0);
-    assertThat(LockCache.of(ann.client()).size()).isZero();
+    awaitForgotten(List.of(used));
   }
 
   @Test
   void manyNames_keepALimitedNumberOfZnodesAndWatches() throws InterruptedException {
     int server = ensemble.leader();
-    Quorate ann = Quorate.on(clientOf(server, "ann"));
+    Quorate ann =
+        Quorate.on(client(ensemble.clock().clientBuilder(ensemble.connectString(server))));
+    long session = ann.client().sessionId();
     List<CompletableFuture<Grant>> grants = new ArrayList<>();
+    List<WeakReference<String>> used = new ArrayList<>();
     for (int i = 0; i < LockCache.IDLE_LOCKS_MAX + 50; i++) {
-      grants.add(ann.lock(path + i).cached().acquireAsync());
+      String name = path + i;
+      used.add(new WeakReference<>(name));
+      grants.add(ann.lock(name).cached().acquireAsync());
       if (i % 50 == 0) {
         get(grants.get(i));
       }
@@ -334,7 +373,9 @@ class CachedLockTest extends LockTestBase {
     await(
         "no watch",
         () -> get(QuorateClient.statusAsync(ensemble.connectString(server), LONG)).watches() == 0);
-    assertThat(LockCache.of(ann.client()).size()).isZero();
+    assertThat(ann.client().sessionId()).isEqualTo(session);
+    grants.clear();
+    awaitForgotten(used);
   }
 
   @Test
@@ -361,6 +402,38 @@ class CachedLockTest extends LockTestBase {
     Thread.currentThread().interrupt();
 
     assertThatThrownBy(lock::acquire).isInstanceOf(InterruptedException.class);
+  }
+
+  @Test
+  void interruptedThread_locksUninterruptibly_andStaysInterrupted() throws InterruptedException {
+    DistributedLock lock = recipes("ann").lock(path).cached();
+    warm(lock);
+    Lock jdk = lock.asLock();
+
+    Thread.currentThread().interrupt();
+    jdk.lock();
+    jdk.lock();
+    jdk.unlock();
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(lock.tryAcquire()).isNull();
+    jdk.unlock();
+    assertThat(lock.tryAcquire()).isNotNull();
+  }
+
+  @Test
+  void closedClient_endsALongLineOfWaiters() throws InterruptedException {
+    Quorate ann = recipes("ann");
+    DistributedLock lock = ann.lock(path).cached();
+    lock.acquire(LONG);
+    List<CompletableFuture<Grant>> waiters =
+        Stream.generate(lock::acquireAsync).limit(2000).toList();
+
+    ann.close();
+
+    for (CompletableFuture<Grant> waiter : waiters) {
+      assertThatThrownBy(() -> get(waiter)).isInstanceOf(ClientClosedException.class);
+    }
   }
 
   @Test
