@@ -23,7 +23,8 @@ public interface Grant extends AutoCloseable {
    * permit or item} A store that refuses lower tokens is safe.
    *
    * <p>There is one exception: consecutive grants of a cached lock in one client can have the same
-   * token. See {@link #isSuperseded}.
+   * token. A store that only compares tokens then accepts a late write of the earlier grant. See
+   * {@link #isSuperseded}.
    */
   long fencingToken();
 

@@ -123,8 +123,9 @@ public final class DistributedLock extends Acquirable<Grant> {
    * it has more than 1,000 idle locks. If the process dies or is paused, an idle lock blocks other
    * clients until the session ends.
    *
-   * <p>Consecutive grants can have the same fencing token; see {@link Grant#isSuperseded}. All
-   * objects of one client for this path share the cache.
+   * <p>Consecutive grants can have the same fencing token. A store that only compares tokens then
+   * accepts a late write of the earlier grant; see {@link Grant#isSuperseded}. All objects of one
+   * client for this path share the cache.
    *
    * @throws IllegalStateException if this lock has {@link #maxHold} or a {@link #policy}
    */
