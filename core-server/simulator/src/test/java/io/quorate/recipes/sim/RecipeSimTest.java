@@ -43,7 +43,7 @@ class RecipeSimTest {
    * This seed reaches all rare situations. If a code change breaks that, the following seeds are
    * tried.
    */
-  private static final Run FIRST = new Run(14, "clock", null);
+  private static final Run FIRST = new Run(21, "clock", null);
 
   private static final int NEXT_MAX = 20;
 
