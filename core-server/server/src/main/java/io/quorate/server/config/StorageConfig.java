@@ -44,7 +44,8 @@ public record StorageConfig(
             max = "1_000_000_000",
             doc =
                 "Number of applied commands after which the server takes a snapshot. If the state"
-                    + " is larger than 32MiB, the number grows in proportion.")
+                    + " is larger than 32MiB, the number grows in proportion, as long as commands"
+                    + " arrive in batches.")
         long snapshotEveryCommands,
     @Setting(
             name = "snapshot.every.bytes",
@@ -93,8 +94,8 @@ public record StorageConfig(
   public static final int RESERVE_SEGMENTS_MIN = 16;
 
   // Up to these sizes of the state, the intervals of snapshots are the configured ones.
-  private static final long SMALL_STATE_FOR_COMMANDS = 32L << 20;
-  private static final long SMALL_STATE_FOR_BYTES = 256L << 20;
+  private static final long SMALL_STATE_BYTES = 32L << 20;
+  private static final long LARGE_STATE_BYTES = 256L << 20;
 
   /**
    * Returns the number of commands after a snapshot of this size until the next one is due. It
@@ -102,16 +103,24 @@ public record StorageConfig(
    * "Consensus: Bridging Theory and Practice", section 5.1.2).
    */
   public long commandsBetweenSnapshots(long stateBytes) {
-    return inProportion(snapshotEveryCommands, stateBytes, SMALL_STATE_FOR_COMMANDS);
+    return inProportion(snapshotEveryCommands, stateBytes, SMALL_STATE_BYTES);
+  }
+
+  /**
+   * As above, for entries of the log. Each kept entry takes about 40 bytes of heap, so their number
+   * must stay small beside the state.
+   */
+  public long entriesBetweenSnapshots(long stateBytes) {
+    return inProportion(snapshotEveryCommands, stateBytes, LARGE_STATE_BYTES);
   }
 
   /** Returns the size of the log after a snapshot of this size until the next one is due. */
   public long bytesBetweenSnapshots(long stateBytes) {
-    return inProportion(snapshotEveryBytes, stateBytes, SMALL_STATE_FOR_BYTES);
+    return inProportion(snapshotEveryBytes, stateBytes, LARGE_STATE_BYTES);
   }
 
-  private static long inProportion(long interval, long stateBytes, long smallBytes) {
-    return Math.max(interval, (long) ((double) interval * stateBytes / smallBytes));
+  private static long inProportion(long interval, long stateBytes, long fromBytes) {
+    return Math.max(interval, (long) ((double) interval * stateBytes / fromBytes));
   }
 
   /** Free disk space below which nothing is logged any more. */

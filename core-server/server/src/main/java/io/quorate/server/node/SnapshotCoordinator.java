@@ -48,6 +48,7 @@ final class SnapshotCoordinator {
   private boolean requested;
 
   // The log since the last snapshot.
+  private long entries;
   private long commands;
   private long bytes;
 
@@ -93,8 +94,9 @@ final class SnapshotCoordinator {
     backup.begin(result);
   }
 
-  /** So many more commands are applied. */
+  /** An entry with so many commands is applied. */
   void applies(int moreCommands, int moreBytes) {
+    entries++;
     commands += moreCommands;
     bytes += moreBytes;
   }
@@ -179,6 +181,7 @@ final class SnapshotCoordinator {
     stateBytes = Math.min(stateBytes, neededBytes);
     boolean due =
         requested
+            || entries >= config.entriesBetweenSnapshots(stateBytes) * percent / 100
             || commands >= config.commandsBetweenSnapshots(stateBytes) * percent / 100
             || bytes >= config.bytesBetweenSnapshots(stateBytes) * percent / 100;
     if ((due || taken != null) && !disk.holdsSnapshot(neededBytes, othersKeepWriting(replica))) {
@@ -229,6 +232,7 @@ final class SnapshotCoordinator {
 
   private void restart() {
     requested = false;
+    entries = 0;
     commands = 0;
     bytes = 0;
     stateBytes = Long.MAX_VALUE;

@@ -9,11 +9,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Goal: snapshots cost each write the same, however large the state is. */
 class SnapshotIntervalTest {
-  private static final int WRITES = 600;
+  private static final int WRITES = 300;
 
   @ParameterizedTest
-  @CsvSource({"1, 6", "30, 6", "66, 3", "99, 2"})
-  void largerState_hasFewerSnapshots(int megabytes, int expected) {
+  @CsvSource({"1, 10, 3", "50, 10, 2", "50, 1, 3"})
+  void largerState_hasFewerSnapshots_unlessTheEntriesWouldFillTheHeap(
+      int megabytes, int perEntry, int expected) {
     TestEnsemble ensemble = new TestEnsemble(1, "snapshot.every.commands", 100);
     ensemble.awaitServing();
     TestServer server = ensemble.server(1);
@@ -25,20 +26,23 @@ class SnapshotIntervalTest {
     }
 
     // The first snapshots of the whole state begin the count.
-    write(ensemble, client, 300);
+    write(ensemble, client, 150, perEntry);
     long before = server.status().replica().snapshotZxid();
-    Set<Long> snapshots = write(ensemble, client, WRITES);
+    Set<Long> snapshots = write(ensemble, client, WRITES, perEntry);
     snapshots.remove(before);
 
     assertThat(snapshots).hasSize(expected);
   }
 
   /** Returns the zxids of the newest snapshots meanwhile. */
-  private static Set<Long> write(TestEnsemble ensemble, TestClient client, int writes) {
+  private static Set<Long> write(
+      TestEnsemble ensemble, TestClient client, int writes, int perEntry) {
     Set<Long> snapshots = new HashSet<>();
     for (int i = 1; i <= writes; i++) {
       client.write(TestClient.set("/small", ""));
-      ensemble.run(i % 50 == 0 ? 250 : 0); // a snapshot waits for a comparison of the states
+      if (i % perEntry == 0) {
+        ensemble.run(i % 50 == 0 ? 250 : 0); // a snapshot waits for a comparison of the states
+      }
       snapshots.add(ensemble.server(1).status().replica().snapshotZxid());
     }
     return snapshots;
