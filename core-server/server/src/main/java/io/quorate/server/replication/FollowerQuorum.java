@@ -60,7 +60,7 @@ final class FollowerQuorum {
    */
   long committedZxid() {
     Message.LeaderAck ack = leaderAck;
-    if (ack == null || ack.voters().size() < ack.majority() - 1) {
+    if (ack == null) {
       return Zxid.NONE;
     }
     List<Message.CountedVoter> voters = ack.voters();

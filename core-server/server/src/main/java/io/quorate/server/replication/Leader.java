@@ -201,12 +201,12 @@ final class Leader implements Role {
     }
     followers.heard(follower);
     follower.round = Math.max(follower.round, ack.round());
-    confirmRounds();
     if (follower.mode == Sync.STREAM
         && follower.syncId == ack.syncId()
         && follower.acknowledged(ack.durableZxid(), ack.receivedZxid())) {
       advanceCommit();
     }
+    confirmRounds();
   }
 
   private void onRefused(int from, Message.EpochRefused refused) {
@@ -259,10 +259,12 @@ final class Leader implements Role {
         && durableZxid > Math.max(acknowledgedZxid, committedZxid)
         && committedZxid >= Math.max(epochZxid(), node.membership().zxid())
         && quorum.countsItself()) {
-      acknowledgedZxid = durableZxid;
-      followers.acknowledge(
-          new Message.LeaderAck(
-              epoch, durableZxid, node.membership().majority(), quorum.countedFollowers()));
+      List<Message.CountedVoter> voters = quorum.countedFollowers();
+      int majority = node.membership().majority();
+      if (voters.size() + 1 >= majority) { // otherwise reads would wait for it in vain
+        acknowledgedZxid = durableZxid;
+        followers.acknowledge(new Message.LeaderAck(epoch, durableZxid, majority, voters));
+      }
     }
   }
 
@@ -376,12 +378,13 @@ final class Leader implements Role {
     if (phase != Phase.ESTABLISHED) {
       return;
     }
-    // A read must see all entries that a follower may have committed before this leader. A ping
-    // may miss those of which the leader is about to hear, so sessions outlast disks that hang.
-    long elsewhere = sessionIds.isEmpty() ? acknowledgedZxid : quorum.committedInSilenceZxid();
     // A session must not be confirmed once its end is in the log.
-    long zxid = Math.max(Math.max(node.log.committedZxid(), elsewhere), lastEndZxid);
-    if (rounds.add(peer, token, zxid) && !sessionIds.isEmpty()) {
+    long zxid = Math.max(node.log.committedZxid(), lastEndZxid);
+    // A follower may have committed all that this leader has acknowledged, so a read waits for it.
+    // A ping waits only until that is known, so that sessions outlast disks that hang.
+    if (sessionIds.isEmpty()) {
+      rounds.add(peer, token, Math.max(zxid, acknowledgedZxid), Zxid.NONE);
+    } else if (rounds.add(peer, token, zxid, acknowledgedZxid)) {
       node.emit(new Effect.Touched(sessionIds));
     }
   }
@@ -394,14 +397,20 @@ final class Leader implements Role {
   }
 
   private void confirmRounds() {
-    for (Rounds.Waiting confirmed : rounds.confirm(quorum.round(rounds))) {
+    for (Rounds.Waiting confirmed : rounds.confirm(quorum.round(rounds), this::isCertain)) {
+      long zxid =
+          Math.max(confirmed.zxid(), Math.min(confirmed.doubtfulZxid(), node.log.committedZxid()));
       if (confirmed.peer() == node.id()) {
-        node.emit(new Effect.Confirmed(confirmed.token(), confirmed.zxid()));
+        node.emit(new Effect.Confirmed(confirmed.token(), zxid));
       } else {
-        node.send(
-            confirmed.peer(), new Message.ConfirmReply(epoch, confirmed.token(), confirmed.zxid()));
+        node.send(confirmed.peer(), new Message.ConfirmReply(epoch, confirmed.token(), zxid));
       }
     }
+  }
+
+  private boolean isCertain(Rounds.Waiting ping) {
+    return ping.doubtfulZxid() <= node.log.committedZxid()
+        || quorum.knowsCommitsBefore(ping.round());
   }
 
   // --- time ----------------------------------------------------------------------------------

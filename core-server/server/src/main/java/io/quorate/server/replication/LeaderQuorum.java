@@ -41,29 +41,39 @@ final class LeaderQuorum {
     return self != null && self.voter() && counts(self, node.hardState.durable().incarnation());
   }
 
-  /** The followers whose acknowledgements count. */
+  /** The followers whose acknowledgements count, and whose logs grow with that of this leader. */
   List<Message.CountedVoter> countedFollowers() {
     List<Message.CountedVoter> voters = new ArrayList<>();
-    for (EnsembleMember member : node.membership().members()) {
-      if (member.voter() && member.id() != node.id()) {
-        long incarnation = followers.get(member.id()).incarnation;
-        if (incarnation != 0 && counts(member, incarnation)) {
-          voters.add(new Message.CountedVoter(member.id(), incarnation));
-        }
+    for (Progress follower : followers.all()) {
+      if (isCounted(follower)) {
+        voters.add(new Message.CountedVoter(follower.peer, follower.incarnation));
       }
     }
     return voters;
   }
 
-  /** The newest entry that a follower may have committed with the disk of a silent voter. */
-  long committedInSilenceZxid() {
-    long zxid = Zxid.NONE;
+  private boolean isCounted(Progress follower) {
+    EnsembleMember member = node.membership().member(follower.peer);
+    return member != null
+        && member.voter()
+        && follower.mode == PeerStatus.Sync.STREAM
+        && !follower.isBehindASnapshot()
+        && counts(member, follower.incarnation);
+  }
+
+  /**
+   * Whether this leader knows of all commits before that round. This is so if each voter with whose
+   * disk a follower could have committed more has answered the round.
+   */
+  boolean knowsCommitsBefore(long round) {
+    long committedZxid = node.log.committedZxid();
     for (Progress follower : followers.all()) {
-      if (isSilent(follower)) {
-        zxid = Math.max(zxid, follower.countedForZxid);
+      if (follower.countedForZxid > committedZxid
+          && (follower.round < round || !isCounted(follower))) {
+        return false;
       }
     }
-    return zxid;
+    return committedZxid >= node.membership().zxid(); // otherwise such a voter may have left
   }
 
   /** The newest round that a majority has answered. */
@@ -90,11 +100,8 @@ final class LeaderQuorum {
     }
     Progress follower = followers.get(member.id());
     boolean mayCount = follower.incarnation == 0 || counts(member, follower.incarnation);
-    return mayCount && !isSilent(follower);
-  }
-
-  private boolean isSilent(Progress follower) {
-    return node.now() - follower.heardNanos >= node.config.electionTimeoutMaxNanos();
+    long silence = node.now() - follower.heardNanos;
+    return mayCount && silence < node.config.electionTimeoutMaxNanos();
   }
 
   private boolean counts(EnsembleMember member, long incarnation) {

@@ -231,8 +231,10 @@ public sealed interface Message {
   record LeaderAck(long epoch, long durableZxid, int majority, List<CountedVoter> voters)
       implements FromLeader {
     public LeaderAck {
-      if (majority < 2) {
-        throw new IllegalArgumentException("expected a majority of 2 or more, found " + majority);
+      if (majority < 2 || majority > voters.size() + 1) {
+        throw new IllegalArgumentException(
+            "expected a majority of 2 to %d voters, found %d"
+                .formatted(voters.size() + 1, majority));
       }
       voters = List.copyOf(voters);
     }

@@ -1,9 +1,11 @@
 package io.quorate.server.replication;
 
+import io.quorate.data.Zxid;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Confirmations that wait for a quorum round. The round must begin after they arrived.
@@ -18,10 +20,16 @@ final class Rounds {
    * @param peer that asked, which may be this node
    * @param token the asker's
    * @param zxid that the asker has to apply before it relies on the confirmation
+   * @param doubtfulZxid for a ping, the newest entry that a follower may have committed before the
+   *     leader; otherwise 0
    */
-  record Waiting(long round, int peer, long token, long zxid) {}
+  record Waiting(long round, int peer, long token, long zxid, long doubtfulZxid) {}
 
   private final Deque<Waiting> waiting = new ArrayDeque<>();
+
+  /** Pings whose round is confirmed, but whose doubtful entry is not committed. */
+  private final Deque<Waiting> held = new ArrayDeque<>();
+
   private long begun;
   private long confirmed;
 
@@ -31,11 +39,11 @@ final class Rounds {
   }
 
   /** Waits for a round that begins later; false if too many wait. */
-  boolean add(int peer, long token, long zxid) {
-    if (waiting.size() >= WAITING_MAX) {
+  boolean add(int peer, long token, long zxid, long doubtfulZxid) {
+    if (waiting.size() + held.size() >= WAITING_MAX) {
       return false;
     }
-    waiting.add(new Waiting(begun + 1, peer, token, zxid));
+    waiting.add(new Waiting(begun + 1, peer, token, zxid, doubtfulZxid));
     return true;
   }
 
@@ -49,12 +57,20 @@ final class Rounds {
     begun++;
   }
 
-  /** A quorum has answered that round. Returns what waited for it. */
-  List<Waiting> confirm(long round) {
+  /**
+   * A quorum has answered that round. Returns the requests that wait no longer.
+   *
+   * @param isCertain whether the leader knows of all commits before a ping
+   */
+  List<Waiting> confirm(long round, Predicate<Waiting> isCertain) {
     confirmed = Math.max(confirmed, round);
     List<Waiting> done = new ArrayList<>();
     while (!waiting.isEmpty() && waiting.element().round() <= confirmed) {
-      done.add(waiting.remove());
+      Waiting next = waiting.remove();
+      (next.doubtfulZxid() == Zxid.NONE ? done : held).add(next);
+    }
+    while (!held.isEmpty() && isCertain.test(held.element())) {
+      done.add(held.remove());
     }
     return done;
   }

@@ -83,7 +83,7 @@ class PeerMessageCodecTest {
         new Message.Append(1, 2, 3, 4, 5, List.of()),
         new Message.Heartbeat(1, 2, 3, 4, 5),
         new Message.Ack(1, 2, 3, 4, 5, 6),
-        new Message.LeaderAck(1, 2, 3, List.of(new Message.CountedVoter(4, -5))),
+        new Message.LeaderAck(1, 3, 2, List.of(new Message.CountedVoter(4, -5))),
         new Message.PeerAck(1, -2, 3),
         new Message.Forward(1, 2, new byte[] {3, 4}),
         new Message.ConfirmRequest(1, 2, List.of(3L, -4L)),

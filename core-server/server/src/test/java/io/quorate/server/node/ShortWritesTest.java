@@ -39,8 +39,9 @@ class ShortWritesTest {
     client.write(TestClient.create("/a", ""));
     ensemble.settle();
 
+    List<Message.CountedVoter> voters = List.of(new Message.CountedVoter(1, 1));
     for (Message ack :
-        List.of(new Message.LeaderAck(1, 1, 2, List.of()), new Message.PeerAck(1, 1, 1))) {
+        List.of(new Message.LeaderAck(1, 1, 2, voters), new Message.PeerAck(1, 1, 1))) {
       assertThat(ensemble.messageTypes.contains(PeerMessageCodec.encode(ack)[0]))
           .isEqualTo(version >= StateMachine.THIRD_VERSION);
     }

@@ -167,13 +167,13 @@ record MutantHunt(Mutant mutant, Preset preset) {
               new Mutant(
                       "read-index-reused",
                       REPLICATION + "Leader.java",
-                      "new Message.ConfirmReply(epoch, confirmed.token(), confirmed.zxid())",
+                      "new Message.ConfirmReply(epoch, confirmed.token(), zxid)",
                       """
                       new Message.ConfirmReply(
                           epoch,
                           confirmed.token(),
                           java.util.Objects.requireNonNullElse(
-                              lastIndex.put(confirmed.peer(), confirmed.zxid()), confirmed.zxid()))
+                              lastIndex.put(confirmed.peer(), zxid), zxid))
                       """)
                   .and(
                       "  private long nextHeartbeatNanos;\n",
@@ -316,14 +316,14 @@ record MutantHunt(Mutant mutant, Preset preset) {
           hunt(
               "read-misses-followers-commit",
               REPLICATION + "Leader.java",
-              "sessionIds.isEmpty() ? acknowledgedZxid :",
-              "sessionIds.isEmpty() ? Zxid.NONE :",
+              "Math.max(zxid, acknowledgedZxid)",
+              "zxid",
               Preset.NET),
           hunt(
               "read-without-round",
               REPLICATION + "Leader.java",
-              "rounds.confirm(quorum.round(rounds))",
-              "rounds.confirm(rounds.begun())",
+              "rounds.confirm(quorum.round(rounds),",
+              "rounds.confirm(rounds.begun(),",
               Preset.NET),
           hunt(
               "answer-before-events",
