@@ -32,7 +32,9 @@ final class Voter {
     boolean hears = node.role().hearsOtherLeader(from);
     boolean outranked =
         !hears && node.role() instanceof Looking looking && looking.outranks(from, question);
-    boolean granted = !hears && !outranked && question.lastZxid() >= node.log.lastZxid();
+    // Without a disk it cannot vote. Its consent would let two rivals stand against each other.
+    boolean canVote = !node.storage.hangs(node.now());
+    boolean granted = canVote && !hears && !outranked && question.lastZxid() >= node.log.lastZxid();
     HardState durable = node.hardState.durable();
     node.send(
         from,
