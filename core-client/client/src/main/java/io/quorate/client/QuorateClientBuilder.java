@@ -73,6 +73,9 @@ public final class QuorateClientBuilder {
    *
    * <p>The servers limit the range. See {@link QuorateClient#sessionTimeout} for the result.
    *
+   * <p>A client that waits for an answer leaves a silent server after a tenth of this time, but not
+   * before a second has passed. The session continues on another server.
+   *
    * @param timeout at least 1 ms, in whole milliseconds
    * @return this builder
    * @throws IllegalArgumentException if the timeout is shorter

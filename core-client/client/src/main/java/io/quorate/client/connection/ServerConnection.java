@@ -9,6 +9,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.util.concurrent.ImmediateExecutor;
 import io.quorate.data.Credential;
@@ -35,8 +36,14 @@ import org.jspecify.annotations.Nullable;
  */
 @ChannelHandler.Sharable
 final class ServerConnection extends ChannelInboundHandlerAdapter implements SessionIo.Link {
-  /** The time for an address to answer if the host name has other addresses left to try. */
-  private static final int ONE_OF_SEVERAL_MILLIS = 300;
+  /** The time for an address to accept the TCP connection at the first try. */
+  private static final int CONNECT_MILLIS = 300;
+
+  /**
+   * How often the last address gets a new socket. A load balancer sends all packets of a socket to
+   * the same server, even if that one is gone.
+   */
+  private static final int RETRIES_MAX = 2;
 
   /**
    * What an attempt needs from the resolver and from files.
@@ -57,6 +64,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Ses
   private @Nullable Channel channel;
   private @Nullable SSLContext tls;
   private @Nullable Credential login;
+  private int retries;
 
   /** Whether an address has accepted the TCP connection. */
   private boolean connected;
@@ -105,11 +113,12 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Ses
     InetAddress address = untried.remove();
     tried.remove(address);
     tried.add(address);
+    // The last try has no limit of its own, so that a distant server can be reached.
+    boolean limited = retries < RETRIES_MAX;
     ChannelFuture connecting =
         bootstrap
             .clone()
-            .option(
-                ChannelOption.CONNECT_TIMEOUT_MILLIS, untried.isEmpty() ? 0 : ONE_OF_SEVERAL_MILLIS)
+            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, limited ? CONNECT_MILLIS << retries : 0)
             .handler(this)
             .connect(address, port);
     channel = connecting.channel();
@@ -119,7 +128,12 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Ses
           if (cause == null || over) {
             return;
           }
-          causes.add(SocketFailure.reason(cause));
+          if (limited && untried.isEmpty() && cause instanceof ConnectTimeoutException) {
+            retries++;
+            untried.add(address);
+          } else {
+            causes.add(SocketFailure.reason(cause));
+          }
           if (untried.isEmpty()) {
             goDown(causes.toString());
           } else {

@@ -151,7 +151,7 @@ public final class SessionDriver {
             Math.max(0, next - clock.getAsLong()),
             () -> {
               tickAtNanos = Long.MAX_VALUE;
-              step(new SessionInput.Tick());
+              step(sink.wantsMore() ? new SessionInput.Tick() : new SessionInput.Unread());
               endBatch();
             });
   }
@@ -168,6 +168,9 @@ public final class SessionDriver {
   private final class Connection implements SessionIo.Events {
     private final long number;
 
+    /** Whether the current read has completed a message. */
+    private boolean hasMessage;
+
     Connection(long number) {
       this.number = number;
     }
@@ -180,11 +183,16 @@ public final class SessionDriver {
 
     @Override
     public void received(ServerMessage message) {
+      hasMessage = true;
       step(new SessionInput.Received(number, message));
     }
 
     @Override
     public void idle() {
+      if (!hasMessage) {
+        step(new SessionInput.Unread());
+      }
+      hasMessage = false;
       endBatch();
     }
 

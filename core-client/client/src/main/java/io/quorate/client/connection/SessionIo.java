@@ -20,7 +20,7 @@ public interface SessionIo {
 
     void received(ServerMessage message);
 
-    /** There are no more messages to read for now. */
+    /** There is nothing more to read for now. Also follows the first parts of a long message. */
     void idle();
 
     /**

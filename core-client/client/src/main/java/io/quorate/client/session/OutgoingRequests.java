@@ -60,6 +60,10 @@ final class OutgoingRequests {
     return inFlight.size();
   }
 
+  long bytesInFlight() {
+    return bytesInFlight;
+  }
+
   long confirmedUpTo() {
     return confirmedUpTo;
   }

@@ -84,6 +84,10 @@ final class SafeDeadline {
     pings.add(now);
   }
 
+  boolean awaitsPong() {
+    return !pings.isEmpty();
+  }
+
   /** Handles a response. Returns false if the id does not belong to a ping without a response. */
   boolean ponged(long pingId) {
     boolean known = pings.contains(pingId);

@@ -24,7 +24,11 @@ final class ServerLink {
   private static final long MILLI = 1_000_000L;
   private static final long LONG_AGO = Long.MIN_VALUE / 2;
   private static final long ATTEMPT_NANOS_MIN = 100 * MILLI;
+  private static final long QUICK_ATTEMPT_NANOS = 1_000 * MILLI;
   private static final long ATTEMPT_NANOS_MAX = 2_000 * MILLI;
+
+  /** Long enough for the others to replace a frozen leader. */
+  private static final long AVOID_NANOS_MAX = 2_000 * MILLI;
 
   final ServerRotation rotation;
   private final int servers;
@@ -36,8 +40,13 @@ final class ServerLink {
   /** How long to wait for the connection, and again for the response to the handshake. */
   private long patienceNanos;
 
-  private long attemptDeadline;
-  private boolean attemptExtended;
+  private Patience attempt = new Patience(0, 0);
+
+  /** The number of attempts that have timed out since the last connection. */
+  private int timeouts;
+
+  private long lastStageNanos = ATTEMPT_NANOS_MAX;
+  private long connectStartedNanos;
   private long handshakeSentNanos;
   private long downSinceNanos = LONG_AGO;
 
@@ -76,7 +85,7 @@ final class ServerLink {
    * Returns when to call {@link #checkTimeout}; meaningful while CONNECTING or in the HANDSHAKE.
    */
   long attemptDeadline() {
-    return attemptDeadline;
+    return attempt.deadline();
   }
 
   long handshakeSentNanos() {
@@ -88,6 +97,11 @@ final class ServerLink {
     return downSinceNanos;
   }
 
+  /** Returns how long the slower stage of the last successful attempt took. */
+  long lastStageNanos() {
+    return lastStageNanos;
+  }
+
   /** Starts to connect to the next server. */
   void connect(long now, long timeoutNanos) {
     stage = Stage.CONNECTING;
@@ -95,44 +109,51 @@ final class ServerLink {
       downSinceNanos = now;
     }
     number++;
-    server = rotation.next();
-    long patience =
+    server = rotation.next(now);
+    connectStartedNanos = now;
+    patienceNanos = patienceNanos(timeoutNanos);
+    attempt = new Patience(now, patienceNanos);
+  }
+
+  /**
+   * Starts short if the last connection came up quickly, and grows only with timeouts. A refusal
+   * does not show that a server needs more time.
+   */
+  private long patienceNanos(long timeoutNanos) {
+    long usual =
         Math.max(ATTEMPT_NANOS_MIN, Math.min(ATTEMPT_NANOS_MAX, timeoutNanos / (servers + 1)));
-    long grown = Math.min(patience * (1 + Math.min(rotation.rounds(), 10)), timeoutNanos / 2);
-    patienceNanos = Math.max(patience, grown);
-    startWaiting(now);
+    if (timeouts == 0) {
+      return Math.min(usual, Math.max(QUICK_ATTEMPT_NANOS, 2 * lastStageNanos));
+    }
+    long grown = usual * (1 + Math.min(timeouts / Math.max(servers, 2), 10));
+    return Math.max(usual, Math.min(grown, timeoutNanos / 2));
   }
 
   void startHandshake(long now) {
     stage = Stage.HANDSHAKE;
     handshakeSentNanos = now;
-    startWaiting(now);
+    attempt = new Patience(now, patienceNanos);
   }
 
-  private void startWaiting(long now) {
-    attemptDeadline = now + patienceNanos;
-    attemptExtended = false;
-  }
-
-  /**
-   * Returns whether the attempt has timed out. If this check comes late, for example after a pause
-   * of the JVM, a response may have arrived unread. The server then gets the same time once more.
-   */
+  /** Returns whether the attempt has timed out. */
   boolean checkTimeout(long now) {
-    if (now < attemptDeadline) {
-      return false;
+    boolean over = attempt.checkTimeout(now);
+    if (over) {
+      timeouts++;
     }
-    if (attemptExtended || now - attemptDeadline < patienceNanos / 10) {
-      return true;
-    }
-    attemptDeadline = now + patienceNanos;
-    attemptExtended = true;
-    return false;
+    return over;
   }
 
-  void up() {
+  void up(long now) {
     stage = Stage.UP;
+    timeouts = 0;
+    lastStageNanos = Math.max(handshakeSentNanos - connectStartedNanos, now - handshakeSentNanos);
     rotation.connected(server);
+  }
+
+  /** Prefers the other servers for a while, because this one has not answered in time. */
+  void avoidServer(long now, long timeoutNanos) {
+    rotation.avoid(server, now + Math.min(AVOID_NANOS_MAX, timeoutNanos / 5));
   }
 
   /**

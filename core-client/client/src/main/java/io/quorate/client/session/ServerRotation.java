@@ -35,6 +35,8 @@ final class ServerRotation {
   /** The servers that have shown another ensemble in their last attempt. */
   private final Set<String> foreign = new HashSet<>();
 
+  private final Map<String, Long> avoidedUntil = new LinkedHashMap<>();
+
   private int next;
 
   /** The number of failures since a server was useful. */
@@ -51,10 +53,21 @@ final class ServerRotation {
     }
   }
 
-  String next() {
-    String server = order.get(next);
-    next = (next + 1) % order.size();
+  /** Returns the next server. Skips the avoided ones, unless there is no other. */
+  String next(long now) {
+    avoidedUntil.values().removeIf(until -> until <= now);
+    boolean hasChoice = avoidedUntil.size() < results.size();
+    String server;
+    do {
+      server = order.get(next);
+      next = (next + 1) % order.size();
+    } while (hasChoice && avoidedUntil.containsKey(server));
     return server;
+  }
+
+  /** Skips a silent server for a while. Each attempt there would cost a whole timeout. */
+  void avoid(String server, long untilNanos) {
+    avoidedUntil.put(server, untilNanos);
   }
 
   /** Notes that the session has a connection to this server. */

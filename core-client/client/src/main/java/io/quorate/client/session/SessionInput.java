@@ -24,6 +24,12 @@ public sealed interface SessionInput {
   record Disconnected(long connection, String cause) implements SessionInput {}
 
   /**
+   * Bytes of the server may be on their way: a message is incomplete, or the client does not read.
+   * The server therefore does not count as silent. Otherwise, this is like a {@link Tick}.
+   */
+  record Unread() implements SessionInput {}
+
+  /**
    * A caller submits a request. The machine answers with one {@link SessionOutput.Complete}.
    *
    * @param handle identifies the caller in the answer

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>This class decides what each input means for the session. {@link RequestPipeline} handles the
- * requests of callers, {@link SessionWatches} the events, {@link ServerLink} the connection and
- * {@link SafeDeadline} the pings.
+ * requests of callers, {@link SessionWatches} the events, {@link ServerLink} the connection, {@link
+ * SafeDeadline} the pings and {@link SilenceDetector} the probes.
  *
  * <p><b>Safety.</b> Each step checks the safe deadline first. Once it has passed, the session is
  * lost, whatever arrives later.
@@ -48,6 +48,7 @@ public final class SessionMachine {
   private final SessionConfig config;
   private final ServerLink link;
   private final SafeDeadline safe;
+  private final SilenceDetector silence = new SilenceDetector();
   private final SessionWatches watches = new SessionWatches();
   private final OutgoingRequests queue = new OutgoingRequests();
   private final RequestPipeline requests;
@@ -118,7 +119,10 @@ public final class SessionMachine {
     return switch (link.stage()) {
       case IDLE -> Math.min(next, link.retryAtNanos());
       case CONNECTING, HANDSHAKE -> Math.min(next, link.attemptDeadline());
-      case UP -> Math.min(next, Math.min(safe.nextPingNanos(), safe.silenceNanos()));
+      case UP ->
+          Math.min(
+              Math.min(next, silence.nextCheckNanos()),
+              Math.min(safe.nextPingNanos(), safe.silenceNanos()));
     };
   }
 
@@ -153,6 +157,7 @@ public final class SessionMachine {
   private void handle(SessionInput input, long now) {
     if (input instanceof SessionInput.Received received) {
       if (received.connection() == link.number()) {
+        silence.heard();
         received(received.message(), now);
       }
     } else if (input instanceof SessionInput.Submit submit) {
@@ -171,6 +176,8 @@ public final class SessionMachine {
       if (disconnected.connection() == link.number() && !link.isIdle()) {
         connectionFailed(disconnected.cause(), null, now);
       }
+    } else if (input instanceof SessionInput.Unread) {
+      silence.heard();
     } else if (input instanceof SessionInput.Close close) {
       if (ended) {
         out.add(new SessionOutput.Closed());
@@ -188,34 +195,37 @@ public final class SessionMachine {
       end(now);
       return;
     }
-    switch (link.stage()) {
-      case CONNECTING -> {
-        if (link.checkTimeout(now)) {
-          leaveServer("no connection in time", now);
-        }
-      }
-      case HANDSHAKE -> {
-        if (link.checkTimeout(now)) {
-          leaveServer("no response to the handshake in time", now);
-        }
-      }
-      case UP -> {
-        if (now >= safe.silenceNanos()) {
-          leaveServer("no response to a ping in time", now);
-        }
-      }
-      case IDLE -> {}
+    if (link.stage() == ServerLink.Stage.CONNECTING && link.checkTimeout(now)) {
+      timedOut("no connection in time", now);
+    } else if (link.stage() == ServerLink.Stage.HANDSHAKE && link.checkTimeout(now)) {
+      timedOut("no response to the handshake in time", now);
+    } else if (link.isUp() && now >= safe.silenceNanos()) {
+      timedOut("no response to a ping in time", now);
     }
-    if (link.isIdle() && now >= link.retryAtNanos()) {
-      link.connect(now, safe.timeoutNanos());
-      out.add(new SessionOutput.Connect(link.number(), link.server()));
-    } else if (link.isUp()) {
+    if (link.isUp()) {
       if (now >= safe.nextPingNanos()) {
         ping(now);
       }
       if (!released) {
         sendRequests(now);
       }
+      checkSilence(now);
+    }
+    if (link.isIdle() && now >= link.retryAtNanos()) {
+      link.connect(now, safe.timeoutNanos());
+      out.add(new SessionOutput.Connect(link.number(), link.server()));
+    }
+  }
+
+  private void checkSilence(long now) {
+    if (released || (queue.inFlight() == 0 && !safe.awaitsPong())) {
+      silence.caughtUp();
+      return;
+    }
+    switch (silence.check(now, safe.timeoutNanos(), queue.bytesInFlight())) {
+      case PROBE -> send(new ClientMessage.Ping(ClientMessage.Ping.PROBE, queue.confirmedUpTo()));
+      case LEAVE -> timedOut("no response to a probe in time", now);
+      case WAIT -> {}
     }
   }
 
@@ -246,6 +256,11 @@ public final class SessionMachine {
   private void leaveServer(String cause, long now) {
     disconnect();
     connectionFailed(cause, null, now);
+  }
+
+  private void timedOut(String cause, long now) {
+    link.avoidServer(now, safe.timeoutNanos());
+    leaveServer(cause, now);
   }
 
   private void serverFault(String fault, long now) {
@@ -283,7 +298,7 @@ public final class SessionMachine {
       } else if (message instanceof ServerMessage.Events events) {
         fired(events, now);
       } else if (message instanceof ServerMessage.Pong pong) {
-        ponged(pong);
+        ponged(pong, now);
       } else if (message instanceof ServerMessage.Refused refused) {
         refusedWhileUp(refused, now);
       } else {
@@ -400,7 +415,8 @@ public final class SessionMachine {
     if (!inheritsAcls) {
       out.add(new SessionOutput.NoInheritance(link.server()));
     }
-    link.up();
+    link.up(now);
+    silence.connectionUp(now, link.lastStageNanos());
     safe.connectionUp(now);
     lastZxid = zxid;
     lastResponseZxid = zxid;
@@ -416,9 +432,10 @@ public final class SessionMachine {
     }
   }
 
-  private void ponged(ServerMessage.Pong pong) {
+  private void ponged(ServerMessage.Pong pong, long now) {
     advanceTo(pong.zxid());
     if (safe.ponged(pong.pingId())) {
+      silence.ponged(pong.pingId(), now);
       serverWasUseful();
     }
   }
@@ -452,6 +469,7 @@ public final class SessionMachine {
     }
     lastResponseZxid = Math.max(lastResponseZxid, response.zxid());
     unreadable = 0;
+    silence.answered(pending.firstSentNanos, now);
     serverWasUseful();
     if (pending.isWrite() && isFromLog(result)) {
       safe.extend(pending.firstSentNanos);

@@ -55,9 +55,16 @@ public sealed interface ClientMessage {
    * has recorded the contact and was confirmed by a majority after that. The pong therefore extends
    * the safe deadline of the client.
    *
+   * @param pingId the pong repeats it. {@link #PROBE} has a special meaning
    * @param confirmedUpTo see {@link Write}
    */
-  record Ping(long pingId, long confirmedUpTo) implements ClientMessage {}
+  record Ping(long pingId, long confirmedUpTo) implements ClientMessage {
+    /**
+     * The id of a ping that only asks whether this server runs. The server answers at once, without
+     * the leader. The pong says nothing about the session, and its other fields may be 0.
+     */
+    public static final long PROBE = Long.MIN_VALUE;
+  }
 
   /**
    * Changes the tree. If the client repeats a write with the same number, the server returns the

@@ -86,7 +86,7 @@ public sealed interface ServerMessage {
   record Refused(ErrorCode code, String reason) implements ServerMessage {}
 
   /**
-   * The answer to a ping.
+   * The answer to a ping. For a {@link ClientMessage.Ping#PROBE}, only the id is meaningful.
    *
    * @param zxid the last entry that this server has applied. All events up to it were sent before
    * @param logTimeMillis the time of that entry on the clock of the leader

@@ -12,7 +12,7 @@ class ServerRotationTest {
   void addressesWithoutAServer_causeOnePausePerRound() {
     ServerRotation rotation = new ServerRotation(List.of("a", "b", "c"), () -> 0);
     List<Long> pausesMillis =
-        Stream.generate(() -> rotation.failed(rotation.next(), "refused", null, false) / 1_000_000)
+        Stream.generate(() -> rotation.failed(rotation.next(0), "refused", null, false) / 1_000_000)
             .limit(9)
             .toList();
     assertThat(pausesMillis).containsExactly(0L, 0L, 10L, 0L, 0L, 20L, 0L, 0L, 40L);

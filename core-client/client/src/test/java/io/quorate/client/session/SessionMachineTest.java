@@ -825,10 +825,13 @@ final class SessionMachineTest {
     while (machine.state() == SessionState.CONNECTED && now < opened + 3 * TIMEOUT) {
       now = machine.nextTickNanos();
       tick();
-      if (!sent(ClientMessage.Ping.class).isEmpty() && count(SessionOutput.Connect.class) == 0) {
-        sentAt.add(now);
-        if (sentAt.size() < 3) {
-          receive(new ServerMessage.Pong(sent(ClientMessage.Ping.class).get(0).pingId(), zxid, 0));
+      for (ClientMessage.Ping ping : sent(ClientMessage.Ping.class)) {
+        boolean probe = ping.pingId() == ClientMessage.Ping.PROBE;
+        if (!probe) {
+          sentAt.add(now);
+        }
+        if (probe || sentAt.size() < 3) {
+          receive(new ServerMessage.Pong(ping.pingId(), zxid, 0));
         }
       }
     }

@@ -2,6 +2,7 @@ package io.quorate.server.request;
 
 import io.quorate.data.ErrorCode;
 import io.quorate.protocol.message.ClientMessage;
+import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.ClientConfig;
 import io.quorate.server.config.ServerConfig;
@@ -222,11 +223,7 @@ public final class RequestAdmission {
       writes.write(connection, write, queue.expectedWork());
       replies.drain(connection);
     } else if (message instanceof ClientMessage.Ping ping) {
-      confirmations.add(
-          new Confirmations.Waiter(
-              connection::isBound,
-              connection.sessionId(),
-              () -> replies.pong(connection, ping.pingId())));
+      ping(connection, ping.pingId());
     } else if (message instanceof ClientMessage.CloseSession close) {
       writes.close(connection, close);
     } else if (message instanceof ClientMessage.OpenSession
@@ -234,6 +231,16 @@ public final class RequestAdmission {
       malformed(connection, "this connection has a session already", message);
     } else {
       read(connection, message);
+    }
+  }
+
+  private void ping(ClientState connection, long pingId) {
+    if (pingId == ClientMessage.Ping.PROBE) {
+      connections.send(connection, new ServerMessage.Pong(pingId, 0, 0));
+    } else {
+      confirmations.add(
+          new Confirmations.Waiter(
+              connection::isBound, connection.sessionId(), () -> replies.pong(connection, pingId)));
     }
   }
 
