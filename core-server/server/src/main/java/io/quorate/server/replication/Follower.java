@@ -65,7 +65,7 @@ final class Follower implements Role {
     quorum = new FollowerQuorum(node, leader, epoch);
     patienceNanos =
         node.randomNanos(
-            node.config.electionTimeoutMinNanos(), node.config.electionTimeoutMaxNanos());
+            node.config.electionTimeoutMinNanos(), node.config.leaderSilenceMaxNanos());
   }
 
   @Override

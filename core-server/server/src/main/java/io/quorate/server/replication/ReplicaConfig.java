@@ -12,8 +12,8 @@ import io.quorate.server.base.Invariant;
  * @param electionTimeoutMinNanos a follower that heard of its leader within this time does not help
  *     in another election; also the inclusive lower bound of the random silence after which it
  *     looks for a leader itself
- * @param electionTimeoutMaxNanos exclusive upper bound of that silence; a leader that does not hear
- *     of a quorum for this long steps down
+ * @param electionTimeoutMaxNanos exclusive upper bound of the random time that an election may
+ *     take; a leader that does not hear of a quorum for this long steps down
  * @param staysWhenRemoved whether this server waits to be added again, instead of stopping
  * @param foundingDelayNanos how long a server without a history listens for an existing ensemble
  *     before it helps to found one
@@ -70,6 +70,14 @@ public record ReplicaConfig(
         electionTimeoutMinNanos,
         electionTimeoutMaxNanos,
         heartbeatNanos);
+  }
+
+  /**
+   * The exclusive upper bound of the silence after which a follower looks for another leader. The
+   * range is narrow, because clients wait meanwhile and the pre-vote settles most ties.
+   */
+  long leaderSilenceMaxNanos() {
+    return Math.min(electionTimeoutMaxNanos, electionTimeoutMinNanos + electionTimeoutMinNanos / 7);
   }
 
   /** The defaults of production, without a founding delay. */

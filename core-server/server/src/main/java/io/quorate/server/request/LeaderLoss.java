@@ -30,6 +30,9 @@ public final class LeaderLoss {
 
   private boolean lost;
 
+  /** For how long the leader had been silent at the last tick. */
+  private long silentNanos;
+
   LeaderLoss(RequestPath path, Replies replies) {
     server = path.server;
     proposals = path.proposals;
@@ -67,13 +70,15 @@ public final class LeaderLoss {
       writes.proposeAgain();
     } else if (!lost) {
       lost = true;
-      lostAtNanos = clock.monotonicNanos();
+      // The clients have already waited through the silence, but the election needs time as well.
+      lostAtNanos = clock.monotonicNanos() - Math.min(silentNanos, suspendAfterNanos / 2);
     }
   }
 
   /** Time has passed. After a while without a leader, sends the clients to other servers. */
   public void tick() {
     long nowNanos = clock.monotonicNanos();
+    silentNanos = server.leaderSilentNanos();
     if (lost && nowNanos - lostAtNanos >= suspendAfterNanos) {
       readOnlyMode.begin();
       if (connections.count() > 0) {

@@ -88,15 +88,16 @@ public final class ServerState {
 
   /**
    * Whether the leader was heard of lately. After a while without it, clients are sent to other
-   * servers; the replica looks for another leader only later.
+   * servers; the replica may look for another leader only later.
    */
   public boolean hearsLeader() {
-    boolean follows = role().role() == Role.FOLLOWER || role().role() == Role.OBSERVER;
-    return !follows || leaderSilentNanos() < suspendAfterNanos;
+    return leaderSilentNanos() < suspendAfterNanos;
   }
 
-  private long leaderSilentNanos() {
-    return clock.monotonicNanos() - leaderHeardNanos;
+  /** For how long the leader has been silent; 0 unless this server follows one. */
+  public long leaderSilentNanos() {
+    boolean follows = role().role() == Role.FOLLOWER || role().role() == Role.OBSERVER;
+    return follows ? clock.monotonicNanos() - leaderHeardNanos : 0;
   }
 
   /**

@@ -331,6 +331,34 @@ class ThreeNodeTest {
   }
 
   @Test
+  void frozenLeader_withDefaultTimeouts_costsClientsOfFollowersNoConnection() {
+    ensemble = new TestEnsemble(3, "session.timeout.min", "4s");
+    ensemble.awaitServing();
+    TestClient client = TestClient.open(ensemble, ensemble.follower());
+    ensemble.freeze(ensemble.leader().id);
+
+    long write = client.write(SEQUENTIAL);
+    ensemble.run(1_300);
+
+    assertThat(client.result(write)).isInstanceOf(OpResult.Created.class);
+    assertThat(client.isClosed()).isFalse();
+  }
+
+  @Test
+  void followerThatHearsNobody_withDefaultTimeouts_sendsItsClientsAwayWithinTwoSeconds() {
+    ensemble = new TestEnsemble(3, "session.timeout.min", "4s");
+    ensemble.awaitServing();
+    TestServer follower = ensemble.follower();
+    TestClient client = TestClient.open(ensemble, follower);
+    ensemble.freeze(ensemble.leader().id);
+    ensemble.freeze(6 - ensemble.leader().id - follower.id);
+
+    ensemble.run(1_800);
+
+    client.assertRefused(ErrorCode.NOT_SERVING);
+  }
+
+  @Test
   void moreWritesThanAFrameBetweenPeersHolds_areForwardedInSeveral() {
     TestClient client = TestClient.open(ensemble, ensemble.follower());
     List<Long> writes = new ArrayList<>();
@@ -410,6 +438,17 @@ class ThreeNodeTest {
       assertThat(client.only(ServerMessage.Status.class).status().serving()).isFalse();
       client.assertRefused(ErrorCode.NOT_SERVING);
     }
+  }
+
+  @Test
+  void probe_isAnsweredWithoutTheLeader_unlikeAPing() {
+    TestClient client = TestClient.open(ensemble, ensemble.follower());
+    ensemble.freeze(ensemble.leader().id);
+
+    client.send(new ClientMessage.Ping(1, 0));
+    client.send(new ClientMessage.Ping(ClientMessage.Ping.PROBE, 0));
+
+    assertThat(client.only(ServerMessage.Pong.class).pingId()).isEqualTo(ClientMessage.Ping.PROBE);
   }
 
   @Test

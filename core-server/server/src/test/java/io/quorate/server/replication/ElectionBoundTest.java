@@ -92,6 +92,30 @@ class ElectionBoundTest {
         servers, outgoing ? "out" : "in", longest, BOUND_MILLIS);
   }
 
+  /** The links of a frozen leader stay up. Only a split vote may need a second timeout. */
+  @ParameterizedTest
+  @CsvSource({"3, 0", "5, 4"})
+  void frozenLeader_isReplacedSoonAfterTheElectionTimeout(int servers, int lateMax) {
+    int late = 0;
+    for (long seed = 1; seed <= 5 * SEEDS; seed++) {
+      TestEnsemble ensemble = started(servers, seed);
+      int former = leader(ensemble, 0);
+      ensemble.propose(former, "load");
+      interleave(ensemble, (int) seed % 20);
+      for (int other = 1; other <= servers; other++) {
+        if (other != former) {
+          ensemble.block(former, other);
+          ensemble.block(other, former);
+        }
+      }
+      long gap = untilAnotherWrites(ensemble, former);
+      assertThat(gap).as("seed %d", seed).isBetween(ELECTION_MILLIS - 100, BOUND_MILLIS);
+      late += gap > ELECTION_MILLIS + 200 ? 1 : 0;
+    }
+    System.out.printf("[election bound] %d servers, frozen leader: %d are late%n", servers, late);
+    assertThat(late).isLessThanOrEqualTo(lateMax);
+  }
+
   /** The survivors have logs of different lengths, so several of them stand and split the vote. */
   @ParameterizedTest
   @CsvSource({"3", "4", "5", "7"})
