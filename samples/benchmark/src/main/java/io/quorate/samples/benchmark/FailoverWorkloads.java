@@ -33,8 +33,11 @@ final class FailoverWorkloads {
     List<Crowd.Operation> operations = new ArrayList<>();
     for (int i = 0; i < CLIENTS; i++) {
       Contender.Client client = round.contender().client(i);
-      String path = "/" + round.name() + "-" + i;
-      client.create(path, DATA);
+      // Only the first round creates. On a slow disk, the fault would hit these untimed writes.
+      String path = "/failover-" + i;
+      if (!client.exists(path)) {
+        client.create(path, DATA);
+      }
       operations.add(() -> set(client, path, failed));
     }
     long nanos = round.number() > 0 ? Math.max(round.nanos(), ROUND_NANOS_MIN) : round.nanos();
