@@ -161,7 +161,9 @@ public final class ServerState {
 
   /** Takes over the disk space that the replica reports. Called once a turn. */
   public void noteRoom() {
-    change(availability.withFull(logsNothing()));
+    if (availability.full() != logsNothing()) {
+      change(availability.withFull(logsNothing()));
+    }
   }
 
   // --- replicated state --------------------------------------------------------------------------
