@@ -40,7 +40,7 @@ final class BenchmarkMain {
   private static final int FIRST_WARM_UP = 30;
 
   /** The warm-up of their next workloads, which share most of their code with the first one. */
-  private static final int NEXT_WARM_UP = 5;
+  private static final int NEXT_WARM_UP = 15;
 
   private static final long MILLIS = 2000;
   private static final long SHORT_MILLIS = 1000;
