@@ -405,6 +405,7 @@ class CachedLockTest extends LockTestBase {
   }
 
   @Test
+  @SuppressWarnings("LockNotBeforeTry") // the holds are counted one by one
   void interruptedThread_locksUninterruptibly_andStaysInterrupted() throws InterruptedException {
     DistributedLock lock = recipes("ann").lock(path).cached();
     warm(lock);
