@@ -150,22 +150,22 @@ final class ReplicaDriver {
     storageWork.add(new Effect.MeasureSpace());
   }
 
-  /** Gives the accumulated messages to the transport, and the work to the log thread. */
+  /** Gives the accumulated work to the log thread, and the messages to the transport. */
   void flush() {
-    boolean judgedAnew = false;
-    for (Effect.Storage work : storageWork) {
-      if (work instanceof Effect.Append append) {
-        judgedAnew |= disk.logged(append.entries());
-      }
-    }
-    if (judgedAnew) {
-      step(new Input.DiskMeasured(disk.space()));
-    }
-    outbox.flush(); // first, because the way through the disks of the followers is longer
     if (!storageWork.isEmpty()) {
+      boolean judgedAnew = false;
+      for (Effect.Storage work : storageWork) {
+        if (work instanceof Effect.Append append) {
+          judgedAnew |= disk.logged(append.entries());
+        }
+      }
+      if (judgedAnew) {
+        step(new Input.DiskMeasured(disk.space()));
+      }
       ports.storage().submit(List.copyOf(storageWork));
       storageWork.clear();
     }
+    outbox.flush();
   }
 
   /** Applies a slice of the committed entries; returns whether more can be applied at once. */
