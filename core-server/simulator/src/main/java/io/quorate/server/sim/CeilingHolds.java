@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  * memory a znode takes.
  */
 final class CeilingHolds extends Checker {
-  /** The most that one operation of the workload adds to the state besides its answer. */
+  /**
+   * The most that an operation of the workload or a missing parent adds to the state besides its
+   * answer.
+   */
   private static final long OPERATION_BYTES_MAX = 1 << 10;
 
   private final Simulation simulation;
@@ -64,8 +67,8 @@ final class CeilingHolds extends Checker {
       return;
     }
     simulation.world().marks().hit(Mark.CEILING_REACHED);
-    long growthMax =
-        ghost.model().withheld().bytes() + OPERATION_BYTES_MAX * write.op().ops().size();
+    long operations = write.op().ops().stream().mapToLong(op -> 1L + op.parents()).sum();
+    long growthMax = ghost.model().withheld().bytes() + OPERATION_BYTES_MAX * operations;
     require(
         refusal.expected() == ceiling
             && refusal.found() > ceiling
