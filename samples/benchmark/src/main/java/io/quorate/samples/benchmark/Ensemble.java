@@ -196,7 +196,7 @@ final class Ensemble implements AutoCloseable {
                 id -> new PeerAddress(id, new HostPort(setup.peerHost(), ports.get(id - 1).peer())))
             .toList(),
         ServerProcess.onLoopback(ports.stream().map(Ports::client).toList()),
-        "admin.port = off");
+        "admin.port = 0"); // as by default, the servers record all writes for their consoles
     appendIfTls(
         home.resolve(ServerProcess.CONFIG_FILE),
         """
