@@ -137,7 +137,7 @@ public interface Storage extends AutoCloseable {
 
   /** Reads a snapshot. */
   interface SnapshotSource extends AutoCloseable {
-    /** Reads and verifies the next block; null after the last one. */
+    /** Reads and verifies the next block, which is valid until the next call; null at the end. */
     @Nullable ByteBuffer next();
 
     @Override

@@ -22,8 +22,10 @@ public final class SnapshotReader {
   private final CRC32C fileCrc = new CRC32C();
   private long offset;
 
-  /** The bytes from {@link #offset} on that were taken from the source already. */
-  private byte[] ahead = new byte[0];
+  /** Begins with the bytes from {@link #offset} on. All blocks use it in turn. */
+  private byte[] buffer = new byte[0];
+
+  private int buffered;
 
   private int checksum;
   private long blocks;
@@ -48,7 +50,7 @@ public final class SnapshotReader {
 
   /** Whether the rest of a growing file certainly contains a whole block. */
   boolean hasWholeBlock() throws IOException {
-    return (long) ahead.length + source.available()
+    return (long) buffered + source.available()
         > SnapshotFormat.BLOCK_HEADER_BYTES
             + SnapshotFormat.BLOCK_BYTES_MAX
             + SnapshotFormat.FOOTER_BYTES;
@@ -77,7 +79,10 @@ public final class SnapshotReader {
    */
   record Verified(SnapshotMeta meta, long length, int checksum) {}
 
-  /** Reads the next block; null after the last one, when the footer is verified too. */
+  /**
+   * Reads the next block, which is valid until the next call. Returns null after the last block,
+   * when the footer is verified too.
+   */
   public @Nullable ByteBuffer next() throws IOException {
     if (ended) {
       return null;
@@ -121,20 +126,20 @@ public final class SnapshotReader {
 
   /** Returns the bytes at {@link #offset}, which only {@link #advance} moves. */
   private ByteBuffer read(int size) throws IOException {
-    int found = ahead.length;
-    if (found < size) {
-      byte[] more = source.readNBytes(size - found);
-      ahead = Arrays.copyOf(ahead, found + more.length);
-      System.arraycopy(more, 0, ahead, found, more.length);
+    if (buffer.length < size) {
+      buffer = Arrays.copyOf(buffer, size);
     }
-    at(size <= ahead.length, "%d bytes expected, found %d", size, ahead.length);
-    return ByteBuffer.wrap(ahead, 0, size).slice();
+    if (buffered < size) {
+      buffered += source.readNBytes(buffer, buffered, size - buffered);
+    }
+    at(size <= buffered, "%d bytes expected, found %d", size, buffered);
+    return ByteBuffer.wrap(buffer, 0, size).slice();
   }
 
   private void advance(ByteBuffer bytes) {
     fileCrc.update(bytes.duplicate().position(0));
     offset += bytes.limit();
-    ahead = new byte[0];
+    buffered = 0;
   }
 
   private void at(boolean condition, String format, Object... args) {

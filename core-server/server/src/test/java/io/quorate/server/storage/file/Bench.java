@@ -129,7 +129,7 @@ final class Bench {
     try (Storage.SnapshotSource source = Objects.requireNonNull(storage.openSnapshot(zxid))) {
       @Nullable ByteBuffer block;
       while ((block = source.next()) != null) {
-        blocks.add(block);
+        blocks.add(ByteBuffer.allocate(block.remaining()).put(block).flip());
       }
     }
     return blocks;
