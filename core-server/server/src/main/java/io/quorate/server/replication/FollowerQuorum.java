@@ -1,7 +1,7 @@
 package io.quorate.server.replication;
 
 import io.quorate.data.Zxid;
-import java.util.Arrays;
+import io.quorate.server.replication.quorum.Majority;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -68,8 +68,7 @@ final class FollowerQuorum {
     for (int i = 0; i < durable.length; i++) {
       durable[i] = durableAt(voters.get(i));
     }
-    Arrays.sort(durable);
-    long atFollowers = durable[durable.length - (ack.majority() - 1)];
+    long atFollowers = Majority.reachedBy(ack.majority() - 1, durable);
     // Never beyond the leader's acknowledgement, because linearizable reads wait only for that.
     return Math.min(atFollowers, ack.durableZxid());
   }

@@ -304,8 +304,8 @@ record MutantHunt(Mutant mutant, Preset preset) {
           hunt(
               "follower-needs-no-peer",
               REPLICATION + "FollowerQuorum.java",
-              "durable[durable.length - (ack.majority() - 1)]",
-              "durable[durable.length - 1]",
+              "Majority.reachedBy(ack.majority() - 1, durable)",
+              "Majority.reachedBy(1, durable)",
               Preset.SLOW_DISK),
           hunt(
               "leader-ack-before-fsync",

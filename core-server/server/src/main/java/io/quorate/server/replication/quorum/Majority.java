@@ -20,8 +20,13 @@ public final class Majority {
    *     reached nothing, stands at the least value
    */
   public static long reachedByMajority(long[] reached) {
+    return reachedBy(size(reached.length), reached);
+  }
+
+  /** The greatest value that so many of these voters have reached. */
+  public static long reachedBy(int count, long[] reached) {
     long[] sorted = reached.clone();
     Arrays.sort(sorted);
-    return sorted[sorted.length - size(sorted.length)];
+    return sorted[sorted.length - count];
   }
 }
