@@ -55,8 +55,6 @@ final class ReplicaDriver {
   /** What the replica was told last, see {@link Input.Backlog}. */
   private boolean backlogIsFull;
 
-  private boolean leaderAcksAllowed;
-
   /** The newest epoch in which this server was a candidate. */
   private long stoodForEpoch;
 
@@ -185,10 +183,9 @@ final class ReplicaDriver {
 
   /** A server of an older release would reset the link, because it does not know the message. */
   private void allowLeaderAcks() {
-    if (!leaderAcksAllowed
+    if (!replica.allowsLeaderAcks()
         && !applied.isLoading()
         && applied.machine().version() >= StateMachine.THIRD_VERSION) {
-      leaderAcksAllowed = true;
       step(new Input.AllowLeaderAcks());
     }
   }

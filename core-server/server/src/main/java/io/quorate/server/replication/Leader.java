@@ -380,9 +380,11 @@ final class Leader implements Role {
     }
     // A session must not be confirmed once its end is in the log.
     long zxid = Math.max(node.log.committedZxid(), lastEndZxid);
-    // A follower may have committed all that this leader has acknowledged, so a read waits for it.
-    // A ping waits only until that is known, so that sessions outlast disks that hang.
-    if (sessionIds.isEmpty()) {
+    // A follower may have committed each entry that this leader has acknowledged. So a read waits
+    // for these entries. A ping waits only until the leader knows whether they were committed,
+    // because sessions must stay alive while disks hang.
+    boolean isRead = sessionIds.isEmpty();
+    if (isRead) {
       rounds.add(peer, token, Math.max(zxid, acknowledgedZxid), Zxid.NONE);
     } else if (rounds.add(peer, token, zxid, acknowledgedZxid)) {
       node.emit(new Effect.Touched(sessionIds));
@@ -397,9 +399,10 @@ final class Leader implements Role {
   }
 
   private void confirmRounds() {
-    for (Rounds.Waiting confirmed : rounds.confirm(quorum.round(rounds), this::isCertain)) {
+    for (Rounds.Waiting confirmed :
+        rounds.confirm(quorum.round(rounds), this::knowsEarlierCommits)) {
       long zxid =
-          Math.max(confirmed.zxid(), Math.min(confirmed.doubtfulZxid(), node.log.committedZxid()));
+          Math.max(confirmed.zxid(), Math.min(confirmed.leaderAckZxid(), node.log.committedZxid()));
       if (confirmed.peer() == node.id()) {
         node.emit(new Effect.Confirmed(confirmed.token(), zxid));
       } else {
@@ -408,8 +411,8 @@ final class Leader implements Role {
     }
   }
 
-  private boolean isCertain(Rounds.Waiting ping) {
-    return ping.doubtfulZxid() <= node.log.committedZxid()
+  private boolean knowsEarlierCommits(Rounds.Waiting ping) {
+    return ping.leaderAckZxid() <= node.log.committedZxid()
         || quorum.knowsCommitsBefore(ping.round());
   }
 

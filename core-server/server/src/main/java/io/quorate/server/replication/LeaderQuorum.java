@@ -62,8 +62,11 @@ final class LeaderQuorum {
   }
 
   /**
-   * Whether this leader knows of all commits before that round. This is so if each voter with whose
-   * disk a follower could have committed more has answered the round.
+   * Whether this leader knows of all commits that happened before that round began.
+   *
+   * <p>A follower commits with the disks of the voters that a {@link Message.LeaderAck} names. Each
+   * of them reports its durable zxid with its answer to the round. So the leader knows enough once
+   * all voters that it has named for an uncommitted entry have answered.
    */
   boolean knowsCommitsBefore(long round) {
     long committedZxid = node.log.committedZxid();

@@ -507,6 +507,11 @@ public final class Replica {
     return node.hardState.durable().clusterId();
   }
 
+  /** Whether this replica has received {@link Input.AllowLeaderAcks}. */
+  public boolean allowsLeaderAcks() {
+    return node.leaderAcksAllowed;
+  }
+
   /** Of this server's present incarnation, as promised durably; 0 as long as it has none. */
   public long incarnation() {
     return node.hardState.durable().incarnation();

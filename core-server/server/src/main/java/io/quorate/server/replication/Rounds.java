@@ -20,14 +20,14 @@ final class Rounds {
    * @param peer that asked, which may be this node
    * @param token the asker's
    * @param zxid that the asker has to apply before it relies on the confirmation
-   * @param doubtfulZxid for a ping, the newest entry that a follower may have committed before the
-   *     leader; otherwise 0
+   * @param leaderAckZxid for a ping, the newest entry that the leader had acknowledged when it
+   *     arrived. A follower may have committed up to there. 0 for other requests.
    */
-  record Waiting(long round, int peer, long token, long zxid, long doubtfulZxid) {}
+  record Waiting(long round, int peer, long token, long zxid, long leaderAckZxid) {}
 
   private final Deque<Waiting> waiting = new ArrayDeque<>();
 
-  /** Pings whose round is confirmed, but whose doubtful entry is not committed. */
+  /** Pings whose round is confirmed. They wait until the leader knows of all earlier commits. */
   private final Deque<Waiting> held = new ArrayDeque<>();
 
   private long begun;
@@ -39,11 +39,11 @@ final class Rounds {
   }
 
   /** Waits for a round that begins later; false if too many wait. */
-  boolean add(int peer, long token, long zxid, long doubtfulZxid) {
+  boolean add(int peer, long token, long zxid, long leaderAckZxid) {
     if (waiting.size() + held.size() >= WAITING_MAX) {
       return false;
     }
-    waiting.add(new Waiting(begun + 1, peer, token, zxid, doubtfulZxid));
+    waiting.add(new Waiting(begun + 1, peer, token, zxid, leaderAckZxid));
     return true;
   }
 
@@ -60,16 +60,16 @@ final class Rounds {
   /**
    * A quorum has answered that round. Returns the requests that wait no longer.
    *
-   * @param isCertain whether the leader knows of all commits before a ping
+   * @param knowsEarlierCommits whether the leader knows of all commits before a ping
    */
-  List<Waiting> confirm(long round, Predicate<Waiting> isCertain) {
+  List<Waiting> confirm(long round, Predicate<Waiting> knowsEarlierCommits) {
     confirmed = Math.max(confirmed, round);
     List<Waiting> done = new ArrayList<>();
     while (!waiting.isEmpty() && waiting.element().round() <= confirmed) {
       Waiting next = waiting.remove();
-      (next.doubtfulZxid() == Zxid.NONE ? done : held).add(next);
+      (next.leaderAckZxid() == Zxid.NONE ? done : held).add(next);
     }
-    while (!held.isEmpty() && isCertain.test(held.element())) {
+    while (!held.isEmpty() && knowsEarlierCommits.test(held.element())) {
       done.add(held.remove());
     }
     return done;
