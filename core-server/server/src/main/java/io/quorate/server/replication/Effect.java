@@ -129,9 +129,9 @@ public sealed interface Effect {
    * Answer to {@link Input.Confirm}: the leader recorded the touches, and afterwards a quorum
    * round, begun later, showed that it still leads.
    *
-   * @param zxid apply up to this entry before you rely on the confirmation: it is the last one
-   *     committed when the request arrived, or the last end of a silent session in the leader's
-   *     log. A session must get no answer to a ping once its end is in the log, committed or not
+   * @param zxid apply up to this entry before you rely on the confirmation. It covers each entry
+   *     that any server had committed when the request arrived. It also covers the last end of a
+   *     silent session in the leader's log, because such a session must get no answer to a ping.
    */
   record Confirmed(long token, long zxid) implements Effect {}
 

@@ -71,12 +71,20 @@ final class LeaderQuorum {
   boolean knowsCommitsBefore(long round) {
     long committedZxid = node.log.committedZxid();
     for (Progress follower : followers.all()) {
-      if (follower.countedForZxid > committedZxid
-          && (follower.round < round || !isCounted(follower))) {
+      if (follower.countedForZxid > committedZxid && !hasReported(follower, round)) {
         return false;
       }
     }
-    return committedZxid >= node.membership().zxid(); // otherwise such a voter may have left
+    // After a promotion, this leader needs more disks for a commit than the followers did.
+    return committedZxid >= node.membership().zxid();
+  }
+
+  /** Whether a voter has answered that round, and cannot have forgotten a commit. */
+  private boolean hasReported(Progress follower, long round) {
+    long knownZxid = Math.max(follower.matchedZxid, node.log.committedZxid());
+    return follower.round >= round
+        && isCounted(follower)
+        && knownZxid >= follower.countedBeforeSyncZxid;
   }
 
   /** The newest round that a majority has answered. */

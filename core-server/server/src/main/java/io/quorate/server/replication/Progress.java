@@ -44,6 +44,12 @@ final class Progress {
   /** Of the newest {@link Message.LeaderAck} that has named the peer as a voter that counts. */
   long countedForZxid = Zxid.NONE;
 
+  /**
+   * The value of {@link #countedForZxid} when the peer told its position. Up to there, the peer may
+   * have committed entries that it can no longer report, for example after damage to its disk.
+   */
+  long countedBeforeSyncZxid = Zxid.NONE;
+
   /** Whether storage reads the log or the snapshot for this peer. */
   boolean reading;
 
@@ -113,6 +119,7 @@ final class Progress {
     syncId = position.syncId();
     incarnation = position.incarnation();
     acknowledgedZxid = Zxid.NONE;
+    countedBeforeSyncZxid = countedForZxid;
     plan = chosen;
     matchedZxid = matched;
     toldCommitZxid = Zxid.NONE;
