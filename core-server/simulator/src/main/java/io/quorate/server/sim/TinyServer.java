@@ -27,6 +27,12 @@ import org.jspecify.annotations.Nullable;
 final class TinyServer {
   private static final StorageOptions OPTIONS = new StorageOptions(4 << 10, 1);
 
+  /**
+   * Holds the newest one or two entries. Without a cache, a leader would read each entry from its
+   * disk before it sends it, and no follower could be ahead of that disk.
+   */
+  private static final int CACHE_BYTES = 400;
+
   private final int id;
   private final TinyTruth truth;
   private final Unsynced.Chooser survivors = new Unsynced.Chooser(Xoshiro256.ofSeed(1));
@@ -117,7 +123,8 @@ final class TinyServer {
     ReplicaConfig config =
         ReplicaConfig.defaults(id, configured)
             .withTimings(60 * SimConfig.MILLI, 350 * SimConfig.MILLI, 700 * SimConfig.MILLI)
-            .withLimits(new ReplicaConfig.Limits(0, 600, 2_000, 700, 7, Zxid.COUNTER_MAX));
+            .withLimits(
+                new ReplicaConfig.Limits(CACHE_BYTES, 600, 2_000, 700, 7, Zxid.COUNTER_MAX));
     replica = new Replica(config, random);
     return new Input.Start(found);
   }

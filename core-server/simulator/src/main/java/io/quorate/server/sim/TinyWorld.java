@@ -315,8 +315,17 @@ final class TinyWorld {
       if (steps > STEPS_MAX) {
         throw new Violation("L1 Progress", 0, "never comes to rest");
       }
-      busy = disksFirst ? work() || deliver() : deliver() || work();
+      busy = advance();
+      if (!busy) {
+        // A replica acts on the entries that it has delivered only in its next step.
+        servers.forEach(server -> step(server, new Input.Tick()));
+        busy = advance();
+      }
     }
+  }
+
+  private boolean advance() {
+    return disksFirst ? work() || deliver() : deliver() || work();
   }
 
   private boolean work() {

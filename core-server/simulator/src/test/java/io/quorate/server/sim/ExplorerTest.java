@@ -41,7 +41,7 @@ class ExplorerTest {
             "wiped-node-votes",
             "follower-commits-alone",
             "leader-ack-before-fsync")
-        : List.of("wiped-node-votes");
+        : List.of("wiped-node-votes", "leader-ack-before-fsync");
   }
 
   private static Explorer explorer() {
