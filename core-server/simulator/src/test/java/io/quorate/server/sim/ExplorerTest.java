@@ -28,7 +28,7 @@ class ExplorerTest {
   @MethodSource("mistakes")
   void mistake_isFound(String name) throws IOException, InterruptedException {
     List<String> options =
-        List.of("--writes", "1", "--partitions", "0", "--hangs", "0", "--minutes", "5");
+        List.of("--writes", "1", "--partitions", "0", "--hangs", "1", "--minutes", "5");
     assertThat(MutantHunt.of(name).mutant().run(ExplorerMain.class, options)).isEqualTo(1);
   }
 
