@@ -77,8 +77,9 @@ public interface Grant extends AutoCloseable {
 
   /**
    * {@return an operation for your multi} The multi fails with {@code GrantLostException} if the
-   * grant is over. With a cached lock, call this method for each multi: an operation from before
-   * the release still passes while the client keeps the lock.
+   * servers have ended the grant, or if you have released it before this call. With a cached lock,
+   * call this method for each multi: an operation from before the release still passes while the
+   * client keeps the lock.
    */
   Op guard();
 

@@ -94,8 +94,8 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               new Mutant(
                   "guard-outlives-cached-grant",
                   RECIPES + "lock/CachedGrant.java",
-                  "    return over\n        ? Op.guard(",
-                  "    return superseded\n        ? Op.guard("),
+                  "return over ? znode.node().failingGuard()",
+                  "return superseded ? znode.node().failingGuard()"),
               Company.CACHED_LOCK,
               "calm",
               0),

@@ -2,6 +2,7 @@ package io.quorate.recipes.internal;
 
 import io.quorate.client.Created;
 import io.quorate.client.Op;
+import io.quorate.data.ZnodePath;
 
 /**
  * An ephemeral znode of this client.
@@ -17,5 +18,13 @@ public record Ephemeral(String path, long czxid, long sessionId) {
   /** Returns an operation that fails with {@code GrantLostException} if the znode is gone. */
   public Op guard() {
     return Op.guard(path, czxid);
+  }
+
+  /**
+   * Returns an operation that always fails with {@code GrantLostException}, for a grant that was
+   * released. It guards a child, which an ephemeral znode cannot have.
+   */
+  public Op failingGuard() {
+    return Op.guard(ZnodePath.child(path, "released"), czxid);
   }
 }

@@ -44,6 +44,9 @@ public final class ZnodeGrant implements Grant {
   /** While this client replaces the znode, its deletion is no loss. */
   private volatile boolean moving;
 
+  /** Whether the owner has called a method that releases this grant. */
+  private volatile boolean givenBack;
+
   private final CompletableFuture<GrantLoss> lost = new CompletableFuture<>();
   private final CompletableFuture<Void> recalled = new CompletableFuture<>();
   private final CompletableFuture<Void> released = new CompletableFuture<>();
@@ -242,6 +245,7 @@ public final class ZnodeGrant implements Grant {
 
   /** The future completes on the I/O thread. */
   private CompletableFuture<Void> release() {
+    givenBack = true;
     end();
     // After the longest time to hold it, the znode is still there for a moment.
     if (!released.isDone() && removing.compareAndSet(false, true)) {
@@ -305,7 +309,8 @@ public final class ZnodeGrant implements Grant {
 
   @Override
   public Op guard() {
-    return node.guard();
+    // The znode can outlive its release, for example until a lost session has expired.
+    return givenBack ? node.failingGuard() : node.guard();
   }
 
   /**

@@ -4,7 +4,6 @@ import io.quorate.client.Deadline;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
-import io.quorate.data.ZnodePath;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
@@ -114,10 +113,7 @@ final class CachedGrant implements Grant {
 
   @Override
   public Op guard() {
-    // The znode can outlive this grant. It is ephemeral, so a guard on a child always fails.
-    return over
-        ? Op.guard(ZnodePath.child(znode.node().path(), "released"), fencingToken())
-        : znode.guard();
+    return over ? znode.node().failingGuard() : znode.guard();
   }
 
   @Override

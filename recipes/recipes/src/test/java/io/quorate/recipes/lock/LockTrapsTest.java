@@ -176,6 +176,34 @@ class LockTrapsTest extends LockTestBase {
   }
 
   @Test
+  void l3_guardAfterTheRelease_isRefused_evenWhileTheZnodeStillExists()
+      throws InterruptedException {
+    QuorateClient holder = client("holder");
+    QuorateClient other = client("other");
+    Quorate recipes = Quorate.on(holder);
+    List<Grant> grants =
+        List.of(
+            recipes.lock(path + "/plain").acquire(LONG),
+            recipes.lock(path + "/cached").cached().acquire(LONG),
+            recipes.readWriteLock(path + "/read").readLock().acquire(LONG),
+            recipes.semaphore(path + "/permit", 2).acquire(LONG));
+
+    Subscription frozen = ensemble.freeze(holder); // no release reaches the servers
+    try {
+      for (Grant grant : grants) {
+        Op earlier = grant.guard();
+        var unused = grant.releaseAsync();
+
+        other.multi(earlier);
+        assertThatThrownBy(() -> other.multi(grant.guard()), grant.path())
+            .isInstanceOf(GrantLostException.class);
+      }
+    } finally {
+      frozen.close();
+    }
+  }
+
+  @Test
   void l4_znodeDeletedWhileWaitingBehindALongHolder_queuesAgainAtOnce()
       throws InterruptedException {
     QuorateClient holder = client("holder");
