@@ -199,6 +199,10 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     return link != null && !link.isStranger();
   }
 
+  private boolean dialsItself(int caller) {
+    return knows(caller) && link(caller).refusesCall();
+  }
+
   private PeerLink link(int peer) {
     PeerLink link = links.get(peer);
     if (link == null) { // it was removed during its handshake
@@ -237,7 +241,8 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     channels.add(channel);
     unauthenticated.add(channel);
     Runnable begin =
-        () -> begin(channel, PeerHandshake.acceptor(self, secret, nonce(), this::knows), false);
+        () ->
+            begin(channel, PeerHandshake.acceptor(self, secret, nonce(), this::dialsItself), false);
     if (tls.mode() == Need.OFF) {
       begin.run();
       return;
@@ -363,7 +368,7 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
 
     @Override
     public void ended(PeerConnection connection, @Nullable LinkRefusal why, String reason) {
-      // The server with the lower id dials only on the chance that it has been forgotten.
+      // The server with the lower id dials only on the chance that its peer cannot.
       boolean expected =
           why == LinkRefusal.WRONG_DIRECTION
               || (connection.isDialled()

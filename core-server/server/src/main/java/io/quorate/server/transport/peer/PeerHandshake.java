@@ -60,7 +60,7 @@ final class PeerHandshake {
   private final int self;
   private final byte[] secret;
   private final byte[] ownNonce;
-  private final IntPredicate isPeer;
+  private final IntPredicate dialsItself;
   private final boolean dials;
 
   /** The next message of the other side; null after the last one. */
@@ -71,12 +71,12 @@ final class PeerHandshake {
   private boolean authenticated;
 
   private PeerHandshake(
-      int self, int peer, byte[] secret, byte[] ownNonce, IntPredicate isPeer, Kind expected) {
+      int self, int peer, byte[] secret, byte[] ownNonce, IntPredicate dialsItself, Kind expected) {
     this.self = self;
     this.peer = peer;
     this.secret = secret;
     this.ownNonce = ownNonce;
-    this.isPeer = isPeer;
+    this.dialsItself = dialsItself;
     this.expected = expected;
     dials = expected == Kind.CHALLENGE;
   }
@@ -89,10 +89,10 @@ final class PeerHandshake {
   /**
    * The side that accepts the connection.
    *
-   * @param isPeer whether a server with that id is known
+   * @param dialsItself whether this server refuses the call of a server with that lower id
    */
-  static PeerHandshake acceptor(int self, byte[] secret, byte[] nonce, IntPredicate isPeer) {
-    return new PeerHandshake(self, EnsembleMember.NOBODY, secret, nonce, isPeer, Kind.HELLO);
+  static PeerHandshake acceptor(int self, byte[] secret, byte[] nonce, IntPredicate dialsItself) {
+    return new PeerHandshake(self, EnsembleMember.NOBODY, secret, nonce, dialsItself, Kind.HELLO);
   }
 
   /**
@@ -182,7 +182,7 @@ final class PeerHandshake {
       throw new LinkRefusedException(
           LinkRefusal.WRONG_PEER, "server " + wanted + " wanted, but this is server " + self);
     }
-    if (from < self && isPeer.test(from)) {
+    if (from < self && dialsItself.test(from)) {
       throw new LinkRefusedException(
           LinkRefusal.WRONG_DIRECTION, "server " + self + " dials server " + from + " itself");
     }

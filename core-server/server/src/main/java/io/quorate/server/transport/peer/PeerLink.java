@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The server with the higher id dials. Its link is always in one of three states: connected,
  * dialling, or waiting for the next attempt. The other server dials too while the link is down, but
- * only after a pause. It succeeds only if its peer has forgotten it.
+ * only after a pause. It succeeds if its peer has forgotten it, or cannot reach it. That happens
+ * when it has a new address and a DNS cache still returns the old one.
  *
  * <p>A link without addresses belongs to a stranger: a server that knows the secret, but that this
  * server does not know.
@@ -47,6 +48,12 @@ final class PeerLink {
   /** Whether the last attempt used TLS and failed in its handshake. */
   private boolean tlsFailed;
 
+  /** Whether the peer has called since the link went down, so it runs. */
+  private boolean called;
+
+  /** Whether this server has failed to connect to the peer although it runs. */
+  private boolean outOfReach;
+
   private boolean mute;
   private boolean closed;
 
@@ -70,6 +77,12 @@ final class PeerLink {
 
   boolean isStranger() {
     return addresses.isEmpty();
+  }
+
+  /** Notes a call of the peer with the lower id. Returns whether this server dials it instead. */
+  boolean refusesCall() {
+    called = !isUp();
+    return !outOfReach;
   }
 
   /** Begins to connect without a pause, unless an attempt is under way. */
@@ -115,6 +128,7 @@ final class PeerLink {
     if (dials) {
       transport.log.unreachable(peer, reason);
     }
+    outOfReach = called;
     dialLater(false);
   }
 
@@ -134,6 +148,10 @@ final class PeerLink {
     long pauseMillis =
         dials ? Math.min(millisMax, BACKOFF_MILLIS_MIN << Math.min(failures, 20)) : millisMax;
     long millis = pauseMillis - transport.random.nextBelow(pauseMillis / 2 + 1);
+    if (!reached) { // a connection to an old address takes a second to fail
+      long spentNanos = transport.clock.monotonicNanos() - dialledNanos;
+      millis = Math.max(0, millis - TimeUnit.NANOSECONDS.toMillis(spentNanos));
+    }
     failures++;
     nextAttempt = Threads.after(transport.loop, Duration.ofMillis(millis), this::dial);
   }
@@ -146,6 +164,8 @@ final class PeerLink {
     }
     down("replaced by a new connection");
     connection = fresh;
+    called = false;
+    outOfReach = false;
     upSinceNanos = transport.clock.monotonicNanos();
     transport.meters.linksUp.incrementAndGet();
     transport.log.linkUp(peer, fresh.remoteAddress(), fresh.usesTls());
