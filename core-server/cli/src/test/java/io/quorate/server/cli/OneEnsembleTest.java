@@ -105,6 +105,31 @@ class OneEnsembleTest {
     write(2, "/still-served");
   }
 
+  /** With the same cluster id, the empty ensemble later replaced the data of the first one. */
+  @Test
+  void wipedServerThatHasJoined_foundsOnlyWithANewId() {
+    grow(List.of(1, 2, 3));
+    long first = clusterId(2);
+    killAll();
+    start(2, "data", List.of(1, 2, 3));
+    start(1, "empty", List.of(1, 2, 3));
+    Await.until("server 1 to join", () -> clusterId(1) == first);
+    killAll();
+
+    start(1, "empty", List.of(1));
+    awaitServing(1);
+
+    assertThat(clusterId(1)).isNotEqualTo(first);
+    start(2, "data", List.of(1, 2, 3));
+    start(3, "data", List.of(1, 2, 3));
+    awaitWarning(STOPPED);
+    assertThat(client(2).getAsync("/grown-to-3")).succeedsWithin(Duration.ofSeconds(30));
+  }
+
+  private long clusterId(int id) {
+    return server(id).status().toServerStatus(server(id).options().clock()).clusterId();
+  }
+
   @Test
   void removedServerThatIsWiped_foundsNothing() {
     grow(List.of(1), 2, 3);

@@ -42,6 +42,9 @@ final class NodeState {
    */
   int witness = EnsembleMember.NOBODY;
 
+  /** The cluster id that this server has drawn since its start; 0 if none. */
+  long drawnClusterId;
+
   /** See {@link Input.HandOver}. */
   boolean leaving;
 

@@ -15,6 +15,7 @@ import io.quorate.server.base.Invariant;
  * @param electionTimeoutMaxNanos exclusive upper bound of the random time that an election may
  *     take; a leader that does not hear of a quorum for this long steps down
  * @param staysWhenRemoved whether this server waits to be added again, instead of stopping
+ * @param needsImport whether this server refuses to found an ensemble without an imported state
  * @param foundingDelayNanos how long a server without a history listens for an existing ensemble
  *     before it helps to found one
  */
@@ -25,6 +26,7 @@ public record ReplicaConfig(
     long electionTimeoutMinNanos,
     long electionTimeoutMaxNanos,
     boolean staysWhenRemoved,
+    boolean needsImport,
     long foundingDelayNanos,
     Limits limits) {
   private static final long MILLI = 1_000_000L;
@@ -89,6 +91,7 @@ public record ReplicaConfig(
         1_000 * MILLI,
         2_000 * MILLI,
         false,
+        false,
         0,
         new Limits(32L << 20));
   }
@@ -103,6 +106,7 @@ public record ReplicaConfig(
         newElectionTimeoutMinNanos,
         newElectionTimeoutMaxNanos,
         staysWhenRemoved,
+        needsImport,
         foundingDelayNanos,
         limits);
   }
@@ -116,6 +120,21 @@ public record ReplicaConfig(
         electionTimeoutMinNanos,
         electionTimeoutMaxNanos,
         stays,
+        needsImport,
+        foundingDelayNanos,
+        limits);
+  }
+
+  /** The same with another {@code needsImport}. */
+  public ReplicaConfig withNeedOfImport(boolean needed) {
+    return new ReplicaConfig(
+        nodeId,
+        configured,
+        heartbeatNanos,
+        electionTimeoutMinNanos,
+        electionTimeoutMaxNanos,
+        staysWhenRemoved,
+        needed,
         foundingDelayNanos,
         limits);
   }
@@ -129,6 +148,7 @@ public record ReplicaConfig(
         electionTimeoutMinNanos,
         electionTimeoutMaxNanos,
         staysWhenRemoved,
+        needsImport,
         nanos,
         limits);
   }
@@ -142,6 +162,7 @@ public record ReplicaConfig(
         electionTimeoutMinNanos,
         electionTimeoutMaxNanos,
         staysWhenRemoved,
+        needsImport,
         foundingDelayNanos,
         newLimits);
   }

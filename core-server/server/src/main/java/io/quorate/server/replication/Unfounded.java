@@ -166,6 +166,17 @@ final class Unfounded implements Role {
     return true;
   }
 
+  /** An empty ensemble would hide the data that this server was meant to take over. */
+  private boolean lacksImport(long clusterId) {
+    if (!node.config.needsImport() || ClusterId.isRestored(clusterId)) {
+      return false;
+    }
+    node.halt(
+        "this machine has data of ZooKeeper, but server %d would found an empty ensemble. Stop that server, delete its data directory and import the data there. To begin without the data, move version-2 away. See docs/operations/migrate-from-zookeeper.md"
+            .formatted(lowestVoter()));
+    return true;
+  }
+
   /** Begins a new incarnation in that ensemble. Earlier promises still bind it. */
   private HardState identity(long clusterId) {
     HardState known = node.hardState.current();
@@ -185,11 +196,17 @@ final class Unfounded implements Role {
     if (!isClockRight()) {
       return;
     }
-    founding = true;
     HardState founder = node.hardState.current();
-    if (founder.clusterId() == 0) {
-      founder = identity(ClusterId.create(node.wallMillis, node.drawIdentity(), false));
+    // Another id of an empty server may come from joining an ensemble that still exists.
+    if (founder.clusterId() == 0
+        || (node.log.isEmpty() && founder.clusterId() != node.drawnClusterId)) {
+      node.drawnClusterId = ClusterId.create(node.wallMillis, node.drawIdentity(), false);
+      founder = identity(node.drawnClusterId);
     }
+    if (lacksImport(founder.clusterId())) {
+      return;
+    }
+    founding = true;
     node.hardState.save(founder, this::offer);
   }
 
@@ -230,7 +247,8 @@ final class Unfounded implements Role {
     if (!legal || node.founded() || !node.atRest() || !mayFound()) {
       return;
     }
-    if (refusesFor(offer.clusterId(), "server " + from + " founds one")) {
+    if (refusesFor(offer.clusterId(), "server " + from + " founds one")
+        || lacksImport(offer.clusterId())) {
       return;
     }
     Runnable grant = () -> sendGrant(from, offer.clusterId());
