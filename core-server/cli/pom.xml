@@ -15,6 +15,11 @@
   <name>Quorate command line</name>
   <description>The command line, which also starts servers.</description>
 
+  <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>
@@ -60,6 +65,11 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-client</artifactId>
       <type>test-jar</type>
@@ -100,6 +110,16 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <!-- For quorate init. They are in the chart, because Helm reads no file outside of it. -->
+      <resource>
+        <directory>../distribution/src/main/chart/files</directory>
+        <targetPath>io/quorate/server/cli/init</targetPath>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

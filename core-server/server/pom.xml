@@ -15,6 +15,10 @@
   <name>Quorate server</name>
   <description>The server: replication, storage, sessions, watches, and its ports.</description>
 
+  <properties>
+    <quorate.module>io.quorate.server</quorate.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>
@@ -93,6 +97,12 @@
     <dependency>
       <groupId>com.nimbusds</groupId>
       <artifactId>nimbus-jose-jwt</artifactId>
+    </dependency>
+    <!-- Only Authority needs it, which issues certificates for the command line and for tests. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <optional>true</optional>
     </dependency>
   </dependencies>
 

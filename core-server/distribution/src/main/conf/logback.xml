@@ -3,7 +3,7 @@
 <configuration scan="false">
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
 
-  <appender name="STDERR" class="ch.qos.logback.core.ConsoleAppender">
+  <appender name="text" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>
       <charset>UTF-8</charset>
@@ -11,10 +11,17 @@
     </encoder>
   </appender>
 
+  <appender name="json" class="ch.qos.logback.core.ConsoleAppender">
+    <target>System.err</target>
+    <encoder class="net.logstash.logback.encoder.LogstashEncoder">
+      <timeZone>UTC</timeZone>
+    </encoder>
+  </appender>
+
   <logger name="io.quorate" level="${QUORATE_LOG:-INFO}"/>
   <!-- It warns in a container without a network card. Netty needs the address only to name channels. -->
   <logger name="io.netty.util.internal.MacAddressUtil" level="ERROR"/>
   <root level="WARN">
-    <appender-ref ref="STDERR"/>
+    <appender-ref ref="${QUORATE_LOG_FORMAT:-text}"/>
   </root>
 </configuration>

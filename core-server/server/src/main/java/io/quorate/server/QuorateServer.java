@@ -7,6 +7,7 @@ import io.quorate.server.admin.AdminServer;
 import io.quorate.server.admin.MonitorPage;
 import io.quorate.server.admin.WebConsole;
 import io.quorate.server.audit.JournalRecorder;
+import io.quorate.server.backup.LastBackup;
 import io.quorate.server.backup.LiveBackups;
 import io.quorate.server.backup.LogArchive;
 import io.quorate.server.config.ServerConfig;
@@ -38,6 +39,7 @@ import io.quorate.server.transport.peer.NettyPeerTransport;
 import io.quorate.server.transport.peer.PeerInquiries;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,6 +80,8 @@ public final class QuorateServer implements AutoCloseable {
   private final JournalRecorder recorder;
   private final LogArchive archive;
   private final Security security;
+  private final LastBackup lastBackup;
+  private final @Nullable ReadyFile readyFile;
   private final @Nullable AdminServer admin;
   private final @Nullable AdminServer metricsPort;
   private volatile @Nullable WebConsole console;
@@ -127,11 +131,14 @@ public final class QuorateServer implements AutoCloseable {
       security = new Security(this.config, recorder::loginFailed);
       lasting.add(security);
       requireAdminForClosedRoot(config);
+      lastBackup = new LastBackup(config.dataDir());
       admin = config.admin().isOn() ? bindAdmin() : null;
       if (admin != null) {
         lasting.add(admin);
       }
       metricsPort = config.zooKeeper().metricsPort() < 0 ? null : bindMetricsPort(lasting);
+      Path ready = config.admin().readyFile();
+      readyFile = ready == null ? null : new ReadyFile(ready, config.serverId());
       synchronized (lifecycle) {
         running = open(this.config, null);
       }
@@ -142,12 +149,16 @@ public final class QuorateServer implements AutoCloseable {
       }
     }
     security.reportProblemsTo(problems -> post(node -> node.setFileProblems(problems)));
-    LiveBackups backups = new LiveBackups(() -> running.node(), recorder, config);
+    LiveBackups backups = new LiveBackups(() -> running.node(), recorder, config, lastBackup);
     if (admin != null) {
       admin.start(pages(path -> running.monitors().atAdminPort(path)), backups);
     }
     if (metricsPort != null) {
       metricsPort.start(pages(path -> running.monitors().atMetricsPort(path)), backups);
+    }
+    if (readyFile != null) {
+      AdminPages probes = pages(path -> null);
+      readyFile.follow(() -> readyLine(probes.whyNotReady()));
     }
     LOG.info(
         "started; server={} version={} clients={} peers={} admin={} data={} servers={}",
@@ -158,6 +169,17 @@ public final class QuorateServer implements AutoCloseable {
         admin == null ? "off" : admin.address(),
         config.dataDir(),
         config.ensemble().servers());
+    warnAboutSettings();
+    warnAboutMachine();
+  }
+
+  private String readyLine(String whyNotReady) {
+    return whyNotReady.isEmpty()
+        ? "Mode: " + ServerInfo.modeOf(status().toServerStatus(options.clock()))
+        : whyNotReady;
+  }
+
+  private void warnAboutSettings() {
     if (config.zooKeeper().skipsAcl()) {
       LOG.warn(
           "ACCESS CONTROL IS OFF (zookeeper.skip.acl or skipACL). Any ZooKeeper client can read,"
@@ -173,11 +195,32 @@ public final class QuorateServer implements AutoCloseable {
     }
   }
 
+  private void warnAboutMachine() {
+    long free = config.dataDir().toFile().getUsableSpace();
+    if (free < config.storage().diskReserveBytes()) {
+      LOG.warn(
+          "The disk has only {} MiB free, but storage.disk.reserve is {} MiB. The ensemble refuses"
+              + " writes if a majority has so little. Use a larger volume. server={} data={}",
+          free >> 20,
+          config.storage().diskReserveBytes() >> 20,
+          config.serverId(),
+          config.dataDir());
+    }
+    String withoutEpoll = EventLoops.whyWithoutEpoll();
+    if (!withoutEpoll.isEmpty()) {
+      LOG.info(
+          "Using the slower sockets of the JDK, because Netty's native library cannot be loaded:"
+              + " {}. It needs a writable java.io.tmpdir without noexec; server={}",
+          withoutEpoll,
+          config.serverId());
+    }
+  }
+
   /** Nobody could ever create a znode in a new ensemble with a closed root and without an admin. */
   private static void requireAdminForClosedRoot(ServerConfig config) {
     if (config.auth().closesRoot()
         && !config.hasAdmin()
-        && RealDisk.logBytes(config.dataDir()) + RealDisk.snapshotBytes(config.dataDir()) <= 0) {
+        && !RealDisk.hasHistory(config.dataDir())) {
       throw new IllegalArgumentException(
           "auth.required reserves the root of a new ensemble for admins, but no admin can log in,"
               + " so nobody could create a znode. Set auth.admins to an identity that this server"
@@ -354,6 +397,11 @@ public final class QuorateServer implements AutoCloseable {
         "quorate.server.archive.lag.seconds",
         "Time since the log archive last had all applied entries; NaN without an archive.",
         archive::lagSeconds);
+    meters.gauge(
+        "quorate.server.backup.age.seconds",
+        "Age of the last backup that quorate backup has saved from this server; +Inf without one.",
+        lastBackup::ageSeconds);
+    meters.gauge("quorate.server.release", "Always 1.", () -> 1, "version", release());
     NettyPeerTransport peers =
         new NettyPeerTransport(
             security,
@@ -396,7 +444,8 @@ public final class QuorateServer implements AutoCloseable {
     ReplicaConfig defaults = ReplicaConfig.defaults(config.serverId(), membership);
     long cacheBytes = config.withinBudget(defaults.limits().tailCacheBytesMax());
     return defaults
-        .withStayingWhenRemoved(config.zooKeeper().allowsReconfig())
+        .withStayingWhenRemoved(config.staysWhenRemoved())
+        .withNeedOfImport(config.ensemble().needsImport())
         .withLimits(new ReplicaConfig.Limits(cacheBytes))
         .withFoundingDelay(config.foundingDelay().toNanos())
         .withTimings(
@@ -541,6 +590,9 @@ public final class QuorateServer implements AutoCloseable {
     synchronized (lifecycle) {
       if (!closed) {
         closed = true;
+        if (readyFile != null) {
+          readyFile.close();
+        }
         if (admin != null) {
           admin.close();
         }

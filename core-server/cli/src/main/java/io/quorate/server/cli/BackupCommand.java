@@ -13,9 +13,13 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code quorate backup}. */
@@ -31,6 +35,9 @@ import picocli.CommandLine.Parameters;
 final class BackupCommand implements Callable<Integer> {
   private final QuorateCommand quorate;
 
+  /** The URL of the server that has sent the backup. */
+  private String sender = "";
+
   @Parameters(
       index = "0",
       paramLabel = "URL",
@@ -45,6 +52,14 @@ final class BackupCommand implements Callable<Integer> {
       description = "Replaced when the new backup is verified; - for standard output.")
   private String file = "";
 
+  @Option(
+      names = "--keep-days",
+      paramLabel = "N",
+      description =
+          "Treat FILE as a directory. Add a backup with the time in its name, and then delete those"
+              + " of the same ensemble that are older than N days. The newest N always stay.")
+  private @Nullable Integer keepDays;
+
   BackupCommand(QuorateCommand quorate) {
     this.quorate = quorate;
   }
@@ -52,8 +67,12 @@ final class BackupCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     CliContext context = quorate.context();
-    SnapshotMeta meta =
-        file.equals("-") ? download(context.out()) : save(Path.of(file).toAbsolutePath());
+    SnapshotMeta meta;
+    if (keepDays != null) {
+      meta = saveInDirectory(Path.of(file).toAbsolutePath(), keepDays);
+    } else {
+      meta = file.equals("-") ? download(context.out()) : save(Path.of(file).toAbsolutePath());
+    }
     if (context.out().checkError()) {
       return ExitCodes.OUTPUT;
     }
@@ -65,11 +84,38 @@ final class BackupCommand implements Callable<Integer> {
                     Zxid.format(meta.zxid()),
                     Instant.ofEpochMilli(meta.timeMillis()),
                     meta.digest()));
+    try {
+      BackupDownload.confirm(sender, quorate.client);
+    } catch (IOException e) {
+      context
+          .err()
+          .println(
+              "warning: the metrics of %s do not show this backup: %s"
+                  .formatted(sender, Cli.reason(e)));
+    }
     return ExitCodes.OK;
   }
 
+  private SnapshotMeta saveInDirectory(Path path, int days) throws IOException {
+    if (days < 1) {
+      throw new IllegalArgumentException("--keep-days: expected at least 1, found " + days);
+    }
+    if (!Files.isDirectory(path)) {
+      throw new IllegalArgumentException(
+          path + ": expected a directory for --keep-days, found none");
+    }
+    BackupDirectory directory = new BackupDirectory(path);
+    Instant now = Instant.now();
+    SnapshotMeta meta = save(path, saved -> directory.fileFor(now, saved.clusterId()));
+    quorate.print(directory.fileFor(now, meta.clusterId()).toString());
+    directory.deleteBefore(now.minus(Duration.ofDays(days)), meta.clusterId(), days);
+    return meta;
+  }
+
   private SnapshotMeta download(OutputStream out) throws IOException {
-    try (InputStream in = BackupDownload.open(urls, quorate.client)) {
+    BackupDownload download = BackupDownload.open(urls, quorate.client);
+    sender = download.url();
+    try (InputStream in = download.body()) {
       try {
         return SavedState.copy(in, "the answer of the server", out);
       } catch (IOException e) {
@@ -78,7 +124,6 @@ final class BackupCommand implements Callable<Integer> {
     }
   }
 
-  /** Replaces the file atomically and durably. Only its owner can read the new one. */
   private SnapshotMeta save(Path target) throws IOException {
     Path directory = target.getParent();
     if (directory == null
@@ -86,13 +131,19 @@ final class BackupCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           target + ": expected a regular file or -, found a directory, a link or a device");
     }
-    Path temporary = Files.createTempFile(directory, target.getFileName() + ".", ".tmp");
+    return save(directory, saved -> target);
+  }
+
+  /** Creates or replaces a file atomically and durably. Only its owner can read the new one. */
+  private SnapshotMeta save(Path directory, Function<SnapshotMeta, Path> target)
+      throws IOException {
+    Path temporary = Files.createTempFile(directory, "quorate-backup.", ".tmp");
     temporary.toFile().deleteOnExit(); // after Ctrl-C
     try (FileChannel written = FileChannel.open(temporary, StandardOpenOption.WRITE);
         FileChannel names = FileChannel.open(directory)) {
       SnapshotMeta meta = download(Channels.newOutputStream(written));
       written.force(true);
-      Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+      Files.move(temporary, target.apply(meta), StandardCopyOption.ATOMIC_MOVE);
       names.force(true);
       return meta;
     } finally {

@@ -10,11 +10,13 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Requests a backup from the admin port of a server. */
-final class BackupDownload {
+/**
+ * A backup that is arriving from the admin port of a server.
+ *
+ * @param url of that server
+ */
+record BackupDownload(String url, InputStream body) {
   private static final int REASON_BYTES_MAX = 1_000;
-
-  private BackupDownload() {}
 
   static boolean isUrl(String text) {
     return text.startsWith("http://") || text.startsWith("https://");
@@ -25,11 +27,11 @@ final class BackupDownload {
    *
    * @param urls of admin ports, separated by commas
    */
-  static InputStream open(String urls, ClientOptions options) {
+  static BackupDownload open(String urls, ClientOptions options) {
     List<String> failures = new ArrayList<>();
     for (String url : urls.split("\\s*,\\s*")) {
       try {
-        return request(url, options);
+        return new BackupDownload(url, request(url, options));
       } catch (IOException e) {
         failures.add(
             url + ": " + (e instanceof UnknownHostException ? "unknown host" : Cli.reason(e)));
@@ -38,18 +40,34 @@ final class BackupDownload {
     throw new CommandFailure(ExitCodes.UNAVAILABLE, String.join("; ", failures));
   }
 
-  private static InputStream request(String url, ClientOptions options) throws IOException {
+  /** Tells a server that its backup is verified and stored. */
+  static void confirm(String url, ClientOptions options) throws IOException {
+    HttpURLConnection connection = connect(url, "/backup/saved", options);
+    connection.setRequestMethod("POST");
+    if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
+      throw new IOException(reason(connection));
+    }
+    connection.disconnect();
+  }
+
+  private static HttpURLConnection connect(String url, String path, ClientOptions options)
+      throws IOException {
     if (!isUrl(url) || URI.create(url).getAuthority() == null) {
       throw new IllegalArgumentException(
           "expected the URL of an admin port, such as http://127.0.0.1:9181, found " + url);
     }
     HttpURLConnection connection =
-        (HttpURLConnection) URI.create(url).resolve("/backup").toURL().openConnection();
+        (HttpURLConnection) URI.create(url).resolve(path).toURL().openConnection();
     int timeoutMillis = (int) Math.min(Integer.MAX_VALUE, options.timeout.toMillis());
     connection.setConnectTimeout(timeoutMillis);
     connection.setReadTimeout(timeoutMillis);
     connection.setInstanceFollowRedirects(false);
     options.authenticate(connection);
+    return connection;
+  }
+
+  private static InputStream request(String url, ClientOptions options) throws IOException {
+    HttpURLConnection connection = connect(url, "/backup", options);
     int status = connection.getResponseCode();
     if (status == HttpURLConnection.HTTP_OK) {
       return connection.getInputStream();

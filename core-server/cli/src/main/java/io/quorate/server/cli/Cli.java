@@ -35,7 +35,17 @@ import picocli.CommandLine.TypeConversionException;
 final class Cli {
   /** The commands that talk to no server. */
   private static final List<String> LOCAL =
-      List.of("check", "completion", "demo", "ensemble", "recover", "restore", "server", "user");
+      List.of(
+          "certificate",
+          "check",
+          "completion",
+          "demo",
+          "ensemble",
+          "init",
+          "recover",
+          "restore",
+          "server",
+          "user");
 
   /** Commands that talk to servers, but cannot use the session of a shell. */
   private static final List<String> OWN_CONNECTION = List.of("backup", "diff", "lock", "shell");
@@ -113,6 +123,8 @@ final class Cli {
             new EnsembleCommand(context),
             new ExportCommand(quorate),
             new ImportCommand(quorate),
+            new InitCommand(context),
+            new CertificateCommand(context),
             new ServerCommand(context)));
     CommandLine line = new CommandLine(quorate);
     if (quorate.client.isInShell()) {
@@ -168,6 +180,7 @@ final class Cli {
     for (String option : options) {
       command.remove(command.findOption(option));
     }
+    command.subcommands().values().forEach(inner -> hide(inner.getCommandSpec(), options));
   }
 
   private static Duration duration(String text) {
@@ -203,14 +216,20 @@ final class Cli {
 
   private void report(String command, Exception failure) {
     boolean verbose = quorate.verbose;
-    if (failure instanceof ConfigException invalid) {
-      context.err().println(command + ": the configuration is invalid:");
-      invalid.problems().forEach(problem -> context.err().println("  " + problem));
+    String text;
+    if (failure instanceof ConfigException) {
+      text =
+          "the configuration is invalid:\n"
+              + String.valueOf(failure.getMessage()).indent(2).stripTrailing();
     } else if (exitCode(failure) == ExitCodes.INTERNAL) {
-      String hint = verbose ? "" : " (--verbose prints the stack trace)";
-      context.err().println(command + ": internal error: " + failure + hint);
+      text = "internal error: " + failure + (verbose ? "" : " (--verbose prints the stack trace)");
     } else {
-      context.err().println(command + ": " + describe(failure));
+      text = describe(failure);
+    }
+    if (command.equals("quorate server")) {
+      new ServerOutput(context).error(command + ": " + text);
+    } else {
+      context.err().println(command + ": " + text);
     }
     if (verbose) {
       failure.printStackTrace(context.err());
@@ -241,7 +260,7 @@ final class Cli {
   }
 
   /** Describes an error in one line. Only our own messages can have several, for text to copy. */
-  private static String describe(Exception failure) {
+  static String describe(Exception failure) {
     if (failure instanceof CommandFailure) {
       return String.valueOf(failure.getMessage());
     }

@@ -1,5 +1,6 @@
 package io.quorate.server.cli;
 
+import io.quorate.server.config.Environment;
 import java.io.InputStream;
 import java.io.PrintStream;
 
@@ -9,10 +10,6 @@ import java.io.PrintStream;
  * @param out for results only
  * @param err for errors and hints
  * @param in data; its end also stops the servers of {@code quorate ensemble}
- * @param connect default of {@code --connect}
- * @param auth credential that is used without {@code --auth} and {@code --auth-file}; can be empty
- * @param tls default of {@code --tls}; can be empty
- * @param home the home directory of the user; can be empty
  * @param terminal whether {@code in} and {@code out} are a terminal
  * @param stop for commands that run until they are stopped
  */
@@ -20,15 +17,38 @@ record CliContext(
     PrintStream out,
     PrintStream err,
     InputStream in,
-    String connect,
-    String auth,
-    String tls,
-    String home,
+    Environment environment,
     boolean terminal,
     StopSignal stop) {
 
   /** Returns the context for one command of a shell, with a stop signal of its own. */
   CliContext forCommand(InputStream input) {
-    return new CliContext(out, err, input, connect, auth, tls, home, terminal, new StopSignal());
+    return new CliContext(out, err, input, environment, terminal, new StopSignal());
+  }
+
+  /** Returns the default of {@code --connect}. */
+  String connect() {
+    String servers = environment.get("QUORATE_CONNECT");
+    return servers.isEmpty() ? "127.0.0.1:2181" : servers;
+  }
+
+  /** Returns the credential that is used if no option gives one; can be empty. */
+  String auth() {
+    return environment.get("QUORATE_AUTH");
+  }
+
+  /** Returns the file with the token that is used if no option gives a credential; can be empty. */
+  String tokenFile() {
+    return environment.get("QUORATE_TOKEN_FILE");
+  }
+
+  /** Returns the default of {@code --tls}; can be empty. */
+  String tls() {
+    return environment.get("QUORATE_TLS");
+  }
+
+  /** Returns the home directory of the user; can be empty. */
+  String home() {
+    return environment.get("HOME");
   }
 }

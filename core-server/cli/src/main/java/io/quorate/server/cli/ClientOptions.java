@@ -71,7 +71,9 @@ final class ClientOptions implements AutoCloseable {
       names = "--token-file",
       scope = ScopeType.INHERIT,
       paramLabel = "FILE",
-      description = "File with a token to log in with.")
+      description =
+          "File with a token to log in with. Default: the environment variable QUORATE_TOKEN_FILE,"
+              + " if no other credential is given.")
   private @Nullable Path tokenFile;
 
   @Option(
@@ -162,8 +164,9 @@ final class ClientOptions implements AutoCloseable {
     credentials.stream()
         .filter(Credential::isLogin)
         .forEach(login -> builder.credential(login.scheme(), login.bytes()));
-    if (tokenFile != null) {
-      builder.tokenFile(tokenFile);
+    Path token = tokenFile();
+    if (token != null) {
+      builder.tokenFile(token);
     }
     return builder.requestTimeout(timeout);
   }
@@ -175,13 +178,20 @@ final class ClientOptions implements AutoCloseable {
           Certificates.read(TlsFiles.at(Path.of(tls))).context().getSocketFactory());
     }
     List<Credential> logins = new ArrayList<>(credentials());
-    if (tokenFile != null) {
-      logins.add(0, new Credential(Credential.TOKEN, read(tokenFile)));
+    Path token = tokenFile();
+    if (token != null) {
+      logins.add(0, new Credential(Credential.TOKEN, read(token)));
     }
     logins.stream()
         .filter(Credential::isLogin)
         .findFirst()
         .ifPresent(login -> request.setRequestProperty("Authorization", authorization(login)));
+  }
+
+  private @Nullable Path tokenFile() {
+    boolean takesVariable =
+        tokenFile == null && credentials().isEmpty() && !context.tokenFile().isEmpty();
+    return takesVariable ? Path.of(context.tokenFile()) : tokenFile;
   }
 
   private static String authorization(Credential login) {

@@ -1,10 +1,12 @@
 package io.quorate.server.cli;
 
+import io.quorate.client.connection.ConnectString;
 import io.quorate.server.cli.launcher.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -29,12 +31,30 @@ final class DemoCommand implements Callable<Integer> {
       description = "First client port, as in quorate ensemble; default ${DEFAULT-VALUE}.")
   private int basePort = 2181;
 
+  @Option(
+      names = "--ensemble",
+      paramLabel = "HOST:PORT,...",
+      description = "Start no servers, and run the shop on these. Its znodes remain.")
+  private @Nullable String servers;
+
   DemoCommand(CliContext context) {
     this.context = context;
   }
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (servers != null) {
+      var unused = ConnectString.parse(servers); // the threads of the shop would fail silently
+      context.stop().arm();
+      try (DemoShop shop = new DemoShop(servers, context.out(), context.stop())) {
+        shop.start();
+        context
+            .out()
+            .println("The shop runs on " + servers + ". Watch it in the console of a server.");
+        context.stop().await();
+      }
+      return ExitCodes.OK;
+    }
     EnsembleCommand.requireBasePort(basePort);
     Path directory = Files.createTempDirectory("quorate-demo");
     try (LocalEnsemble ensemble = new LocalEnsemble(context)) {

@@ -59,7 +59,7 @@ final class DiffCommand implements Callable<Integer> {
 
   private SavedState read(String source) throws IOException {
     if (BackupDownload.isUrl(source)) {
-      try (InputStream in = BackupDownload.open(source, quorate.client)) {
+      try (InputStream in = BackupDownload.open(source, quorate.client).body()) {
         return SavedState.read(in, "the answer of " + source);
       }
     }

@@ -2,9 +2,6 @@ package io.quorate.server.cli;
 
 import io.quorate.data.ZnodePath;
 import io.quorate.data.Zxid;
-import io.quorate.server.backup.NewEnsemble;
-import io.quorate.server.zookeeper.migration.StateImport;
-import io.quorate.server.zookeeper.migration.ZooKeeperData;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -125,18 +122,14 @@ final class ImportCommand implements Callable<Integer> {
     if (target == null && !dryRun) {
       throw new IllegalArgumentException("--data-dir or --dry-run is needed");
     }
-    if (target != null) {
-      NewEnsemble.requireEmpty(target);
-    }
-    ZooKeeperData data = ZooKeeperData.read(source, zooKeeperLog, acceptGaps);
-    data.remarks().forEach(context.out()::println);
-    StateImport.Result imported = StateImport.of(data, System.currentTimeMillis());
-    imported.remarks().forEach(context.out()::println);
-    if (target == null) {
-      context.out().println("newest transaction " + Zxid.format(data.lastZxid()));
-    } else {
-      NewEnsemble.write(imported.state(), target);
-      context.out().println("wrote " + target + "; start the server with the lowest id on it");
-    }
+    long newest =
+        new ZooKeeperVolume(source, zooKeeperLog)
+            .importInto(target, acceptGaps, context.out()::println);
+    context
+        .out()
+        .println(
+            target == null
+                ? "newest transaction " + Zxid.format(newest)
+                : "wrote " + target + "; start the server with the lowest id on it");
   }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorate.client.BadArgumentsException;
 import io.quorate.client.BadVersionException;
 import io.quorate.client.NoAuthException;
+import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.data.ServerStatus;
 import io.quorate.server.config.HostPort;
@@ -225,17 +226,25 @@ record MemberCommand(QuorateCommand quorate) {
   }
 
   private ServerList read() throws InterruptedException {
-    quorate.client.connectAtRoot().sync();
-    byte[] text =
-        Objects.requireNonNull(quorate.client.connectAtRoot().get(ServerList.PATH).data());
+    return read(quorate.client.connectAtRoot());
+  }
+
+  static ServerList read(QuorateClient client) throws InterruptedException {
+    client.sync();
+    byte[] text = Objects.requireNonNull(client.get(ServerList.PATH).data());
     return ServerList.parse(new String(text, UTF_8));
   }
 
-  /** Stores the new list, and returns it. */
   private ServerList write(ServerList before, ServerList after) throws InterruptedException {
+    return write(quorate.client.connectAtRoot(), before, after);
+  }
+
+  /** Stores the new list, and returns it. */
+  static ServerList write(QuorateClient client, ServerList before, ServerList after)
+      throws InterruptedException {
     try {
       if (!after.equals(before)) {
-        quorate.client.connectAtRoot().set(ServerList.PATH, after.requireValid().toBytes());
+        client.set(ServerList.PATH, after.requireValid().toBytes());
       }
       return after;
     } catch (BadVersionException e) {

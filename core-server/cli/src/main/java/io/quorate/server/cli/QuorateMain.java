@@ -1,38 +1,28 @@
 package io.quorate.server.cli;
 
+import io.quorate.server.config.Environment;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.security.Security;
 
 /** The main class of the distribution's {@code bin/quorate}. */
 public final class QuorateMain {
-  private static final String CONNECT_DEFAULT = "127.0.0.1:2181";
-
   private QuorateMain() {}
 
   public static void main(String[] args) {
+    disableNameCache();
     StandardOutput stdout = new StandardOutput();
     PrintStream out = utf8(stdout);
     PrintStream err = utf8(new FileOutputStream(FileDescriptor.err));
-    String connect = System.getenv("QUORATE_CONNECT");
-    String auth = System.getenv("QUORATE_AUTH");
-    String tls = System.getenv("QUORATE_TLS");
     StopSignal stop = new StopSignal();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> onShutdown(stop, out, err), "stop"));
 
     CliContext context =
         new CliContext(
-            out,
-            err,
-            System.in,
-            connect == null || connect.isBlank() ? CONNECT_DEFAULT : connect,
-            auth == null ? "" : auth.strip(),
-            tls == null ? "" : tls.strip(),
-            System.getenv().getOrDefault("HOME", ""),
-            System.console() != null,
-            stop);
+            out, err, System.in, Environment.ofProcess(), System.console() != null, stop);
     int result = new Cli(new QuorateCommand(context), args).run();
     out.flush();
     // A server that is asked to end may find that the reader of its output has ended first.
@@ -40,6 +30,15 @@ public final class QuorateMain {
     err.flush();
     stop.finished(exitCode);
     System.exit(exitCode);
+  }
+
+  /**
+   * The JVM caches addresses for 30 s and failures for 10 s, but a restarted container has a new
+   * address at once. The cache reads these properties before its first use.
+   */
+  private static void disableNameCache() {
+    Security.setProperty("networkaddress.cache.ttl", "0");
+    Security.setProperty("networkaddress.cache.negative.ttl", "0");
   }
 
   /** Writes UTF-8 on every platform, and each line at once. */

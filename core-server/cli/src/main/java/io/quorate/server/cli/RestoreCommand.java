@@ -25,7 +25,11 @@ import picocli.CommandLine.Parameters;
 final class RestoreCommand implements Callable<Integer> {
   private final CliContext context;
 
-  @Parameters(paramLabel = "BACKUP", description = "File of quorate backup; - for standard input.")
+  @Parameters(
+      paramLabel = "BACKUP",
+      description =
+          "File of quorate backup; - for standard input. For the directory of --keep-days, its"
+              + " newest backup.")
   private String backup = "";
 
   @Mixin private final NewEnsembleOptions ensemble = new NewEnsembleOptions();
@@ -53,7 +57,7 @@ final class RestoreCommand implements Callable<Integer> {
           "--at needs --archive, because a backup has only one state");
     }
     ensemble.check(!dryRun);
-    SavedState saved = read(backup, context);
+    SavedState saved = read(chosenFile(), context);
     String ofBackup = saved.position();
     saved.rollForward(ensemble.archives, target);
     context.out().println(saved);
@@ -68,6 +72,16 @@ final class RestoreCommand implements Callable<Integer> {
       ensemble.create(saved.state(), 0, context.out());
     }
     return ExitCodes.OK;
+  }
+
+  private String chosenFile() throws IOException {
+    Path newest =
+        Files.isDirectory(Path.of(backup)) ? new BackupDirectory(Path.of(backup)).newest() : null;
+    if (newest == null) {
+      return backup;
+    }
+    context.out().println("reading " + newest);
+    return newest.toString();
   }
 
   /** Loads a backup from a file, or from standard input for {@code -}. */

@@ -1,42 +1,27 @@
 package io.quorate.server.cli;
 
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
-import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
-import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
-import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
-import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
-import io.micrometer.core.instrument.binder.system.UptimeMetrics;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.quorate.data.Identity;
+import io.quorate.data.ServerStatus;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerOptions;
 import io.quorate.server.TerminatingFaultHandler;
-import io.quorate.server.config.ConfigParser;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.Need;
+import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.console.Console;
 import io.quorate.server.node.RemovedException;
 import io.quorate.server.security.Security;
-import io.quorate.server.storage.file.Owners;
-import io.quorate.server.storage.file.RealDisk;
 import io.quorate.server.threads.Worker;
 import io.quorate.server.zookeeper.ZooKeeperProtocol;
-import io.quorate.server.zookeeper.config.DynamicConfigFile;
-import io.quorate.server.zookeeper.config.ZooCfg;
-import io.quorate.server.zookeeper.migration.ZooKeeperData;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -47,6 +32,7 @@ import picocli.CommandLine.Option;
     name = "server",
     description = {
       "Runs a server until SIGTERM or Ctrl-C.",
+      "Variables such as QUORATE_CLIENT_PORT replace the settings of the file, or the whole file.",
       "Exit codes: 0 after SIGTERM, Ctrl-C or its removal from the ensemble, 69 if a port or the"
           + " data directory cannot be used,",
       "70 if the server stopped itself, 78 if the configuration is invalid."
@@ -57,28 +43,21 @@ final class ServerCommand implements Callable<Integer> {
 
   private static final Duration ROLE_POLL = Duration.ofMillis(20);
 
+  /** The memory of a server outside its heap, from docs/operations/sizing.md. */
+  private static final long OUTSIDE_HEAP_BYTES = 150 << 20;
+
   private final CliContext context;
+  private final ServerOutput output;
 
-  @ArgGroup(multiplicity = "1")
-  private final Source source = new Source();
+  @ArgGroup private @Nullable ServerSource source;
 
-  /** The configuration file, in one of two formats. */
-  static final class Source {
-    @Option(
-        names = "--config",
-        paramLabel = "FILE",
-        description = "Configuration file; see docs/operations/configuration.md.")
-    private @Nullable Path config;
-
-    @Option(
-        names = "--zoo-cfg",
-        paramLabel = "FILE",
-        description = {
-          "Configuration file of a ZooKeeper server that this one replaces. Settings without"
-              + " effect are reported. See docs/operations/migrate-from-zookeeper.md."
-        })
-    private @Nullable Path zooCfg;
-  }
+  @Option(
+      names = "--stateful-set",
+      paramLabel = "SERVER",
+      description =
+          "Make the pods of a Kubernetes StatefulSet the members, and follow its number of"
+              + " replicas. SERVER is pod 0 as ID@NAME-0.DOMAIN:PORT. The Helm chart uses this.")
+  private @Nullable String firstPod;
 
   @Option(
       names = "--check-config",
@@ -89,42 +68,86 @@ final class ServerCommand implements Callable<Integer> {
   @Option(names = "--until-input-ends", hidden = true)
   private boolean untilInputEnds;
 
-  /** False if a zoo.cfg does not mention the port, which another server may use. */
-  private boolean needsAdminPort = true;
-
-  private @Nullable DynamicConfigFile dynamicFile;
-
   ServerCommand(CliContext context) {
     this.context = context;
+    output = new ServerOutput(context);
   }
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    ServerConfig settings = settings();
+    ServerSource from = Objects.requireNonNullElseGet(source, ServerSource::new);
+    StatefulSet pods = firstPod == null ? null : new StatefulSet(PeerAddress.parse(firstPod));
+    ServerSource.Found found = from.read(context.environment(), settingsOf(pods));
+    found.notes().forEach(output::warning);
+    context
+        .environment()
+        .unused()
+        .forEach(name -> output.warning(name + " is not a setting, and has no effect"));
+    ServerConfig settings = found.config();
     if (checkConfig) {
       checkFiles(settings);
       context.out().print(settings.toText());
       return ExitCodes.OK;
     }
+    ReplicaFollower follower = null;
+    if (pods != null) {
+      follower = new ReplicaFollower(pods, new KubernetesApi(context.environment(), pods.name()));
+      settings = follower.configure(settings);
+    }
+    if (found.zooKeeper() != null) {
+      settings = found.zooKeeper().prepare(settings, from.isContainer(), output);
+    }
+    warnAboutHeap();
+    run(settings, found, follower);
+    return ExitCodes.OK;
+  }
+
+  /** Returns the settings of this pod. Its list of servers ends with itself for now. */
+  private Map<String, String> settingsOf(@Nullable StatefulSet pods) {
+    if (pods == null) {
+      return Map.of();
+    }
+    int ordinal = pods.ordinalOf(context.environment().hostName());
+    return Map.of(
+        "ensemble.servers", PeerAddress.print(pods.servers(ordinal + 1)),
+        "peer.port", String.valueOf(pods.first().address().port()));
+  }
+
+  private void run(
+      ServerConfig settings, ServerSource.Found found, @Nullable ReplicaFollower follower)
+      throws InterruptedException {
     if (untilInputEnds) {
       stopWhenInputEnds();
     }
     context.stop().arm();
-    try (QuorateServer server = start(settings);
-        Worker files = new Worker("quorate-" + settings.serverId() + "-dynamic-config")) {
-      if (dynamicFile != null) {
-        dynamicFile.follow(files, look -> server.post(node -> look.accept(node.view())));
+    try (QuorateServer server = start(settings, found.needsAdminPort());
+        Worker members = new Worker("quorate-" + settings.serverId() + "-members")) {
+      Supplier<ServerStatus> status =
+          () -> server.status().toServerStatus(server.options().clock());
+      if (found.dynamicFile() != null) {
+        found.dynamicFile().follow(members, look -> server.post(node -> look.accept(node.view())));
       }
-      Console.attachTo(server);
+      Console console = Console.attachTo(server);
+      if (follower != null) {
+        Identity admin = ReplicaFollower.adminOf(settings);
+        members.every(
+            ReplicaFollower.INTERVAL,
+            () -> {
+              follower.restartIfOutdated(status.get(), settings, context.stop());
+              follower.adjust(status.get(), () -> console.localClient(admin));
+            });
+      }
       boolean stopped = awaitRole(server);
-      context.out().println(startLine(server, settings));
+      output.info(startLine(server, settings));
       if (!stopped) {
         context.stop().await();
       }
-      context.out().println("server " + server.id() + " closes");
+      if (follower != null) {
+        follower.awaitRemoval(status, context.stop());
+      }
+      output.info("server " + server.id() + " closes");
       server.closeGracefully();
     }
-    return ExitCodes.OK;
   }
 
   /** Reads the certificates and the users. */
@@ -136,79 +159,21 @@ final class ServerCommand implements Callable<Integer> {
     }
   }
 
-  private ServerConfig settings() throws IOException {
-    if (source.zooCfg == null) {
-      return ConfigParser.read(Objects.requireNonNull(source.config));
-    }
-    ZooCfg.Translated translated = ZooCfg.read(source.zooCfg, Owners::of);
-    translated.notes().forEach(context.err()::println);
-    dynamicFile = translated.dynamicFile();
-    needsAdminPort = translated.namesAdminPort();
-    if (!checkConfig && translated.founds()) {
-      requireImport(translated);
-    }
-    return translated.config();
-  }
-
-  /** Refuses to found an empty ensemble beside data of ZooKeeper. */
-  private static void requireImport(ZooCfg.Translated translated) throws IOException {
-    Path target = translated.config().dataDir();
-    Path data = translated.zooKeeperData();
-    Path log = translated.zooKeeperLog();
-    boolean exists = ZooKeeperData.isIn(data) || (log != null && ZooKeeperData.isIn(log));
-    if (exists && !RealDisk.isInitialized(target)) {
-      throw new CommandFailure(
-          ExitCodes.UNAVAILABLE,
-          """
-          %s contains data of ZooKeeper that is not in %s yet. To import it:
-            quorate import --zookeeper-data %s%s --data-dir %s
-          To begin without it, or to get the data of the other servers, move %s away\
-          """
-              .formatted(
-                  data,
-                  target,
-                  data,
-                  log == null ? "" : " --zookeeper-log " + log,
-                  target,
-                  data.resolve("version-2")));
+  private void warnAboutHeap() {
+    long heap = Runtime.getRuntime().maxMemory();
+    long memory = ProcessMeters.memoryBytes();
+    if (heap + OUTSIDE_HEAP_BYTES > memory) {
+      output.warning(
+          "The heap of %d MiB and %d MiB beside it do not fit into the memory of %d MiB, so the system may kill this server. Raise the limit, or lower -Xmx"
+              .formatted(heap >> 20, OUTSIDE_HEAP_BYTES >> 20, memory >> 20));
     }
   }
 
-  /** Returns a registry with the meters of the JVM, to which the server adds its own. */
-  private static PrometheusMeterRegistry meters() {
-    PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    new JvmMemoryMetrics().bindTo(registry);
-    new JvmThreadMetrics().bindTo(registry);
-    new ProcessorMetrics().bindTo(registry);
-    new UptimeMetrics().bindTo(registry);
-    new FileDescriptorMetrics().bindTo(registry);
-    Gauge.builder("process.resident.memory", ServerCommand::residentBytes)
-        .description("Memory of this process that is not swapped out; NaN except on Linux.")
-        .baseUnit("bytes")
-        .register(registry);
-    JvmGcMetrics garbage = new JvmGcMetrics(); // listens until the process ends
-    garbage.bindTo(registry);
-    return registry;
-  }
-
-  private static double residentBytes() {
-    try (Stream<String> lines =
-        Files.lines(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1)) {
-      return lines
-          .filter(line -> line.startsWith("VmRSS:"))
-          .mapToDouble(line -> 1024.0 * Long.parseLong(line.replaceAll("\\D", "")))
-          .findFirst()
-          .orElse(Double.NaN);
-    } catch (IOException | UncheckedIOException e) {
-      return Double.NaN;
-    }
-  }
-
-  private QuorateServer start(ServerConfig settings) {
+  private QuorateServer start(ServerConfig settings, boolean needsAdminPort) {
     try {
       return QuorateServer.start(
           settings,
-          ServerOptions.of(ZooKeeperProtocol::new, this::stopped, meters())
+          ServerOptions.of(ZooKeeperProtocol::new, this::stopped, ProcessMeters.registry())
               .withNeedOfAdminPort(needsAdminPort));
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(ExitCodes.CONFIG, String.valueOf(e.getMessage()));
@@ -218,7 +183,7 @@ final class ServerCommand implements Callable<Integer> {
   /** A removal is no failure, so it must not make a supervisor restart the server. */
   private void stopped(String where, Throwable cause) {
     if (cause instanceof RemovedException) {
-      context.out().println(cause.getMessage());
+      output.info(String.valueOf(cause.getMessage()));
       context.stop().request();
     } else {
       new TerminatingFaultHandler().fatal(where, cause);

@@ -15,9 +15,12 @@ final class StopSignal {
   /** The last part of that time, in which a command kills its processes and deletes its files. */
   private static final Duration CLEAN_UP = Duration.ofMillis(500);
 
+  private static final long POLL_MILLIS = 20;
+
   private final CountDownLatch requested = new CountDownLatch(1);
   private final CountDownLatch finished = new CountDownLatch(1);
   private volatile long requestedNanos;
+  private volatile long extensionNanos;
   private volatile boolean armed;
   private volatile int exitCode = ExitCodes.INTERNAL;
 
@@ -47,6 +50,11 @@ final class StopSignal {
     return CLOSE_MAX.minus(CLEAN_UP).minusNanos(passedNanos);
   }
 
+  /** Gives a command that was asked to end this much time from now, before it begins to close. */
+  void extend(Duration time) {
+    extensionNanos = System.nanoTime() - requestedNanos + time.toNanos();
+  }
+
   boolean isRequested() {
     return requested.getCount() == 0;
   }
@@ -69,10 +77,16 @@ final class StopSignal {
 
   /**
    * Asks the command to end and returns its exit code, or {@link ExitCodes#INTERNAL} if it needs
-   * longer than {@code atMost}.
+   * longer than {@code atMost} and its extension.
    */
   int requestAndAwait(Duration atMost) throws InterruptedException {
     request();
-    return finished.await(atMost.toNanos(), TimeUnit.NANOSECONDS) ? exitCode : ExitCodes.INTERNAL;
+    long begin = System.nanoTime();
+    while (!finished.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+      if (System.nanoTime() - begin > atMost.toNanos() + extensionNanos) {
+        return ExitCodes.INTERNAL;
+      }
+    }
+    return exitCode;
   }
 }

@@ -10,8 +10,6 @@ import java.io.InputStreamReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.SecureRandom;
-import java.util.HexFormat;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -26,7 +24,6 @@ import picocli.CommandLine.Parameters;
       "Asks for the password, or reads it from standard input."
     })
 final class UserCommand implements Callable<Integer> {
-  private static final int TOKEN_BYTES = 32;
   private static final int PASSWORD_CHARS_MIN = 8;
 
   private final CliContext context;
@@ -73,9 +70,7 @@ final class UserCommand implements Callable<Integer> {
   }
 
   private String newToken(Path file) throws IOException {
-    byte[] random = new byte[TOKEN_BYTES];
-    new SecureRandom().nextBytes(random);
-    String token = HexFormat.of().formatHex(random);
+    String token = EnsembleFiles.newSecret();
     String line = Users.tokenLine(name, token);
     if (Files.exists(file)) {
       throw new IllegalArgumentException(file + ": expected a new file, found an existing one");

@@ -21,6 +21,7 @@ import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.recipes.reaper.ParentReaper;
+import io.quorate.server.config.Environment;
 import io.quorate.server.config.FourLetterWord;
 import io.quorate.server.transport.Await;
 import io.quorate.tls.TlsFiles;
@@ -545,7 +546,18 @@ class AccessMatrixTest {
 
   /** These commands use no running server. */
   private static final List<String> LOCAL_COMMANDS =
-      List.of("check", "completion", "demo", "ensemble", "recover", "restore", "server", "user");
+      List.of(
+          "certificate issue",
+          "certificate renew",
+          "check",
+          "completion",
+          "demo",
+          "ensemble",
+          "init",
+          "recover",
+          "restore",
+          "server",
+          "user");
 
   private static Stream<String> leaves(String prefix, CommandLine command) {
     return command.getSubcommands().isEmpty()
@@ -557,7 +569,8 @@ class AccessMatrixTest {
   @TestFactory
   Stream<DynamicTest> everyCommand() throws Exception {
     CliContext none =
-        new CliContext(System.out, System.err, System.in, "", "", "", "", false, new StopSignal());
+        new CliContext(
+            System.out, System.err, System.in, Environment.EMPTY, false, new StopSignal());
     assertThat(leaves("", Cli.parser(new QuorateCommand(none))))
         .filteredOn(name -> !LOCAL_COMMANDS.contains(name))
         .allSatisfy(name -> assertThat(COMMANDS).containsPattern("(?m)^.{11}" + name + "( |$)"));

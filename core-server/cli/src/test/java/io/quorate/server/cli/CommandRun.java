@@ -3,23 +3,43 @@ package io.quorate.server.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.server.cli.launcher.ServerProcess;
+import io.quorate.server.config.Environment;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** A command run in this JVM, with what it said. */
 public final class CommandRun {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
   private final StopSignal stop = new StopSignal();
-  private final String connect;
+  private final Environment environment;
   private volatile int exitCode = -1;
 
   private CommandRun(String connect) {
-    this.connect = connect;
+    this(new Environment(Map.of("QUORATE_CONNECT", connect), ""));
+  }
+
+  private CommandRun(Environment environment) {
+    this.environment = environment;
+  }
+
+  /** Runs the command to its end, with these variables and this host name. */
+  static CommandRun in(Environment environment, String... args) {
+    CommandRun run = new CommandRun(environment);
+    run.execute(new byte[0], args);
+    return run;
+  }
+
+  /** Runs the command in the background until {@link #stop}. */
+  static CommandRun begin(Environment environment, String... args) {
+    CommandRun run = new CommandRun(environment);
+    new Thread(() -> run.execute(new byte[0], args), "command").start();
+    return run;
   }
 
   /** Runs it to its end. */
@@ -40,9 +60,7 @@ public final class CommandRun {
 
   /** Runs the command in the background until {@link #stop}. */
   static CommandRun begin(String connect, String... args) {
-    CommandRun run = new CommandRun(connect);
-    new Thread(() -> run.execute(new byte[0], args), "command").start();
-    return run;
+    return begin(new CommandRun(connect).environment, args);
   }
 
   /** Prepares to run the command as a separate process. */
@@ -63,10 +81,7 @@ public final class CommandRun {
                         new PrintStream(out, true, UTF_8),
                         new PrintStream(err, true, UTF_8),
                         new ByteArrayInputStream(input),
-                        connect,
-                        "",
-                        "",
-                        "",
+                        environment,
                         false,
                         stop)),
                 args)

@@ -7,12 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.server.access.AclText;
+import io.quorate.server.config.Environment;
 import io.quorate.server.statemachine.QuotaLimits;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,10 +88,7 @@ class CommandTextsTest {
             System.out,
             System.err,
             new ByteArrayInputStream(new byte[0]),
-            "",
-            "digest:env:3",
-            "",
-            "",
+            new Environment(Map.of("QUORATE_AUTH", "digest:env:3"), ""),
             false,
             new StopSignal());
     QuorateCommand quorate = new QuorateCommand(context);

@@ -16,11 +16,11 @@ final class Api {
   /** What a browser learns before it signs in. */
   record Me(int server, List<String> identities, boolean mayView, boolean mayEdit) {}
 
-  Api(QuorateServer server, LocalNode node, Reports reports) {
+  Api(QuorateServer server, LocalNode node, Reports reports, LocalClients clients) {
     this.server = server;
     this.node = node;
     this.reports = reports;
-    edits = new Edits(server);
+    edits = new Edits(server, clients);
   }
 
   /** Returns the data of the response, or throws an {@link ApiException}. */

@@ -1,8 +1,11 @@
 package io.quorate.server.console;
 
+import io.quorate.client.QuorateClientBuilder;
+import io.quorate.data.Identity;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.admin.Page;
 import io.quorate.server.admin.WebConsole;
+import io.quorate.server.config.UserRole;
 import io.quorate.server.threads.Worker;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -33,6 +36,7 @@ public final class Console implements WebConsole {
 
   private final Worker sampler;
   private final Reports reports;
+  private final LocalClients clients;
   private final Api api;
 
   /**
@@ -53,13 +57,25 @@ public final class Console implements WebConsole {
     LocalNode node = new LocalNode(server);
     LoadHistory history = new LoadHistory();
     reports = new Reports(server, node, history);
-    api = new Api(server, node, reports);
+    clients = new LocalClients(server);
+    api = new Api(server, node, reports, clients);
     sampler.every(Duration.ofMillis(LoadHistory.INTERVAL_MILLIS), () -> history.add(server.load()));
   }
 
   /** Serves the console on the admin port of a server, until the server is closed. */
-  public static void attachTo(QuorateServer server) {
-    server.serve(new Console(server));
+  public static Console attachTo(QuorateServer server) {
+    Console console = new Console(server);
+    server.serve(console);
+    return console;
+  }
+
+  /**
+   * Returns a builder for one client inside this server. It needs no socket and no login, but the
+   * server checks and audits it like any client with this identity.
+   */
+  public QuorateClientBuilder localClient(Identity identity) {
+    UserRole role = server.config().auth().roleOf(List.of(identity));
+    return clients.builder(new User(List.of(identity), role, false, false));
   }
 
   private static <T> CompletableFuture<T> submit(Worker worker, Supplier<T> task) {

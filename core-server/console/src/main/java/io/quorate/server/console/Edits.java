@@ -3,10 +3,8 @@ package io.quorate.server.console;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.quorate.Quorate;
-import io.quorate.client.ClientSpi;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateException;
-import io.quorate.client.connection.ClientPlatform;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
@@ -25,7 +23,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +41,7 @@ final class Edits {
   /** The identities to which each permit was given. */
   private final Cache<String, List<Identity>> permits;
 
-  /** Negative ids cannot collide with those of sockets. */
-  private final AtomicLong lastConnectionId = new AtomicLong();
+  private final LocalClients clients;
 
   enum Action {
     CREATE,
@@ -86,7 +82,8 @@ final class Edits {
 
   record Preview(List<String> difference, String mzxid) {}
 
-  Edits(QuorateServer server) {
+  Edits(QuorateServer server, LocalClients clients) {
+    this.clients = clients;
     this.server = server;
     permits =
         Caffeine.newBuilder()
@@ -148,10 +145,10 @@ final class Edits {
     if (edit.permit() == null || !user.identities().equals(permits.getIfPresent(edit.permit()))) {
       throw new ApiException(403, "Editing is not enabled, or its time is over. Enable it again.");
     }
-    LocalIo io = new LocalIo(server, user, lastConnectionId::decrementAndGet);
     try (Quorate quorate =
         Quorate.on(
-            ClientSpi.builder("localhost", security -> ClientPlatform.ofJvm(io))
+            clients
+                .builder(user)
                 .clientName("console of server " + server.id())
                 .requestTimeout(TIMEOUT)
                 .build())) {

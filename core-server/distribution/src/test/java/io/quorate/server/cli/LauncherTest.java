@@ -65,8 +65,8 @@ class LauncherTest {
 
     assertThat(said)
         .startsWith(
-            "-Dcom.sun.management.jmxremote.port is not used: QUORATE_OPTS holds the flags for"
-                + " the JVM")
+            "-Dcom.sun.management.jmxremote.port is not used: QUORATE_SERVER_OPTS holds the flags"
+                + " for the JVM")
         .contains(
             "-Dzookeeper.snapCount=5000",
             "-Dreadonlymode.enabled=true",
@@ -80,8 +80,15 @@ class LauncherTest {
   void whoeverRunsByOurConfiguration_isToldByQuorateOpts() throws Exception {
     Map<String, String> environment = Map.of("JAVA_OPTS", "-Xmx8g", "QUORATE_OPTS", "-Xmx1g");
     assertThat(run(environment, "server", "--config", "zoo-cfg.conf"))
-        .containsSubsequence("-Xmx512m", "-Xmx1g")
-        .doesNotContain("-Xmx8g");
+        .filteredOn(flag -> flag.startsWith("-Xm"))
+        .containsExactly("-Xmx1g");
+  }
+
+  @Test
+  void optionsOfTheServer_doNotReachTools() throws Exception {
+    Map<String, String> environment = Map.of("QUORATE_SERVER_OPTS", "-Xmx8g");
+    assertThat(run(environment, "server")).contains("-Xmx8g");
+    assertThat(run(environment, "status")).doesNotContain("-Xmx8g");
   }
 
   @Test

@@ -93,10 +93,14 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         && console != null
         && (path.equals("/") || path.startsWith("/console/"))) {
       askConsole(context, console, request, authorization);
-    } else if (method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD)) {
+    } else if (path.equals(BackupPage.SAVED_PATH)
+        ? method.equals(HttpMethod.POST)
+        : method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD)) {
       authorize(context, path, authorization);
     } else {
-      answer(context, new Page(405, AdminPages.TEXT, "expected GET or HEAD\n"));
+      answer(
+          context,
+          new Page(405, AdminPages.TEXT, "expected GET or HEAD, or POST for /backup/saved\n"));
     }
   }
 
@@ -192,15 +196,20 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       monitorPage.send(context.channel());
     } else if (isBackup) {
       backups.send(context.channel(), identities);
+    } else if (path.equals(BackupPage.SAVED_PATH)) {
+      backups.saved(context.channel());
     } else {
       answer(context, pages.page(path));
     }
   }
 
   private boolean admits(String path, List<Identity> identities) {
-    return monitorPage != null
-        ? monitorPage.admits(identities)
-        : security.config().auth().roleOf(identities).includes(AdminPages.roleFor(path));
+    if (monitorPage != null) {
+      return monitorPage.admits(identities);
+    }
+    UserRole role = AdminPages.roleFor(path);
+    return (role == UserRole.VIEWER && security.config().opensMetrics())
+        || security.config().auth().roleOf(identities).includes(role);
   }
 
   private static byte[] decodeBase64(String text) {

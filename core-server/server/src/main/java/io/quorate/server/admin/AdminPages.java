@@ -54,7 +54,7 @@ public final class AdminPages {
   static UserRole roleFor(String path) {
     return switch (path) {
       case "/live", "/ready" -> UserRole.NONE;
-      case BackupPage.PATH -> UserRole.OPERATOR;
+      case BackupPage.PATH, BackupPage.SAVED_PATH -> UserRole.OPERATOR;
       default -> UserRole.VIEWER;
     };
   }
@@ -78,6 +78,12 @@ public final class AdminPages {
         return new Page(
             NOT_FOUND, TEXT, "there are /live, /ready, /metrics, /status and /backup\n");
     }
+  }
+
+  /** Returns why {@code /ready} fails; empty if it succeeds. */
+  public String whyNotReady() {
+    Probes.Verdict verdict = probes().ready();
+    return verdict.ok() ? "" : verdict.reason();
   }
 
   private Probes probes() {

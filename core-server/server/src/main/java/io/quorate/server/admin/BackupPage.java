@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
 final class BackupPage {
   static final String PATH = "/backup";
 
+  /** A client posts here when it has verified and stored a backup. */
+  static final String SAVED_PATH = "/backup/saved";
+
   private static final Logger LOG = LoggerFactory.getLogger(BackupPage.class);
 
   /** A transfer occupies disk space and excludes other backups, so a client must keep reading. */
@@ -50,6 +53,22 @@ final class BackupPage {
 
   void denied(List<Identity> client) {
     source.denied(client);
+  }
+
+  /** Records that the last backup is stored. Called on the event loop of the channel. */
+  void saved(Channel channel) {
+    limited.remove(channel);
+    var unused =
+        Threads.start(
+            Thread.currentThread().getName() + "-backup",
+            () -> {
+              try {
+                source.saved();
+                AdminHandler.answer(channel, new Page(200, AdminPages.TEXT, "recorded\n"));
+              } catch (IOException e) {
+                AdminHandler.answer(channel, new Page(409, AdminPages.TEXT, e.getMessage() + "\n"));
+              }
+            });
   }
 
   /** Begins the transfer. Called on the event loop of the channel. */

@@ -14,6 +14,13 @@ public interface BackupSource {
    */
   void write(List<Identity> client, OutputStream out) throws IOException;
 
+  /**
+   * Records that the client has stored the last backup. Blocks.
+   *
+   * @throws IOException if no backup was sent, or the record cannot be written
+   */
+  void saved() throws IOException;
+
   /** A client without the role has asked for a backup. Must not block. */
   void denied(List<Identity> client);
 }

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -40,11 +41,14 @@ public final class LiveBackups implements BackupSource {
   private final Supplier<NodeRunner> runner;
   private final JournalRecorder recorder;
   private final ServerConfig config;
+  private final LastBackup last;
 
   /**
    * @param runner returns the present node, which a rebuild replaces
    */
-  public LiveBackups(Supplier<NodeRunner> runner, JournalRecorder recorder, ServerConfig config) {
+  public LiveBackups(
+      Supplier<NodeRunner> runner, JournalRecorder recorder, ServerConfig config, LastBackup last) {
+    this.last = last;
     this.config = config;
     this.runner = runner;
     this.recorder = recorder;
@@ -53,6 +57,7 @@ public final class LiveBackups implements BackupSource {
   @Override
   public void write(List<Identity> client, OutputStream out) throws IOException {
     NodeRunner node = runner.get();
+    Instant begun = Instant.now();
     try (CapturedState state = awaitState(node)) {
       SnapshotMeta meta = state.meta();
       recorder.backupBegun(client, meta.zxid());
@@ -61,12 +66,18 @@ public final class LiveBackups implements BackupSource {
       } else {
         write(state, out, "The disk has no room for a copy. Free space, or read the backup faster");
       }
+      last.sent(begun);
       LOG.info(
           "backup sent; server={} zxid={} client={}",
           node.status().replica().nodeId(),
           Zxid.format(meta.zxid()),
           client);
     }
+  }
+
+  @Override
+  public void saved() throws IOException {
+    last.saved();
   }
 
   /** The copy must not bring the disk near its reserve, where the server would refuse writes. */

@@ -1,6 +1,8 @@
 package io.quorate.server.config;
 
 import io.quorate.server.config.Setting.Form;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /** The HTTP port for health, metrics and status. */
 public record AdminConfig(
@@ -20,7 +22,14 @@ public record AdminConfig(
             doc =
                 "Port of the console and of /live, /ready, /metrics, /status and /backup; 0 for any"
                     + " free port.")
-        int port) {
+        int port,
+    @Setting(
+            name = "admin.ready.file",
+            doc =
+                "File for health checks without a network connection. Every second, the server"
+                    + " writes a line such as Mode: leader to it, or the reason why it is not"
+                    + " ready.")
+        @Nullable Path readyFile) {
 
   /** Whether there is an admin port. */
   public boolean isOn() {

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The servers of the ensemble, and how this one talks to the others.
  *
+ * @param needsImport whether this server founds no empty ensemble; set beside data of ZooKeeper
  * @param outboundBytesMax size of the messages that wait for one server; beyond it, the connection
  *     is closed. A follower sends all waiting writes to a new leader
  * @param handshakeTimeout for the authentication of a connection
@@ -69,6 +70,14 @@ public record EnsembleConfig(
                 "How long an empty server listens for an existing ensemble before it founds a new"
                     + " one. Default: 2s, or 300ms on loopback without peer.secret.")
         @Nullable Duration foundingDelay,
+    @Setting(
+            name = "ensemble.wait.when.removed",
+            value = "off",
+            doc =
+                "Whether a removed server keeps running, so that it can be added again with its"
+                    + " data. Otherwise it exits.")
+        boolean waitsWhenRemoved,
+    @Setting(name = "ensemble.founding.needs.import", value = "off") boolean needsImport,
     @Setting(name = "peer.outbound.bytes.max", form = Form.SIZE, value = "64MiB")
         long outboundBytesMax,
     @Setting(name = "peer.handshake.timeout", value = "2s") Duration handshakeTimeout,

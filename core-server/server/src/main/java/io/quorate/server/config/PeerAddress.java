@@ -1,6 +1,7 @@
 package io.quorate.server.config;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -56,6 +57,25 @@ public record PeerAddress(int id, HostPort address, boolean observer) {
   /** Parses several that commas separate; {@link IllegalArgumentException} if one is not legal. */
   static List<PeerAddress> parseAll(String text) {
     return Stream.of(text.split(",", -1)).map(server -> parse(server.strip())).toList();
+  }
+
+  /**
+   * Returns the servers on a machine. If none has exactly its name, a short name such as {@code n1}
+   * matches a long one such as {@code n1.example.com}, and the other way round.
+   */
+  static List<PeerAddress> onHost(String hostName, List<PeerAddress> servers) {
+    String name = hostName.toLowerCase(Locale.ROOT);
+    List<PeerAddress> exact = servers.stream().filter(one -> one.host().equals(name)).toList();
+    return !exact.isEmpty()
+        ? exact
+        : servers.stream()
+            .filter(one -> !one.host().matches("[0-9.]+"))
+            .filter(one -> one.host().startsWith(name + ".") || name.startsWith(one.host() + "."))
+            .toList();
+  }
+
+  private String host() {
+    return address.host().toLowerCase(Locale.ROOT);
   }
 
   /** A text for {@link #parseAll}. */

@@ -21,7 +21,8 @@ public record ServerConfig(
             min = "0",
             max = "2147483647",
             doc =
-                "Id of this server in ensemble.servers. Reuse an id only after you have erased the"
+                "Id of this server in ensemble.servers. You can omit it if one server there has the"
+                    + " host name of this machine. Reuse an id only after you have erased the"
                     + " data directory of its old server.")
         int serverId,
     @Setting(
@@ -142,6 +143,20 @@ public record ServerConfig(
         .orElseThrow();
   }
 
+  /** Returns whether this server creates a new ensemble, with the data that it has. */
+  public boolean founds() {
+    return ensemble.servers().stream()
+        .filter(server -> !server.observer())
+        .findFirst()
+        .filter(founder -> founder.id() == serverId)
+        .isPresent();
+  }
+
+  /** Returns whether this server keeps running after its removal from the ensemble. */
+  public boolean staysWhenRemoved() {
+    return ensemble.waitsWhenRemoved() || zooKeeper.allowsReconfig();
+  }
+
   /** Returns whether the servers prove to each other who they are. */
   public boolean authenticatesPeers() {
     return ensemble.secret() != null || tls.peerMode() == Need.REQUIRED;
@@ -162,6 +177,11 @@ public record ServerConfig(
     return tls.insecure()
         || auth.trustsLocally(identities)
         || auth.roleOf(identities).includes(role);
+  }
+
+  /** Returns whether every client may read {@code /metrics} and {@code /status}. */
+  public boolean opensMetrics() {
+    return tls.insecure() && !auth.required() && auth.viewers().isEmpty();
   }
 
   /** Returns the ports that accept plain text from other machines: client, peer and admin. */

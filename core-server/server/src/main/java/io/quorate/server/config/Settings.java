@@ -46,6 +46,14 @@ public final class Settings {
         .orElse(null);
   }
 
+  /** Whether a name is close to that of a setting, or begins with the same word. */
+  static boolean resemblesOne(String name) {
+    String firstWord = name.split("\\.", 2)[0] + ".";
+    return nearestName(name) != null
+        || name.equals(ConfigParser.BIND)
+        || ALL.stream().anyMatch(key -> key.name().startsWith(firstWord));
+  }
+
   /** Levenshtein: insertions, deletions and replacements from one to the other. */
   private static int distance(String a, String b) {
     int[] row = new int[b.length() + 1];

@@ -99,8 +99,9 @@ public record TlsConfig(
             name = "insecure",
             value = "no",
             doc =
-                "Allows the server to start with plain text on addresses other than loopback."
-                    + " Also lets every client read the status on the client port.")
+                "Allows the server to start with plain text on addresses other than loopback. Also"
+                    + " lets every client read the status on the client port, and the metrics"
+                    + " unless auth.viewers or auth.required is set.")
         boolean insecure) {
 
   /** Returns the TLS mode of the client port. */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public record ZooKeeperConfig(
     @Setting(
             name = "zookeeper.words",
-            value = "isro, srvr",
+            value = "isro, ruok, srvr",
             doc =
                 "Four-letter words that the client port answers. Monitoring tools need mntr,"
                     + " ruok, srvr and stat. All but isro and ruok need a role, unless"

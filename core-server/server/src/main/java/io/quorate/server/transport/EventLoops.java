@@ -14,6 +14,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.internal.PlatformDependent;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -40,6 +41,13 @@ public final class EventLoops implements AutoCloseable {
    */
   public static EventLoops start(String name, int threads) {
     return start(name, threads, Epoll.isAvailable());
+  }
+
+  /** Returns why epoll is missing on Linux; empty if it works, and on other systems. */
+  public static String whyWithoutEpoll() {
+    return Epoll.isAvailable() || !PlatformDependent.normalizedOs().equals("linux")
+        ? ""
+        : String.valueOf(Epoll.unavailabilityCause().getMessage());
   }
 
   static EventLoops start(String name, int threads, boolean epoll) {

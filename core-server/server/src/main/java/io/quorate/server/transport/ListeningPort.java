@@ -10,18 +10,27 @@ import io.quorate.protocol.SocketFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Opens ports.
  *
  * <p>If a port is in use, it tries again for a short time. The system may not have released the
- * port of a server that was killed a moment ago.
+ * port of a server that was killed a moment ago. It also waits for a host name to resolve, because
+ * a container can start before its name is registered.
  */
 public final class ListeningPort {
+  private static final Logger LOG = LoggerFactory.getLogger(ListeningPort.class);
+
+  private static final Duration NAME_WAIT_MAX = Duration.ofMinutes(2);
+  private static final Duration NAME_PAUSE = Duration.ofMillis(500);
+
   /** How long it waits for a port that is in use. */
   static final long WAIT_MILLIS_MAX = 2_000;
 
@@ -56,12 +65,13 @@ public final class ListeningPort {
   public static Channel open(
       ServerBootstrap bootstrap, String what, String host, int port, String hint) {
     bootstrap.option(ChannelOption.SO_REUSEADDR, true);
+    InetSocketAddress address = resolve(what, host, port);
     long begin = System.nanoTime();
-    ChannelFuture bound = bind(bootstrap, host, port);
+    ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
     while (isInUse(bound)
         && System.nanoTime() - begin < TimeUnit.MILLISECONDS.toNanos(WAIT_MILLIS_MAX)) {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
-      bound = bind(bootstrap, host, port);
+      bound = bootstrap.bind(address).awaitUninterruptibly();
     }
     if (!bound.isSuccess()) {
       throw new UncheckedIOException(
@@ -73,8 +83,27 @@ public final class ListeningPort {
     return bound.channel();
   }
 
-  private static ChannelFuture bind(ServerBootstrap bootstrap, String host, int port) {
-    return bootstrap.bind(new InetSocketAddress(host, port)).awaitUninterruptibly();
+  private static InetSocketAddress resolve(String what, String host, int port) {
+    InetSocketAddress address = new InetSocketAddress(host, port);
+    if (address.isUnresolved()) {
+      LOG.warn(
+          "Waiting up to {} s for an address of the name {}, to open the {}.",
+          NAME_WAIT_MAX.toSeconds(),
+          host,
+          what);
+    }
+    long begin = System.nanoTime();
+    while (address.isUnresolved()) {
+      if (System.nanoTime() - begin > NAME_WAIT_MAX.toNanos()
+          || Thread.currentThread().isInterrupted()) {
+        throw new UncheckedIOException(
+            new IOException(
+                "%s %s:%d can't be opened: the name has no address".formatted(what, host, port)));
+      }
+      LockSupport.parkNanos(NAME_PAUSE.toNanos());
+      address = new InetSocketAddress(host, port);
+    }
+    return address;
   }
 
   /** By the text: each transport has its own exception for it. */

@@ -63,6 +63,10 @@ class AdminAccessTest {
   }
 
   private String get(String path, String header) throws IOException {
+    return get(path, header, "auth.viewers", "user:prometheus");
+  }
+
+  private String get(String path, String header, Object... settings) throws IOException {
     Path users =
         Files.write(
             directory.resolve("users"),
@@ -72,15 +76,8 @@ class AdminAccessTest {
                 Users.passwordLine("ann", "secret", 10)));
     Security security =
         new Security(
-            ServerConfig.of(
-                "auth.users.file",
-                users,
-                "auth.viewers",
-                "user:prometheus",
-                "auth.admins",
-                "user:ann",
-                "insecure",
-                "yes"));
+            ServerConfig.of("auth.users.file", users, "auth.admins", "user:ann", "insecure", "yes")
+                .with(settings));
     NodeClock clock = new RealClock();
     AdminPages pages =
         new AdminPages(
@@ -112,7 +109,13 @@ class AdminAccessTest {
       try (Socket socket = listener.accept()) {
         socket
             .getOutputStream()
-            .write(("GET " + path + " HTTP/1.1\r\n" + header + "\r\n\r\n").getBytes(UTF_8));
+            .write(
+                ((path.startsWith("/") ? "GET " : "")
+                        + path
+                        + " HTTP/1.1\r\n"
+                        + header
+                        + "\r\n\r\n")
+                    .getBytes(UTF_8));
         return new String(socket.getInputStream().readAllBytes(), UTF_8);
       }
     }
@@ -146,5 +149,24 @@ class AdminAccessTest {
   })
   void page_needsItsRole(String path, String header, int status) throws IOException {
     assertThat(get(path, header)).startsWith("HTTP/1.1 " + status);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "/metrics, insecure, yes, 200",
+    "/status, insecure, yes, 200",
+    "/backup, insecure, yes, 401",
+    "/metrics, insecure, no, 401",
+    "/metrics, auth.required, on, 401"
+  })
+  void insecureServer_withoutViewers_opensItsFigures(
+      String path, String setting, String value, int status) throws IOException {
+    assertThat(get(path, "Host: x", setting, value)).startsWith("HTTP/1.1 " + status);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Host: x, 401", "Authorization: Bearer right, 403"})
+  void reportOfASavedBackup_needsTheRoleOperator(String header, int status) throws IOException {
+    assertThat(get("POST /backup/saved", header)).startsWith("HTTP/1.1 " + status);
   }
 }

@@ -15,5 +15,8 @@ class FixedBackups implements BackupSource {
   }
 
   @Override
+  public void saved() {}
+
+  @Override
   public void denied(List<Identity> client) {}
 }

@@ -32,7 +32,19 @@ final class ConfigReference {
         * Every secret can be in a file instead: `peer.secret.file = FILE` reads `peer.secret` from the first line of FILE.
         * `yes` and `no` mean `on` and `off`.
         * Lists are separated by commas, and identities by semicolons: `auth.admins = user:ann; x509:CN=ops,O=Shop`.
+        * `bind = 0.0.0.0` sets `client.bind`, `peer.bind` and `admin.bind`, except those that you set yourself.
         * A server with an unknown, repeated, invalid or contradictory setting does not start. It reports all errors at once.
+
+        ## Environment variables
+
+        Each setting can also be a variable: `QUORATE_CLIENT_PORT` is `client.port`, and `QUORATE_PEER_SECRET_FILE` is
+        `peer.secret.file`. Variables replace the settings of the file. Without `--config`, the server uses only variables.
+
+        * Paths in variables are relative to the working directory.
+        * A variable that resembles a setting, such as `QUORATE_AUTH_REQURED`, prevents the start.
+        * Other unknown variables that begin with `QUORATE_` cause a warning, except those that Kubernetes adds for services.
+
+        The heap and the log have [their own variables](command-line.md#jvm-settings).
         """);
     documented()
         .forEach(

@@ -29,6 +29,7 @@ class ServerConfigTest {
         election.timeout = 1500ms
         heartbeat.interval = 200ms
         ensemble.founding.delay = 5s
+        ensemble.wait.when.removed = on
         client.bind = 0.0.0.0
         client.port = 12181
         session.timeout.min = 5s
@@ -90,6 +91,7 @@ class ServerConfigTest {
         zookeeper.kerberos.remove.realm = on
         admin.bind = 10.0.0.3
         admin.port = off
+        admin.ready.file = /run/quorate.ready
         """;
 
     ServerConfig config = ConfigParser.parse(FILE, text);

@@ -84,6 +84,7 @@ final class Jaas {
     isOn = entries.length > 0;
     for (AppConfigurationEntry entry : entries) {
       if (entry.getLoginModuleName().endsWith(KERBEROS)) {
+        requireGssApi(file);
         service = logIn(file, entry);
       }
       entry.getOptions().forEach(this::addUser);
@@ -92,6 +93,14 @@ final class Jaas {
     Secret superPassword = config.saslSuperPassword();
     if (superPassword != null) {
       passwords.put(SUPER, new String(superPassword.bytes(), UTF_8));
+    }
+  }
+
+  /** Without this module, the server would start and then refuse each login. */
+  private static void requireGssApi(Path file) {
+    if (ModuleLayer.boot().findModule("jdk.security.jgss").isEmpty()) {
+      throw new IllegalArgumentException(
+          file + ": Kerberos needs the module jdk.security.jgss, which this Java runtime lacks");
     }
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.server.cli.launcher;
 
 import io.quorate.server.config.ConfigParser;
+import io.quorate.server.config.Environment;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
@@ -114,8 +115,11 @@ public final class ServerProcess {
     }
     command.addAll(program);
     command.addAll(List.of("server", "--config", config.toString(), "--until-input-ends"));
+    ProcessBuilder builder = new ProcessBuilder(command);
+    // Variables that are meant for another server would replace the settings of the file.
+    builder.environment().keySet().removeIf(Environment::isSetting);
     Process process =
-        new ProcessBuilder(command)
+        builder
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
             .start();

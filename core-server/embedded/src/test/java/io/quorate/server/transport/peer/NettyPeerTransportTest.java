@@ -184,6 +184,23 @@ class NettyPeerTransportTest {
     }
   }
 
+  /** A DNS cache can return the old address of a restarted container for half a minute. */
+  @Test
+  void serverAtAnUnknownAddress_opensTheLinkItself() {
+    try (TestPeer one = peer(1);
+        TestPeer two = peer(2)) {
+      two.start(new Membership(0, List.of(TestPeer.member(1, 1), TestPeer.member(2, 0))));
+      one.start(
+          new Membership(
+              0, List.of(TestPeer.member(1, 0), TestPeer.member(2, two.address.getPort()))));
+
+      two.expect("up 1");
+      one.expect("up 2");
+      two.send(1, "found");
+      one.expect("2: found");
+    }
+  }
+
   @Test
   void wrongSecret_neverLinksAndIsCountedOnBothSides() {
     try (TestPeer one = peer(1);

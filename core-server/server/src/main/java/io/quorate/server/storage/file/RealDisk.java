@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -58,6 +59,11 @@ public final class RealDisk implements Disk, AutoCloseable {
         throw new StorageException(directory + " is in use by another server");
       }
       return new RealDisk(root, channel);
+    } catch (AccessDeniedException e) {
+      throw new StorageException(
+          "data directory %s can't be used: this process may not write %s. Make its user the owner of the directory or the volume"
+              .formatted(directory, e.getFile()),
+          e);
     } catch (IOException e) {
       throw new StorageException("data directory " + directory + " can't be used: " + e, e);
     }
@@ -92,8 +98,17 @@ public final class RealDisk implements Disk, AutoCloseable {
 
   /** Whether the directory has data of a server or of an import. */
   public static boolean isInitialized(Path directory) {
-    return Files.exists(directory.resolve(Layout.SUPERBLOCK))
-        || Files.exists(directory.resolve(Layout.IMPORTING));
+    return Files.exists(directory.resolve(Layout.SUPERBLOCK)) || isBeingImported(directory);
+  }
+
+  /** Whether an import into the directory is under way, or was interrupted. */
+  public static boolean isBeingImported(Path directory) {
+    return Files.exists(directory.resolve(Layout.IMPORTING));
+  }
+
+  /** Whether the directory has a log or a snapshot. A server that has only waited has neither. */
+  public static boolean hasHistory(Path directory) {
+    return logBytes(directory) + snapshotBytes(directory) > 0;
   }
 
   /** Size of all log segments; -1 if the directory can't be read. */

@@ -1,6 +1,7 @@
 package io.quorate.server.transport.client;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.data.ServerStatus;
 import io.quorate.server.config.ServerConfig;
 import java.util.function.LongSupplier;
 
@@ -18,4 +19,10 @@ public record ServerInfo(
     String release,
     LongSupplier logBytes,
     LongSupplier snapshotBytes,
-    MeterRegistry meters) {}
+    MeterRegistry meters) {
+
+  /** Returns the role in ZooKeeper's words. It calls a server without peers standalone. */
+  public static String modeOf(ServerStatus status) {
+    return status.peers().isEmpty() ? "standalone" : status.role();
+  }
+}

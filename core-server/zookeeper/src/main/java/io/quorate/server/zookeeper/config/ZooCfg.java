@@ -5,20 +5,17 @@ import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ConfigKey;
 import io.quorate.server.config.ConfigParser;
 import io.quorate.server.config.ConfigProblem;
+import io.quorate.server.config.Environment;
 import io.quorate.server.config.FourLetterWord;
 import io.quorate.server.config.HostPort;
-import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.Settings;
 import io.quorate.server.storage.DirectoryOwner;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +26,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -76,7 +72,11 @@ public final class ZooCfg {
   static final String LOOPBACK = "127.0.0.1";
 
   private final ZooCfgFile cfg;
-  private final Supplier<String> hostName;
+  private final Environment environment;
+
+  /** The id if there is no file {@code myid}; can be empty. */
+  private final String idWithoutFile;
+
   private final TreeMap<String, String> properties = new TreeMap<>();
   private final TreeSet<String> used = new TreeSet<>();
 
@@ -86,9 +86,14 @@ public final class ZooCfg {
   private final List<ConfigProblem> problems = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
 
-  private ZooCfg(ZooCfgFile cfg, Map<String, String> properties, Supplier<String> hostName) {
+  private ZooCfg(
+      ZooCfgFile cfg,
+      Map<String, String> properties,
+      Environment environment,
+      String idWithoutFile) {
     this.cfg = cfg;
-    this.hostName = hostName;
+    this.environment = environment;
+    this.idWithoutFile = idWithoutFile;
     properties.forEach(
         (name, value) -> {
           if (name.startsWith(PROPERTY)) {
@@ -118,53 +123,47 @@ public final class ZooCfg {
     public Translated {
       notes = List.copyOf(notes);
     }
-
-    /** Returns whether this server creates the ensemble, with the data that it has. */
-    public boolean founds() {
-      return config.ensemble().servers().stream()
-          .filter(server -> !server.observer())
-          .min(Comparator.comparingInt(PeerAddress::id))
-          .filter(founder -> founder.id() == config.serverId())
-          .isPresent();
-    }
   }
 
   /**
-   * Reads a file, the system properties and the name of this machine.
+   * Reads a file and the system properties.
    *
    * @param owners returns the server that a data directory belongs to; null for a new directory
-   */
-  public static Translated read(Path file, Function<Path, @Nullable DirectoryOwner> owners) {
-    TreeMap<String, String> properties = new TreeMap<>();
-    Properties ofTheProcess = System.getProperties();
-    for (String name : ofTheProcess.stringPropertyNames()) {
-      properties.put(name, ofTheProcess.getProperty(name));
-    }
-    return read(file, properties, ZooCfg::nameOfThisMachine, owners);
-  }
-
-  private static String nameOfThisMachine() {
-    try {
-      return InetAddress.getLocalHost().getHostName();
-    } catch (UnknownHostException e) {
-      return "";
-    }
-  }
-
-  /**
-   * Reads a file with the given properties and host name.
-   *
-   * @param properties the system properties, which can also contain settings of ZooKeeper
-   * @param hostName the name of this machine for other machines; empty if there is none
    * @throws ConfigException with all problems, if the configuration is invalid
    */
+  public static Translated read(
+      Path file, Environment environment, Function<Path, @Nullable DirectoryOwner> owners) {
+    return read(file, systemProperties(), environment, owners);
+  }
+
   static Translated read(
       Path file,
       Map<String, String> properties,
-      Supplier<String> hostName,
+      Environment environment,
       Function<Path, @Nullable DirectoryOwner> owners) {
+    return new ZooCfg(fileAt(file), properties, environment, "").translate(owners);
+  }
+
+  /**
+   * Reads the configuration like ZooKeeper's official image: its {@code zoo.cfg} if that exists,
+   * and otherwise its variables. Parameters and errors are those of {@link #read}.
+   */
+  public static Translated read(ZooImage image, Function<Path, @Nullable DirectoryOwner> owners) {
+    ZooCfgFile cfg = image.hasFile() ? fileAt(image.file()) : image.variablesAsFile();
+    ZooCfg translation = new ZooCfg(cfg, systemProperties(), image.environment(), image.id());
+    image.checkVariables(translation.problems, translation.notes);
+    return translation.translate(owners);
+  }
+
+  private static Map<String, String> systemProperties() {
+    Properties all = System.getProperties();
+    return all.stringPropertyNames().stream()
+        .collect(Collectors.toMap(name -> name, all::getProperty));
+  }
+
+  private static ZooCfgFile fileAt(Path file) {
     try {
-      return new ZooCfg(ZooCfgFile.read(file), properties, hostName).translate(owners);
+      return ZooCfgFile.read(file);
     } catch (NoSuchFileException e) {
       throw ConfigException.ofFile(file, "a zoo.cfg", "none of that name");
     } catch (IOException e) {
@@ -175,11 +174,14 @@ public final class ZooCfg {
   private Translated translate(Function<Path, @Nullable DirectoryOwner> owners) {
     Path dataDir = directory("dataDir");
     Path dataLogDir = cfg.get("dataLogDir") == null ? null : directory("dataLogDir");
-    used.remove("dataLogDir");
+    if (cfg.lineOf("dataLogDir") > 0) { // the image sets one for all its users
+      used.remove("dataLogDir");
+    }
     give("data.dir", dataDir.resolve("quorate").toString(), "dataDir");
     ZooCfgServers servers =
-        new ZooCfgServers(this, cfg, hostName, owners.apply(dataDir.resolve("quorate")));
-    servers.readId(dataDir);
+        new ZooCfgServers(
+            this, cfg, environment.hostName(), owners.apply(dataDir.resolve("quorate")));
+    servers.readId(dataDir, idWithoutFile);
     readClientPlace(servers.readPlaces());
     readTimes();
     readTheRest();
@@ -187,14 +189,17 @@ public final class ZooCfg {
     new ZooCfgSecurity(this).translate();
     readOurs();
     servers.giveSecret();
-    ServerConfig config = ConfigParser.of(cfg.file(), List.copyOf(given.values()), problems);
+    ServerConfig config =
+        ConfigParser.of(cfg.file(), List.copyOf(given.values()), problems, environment);
     noteUnused();
     return new Translated(
         config,
         notes,
         dataDir,
         dataLogDir,
-        take("admin.serverPort") != null || cfg.get(OURS + "admin.port") != null,
+        take("admin.serverPort") != null
+            || cfg.get(OURS + "admin.port") != null
+            || !environment.get(Environment.variableFor("admin.port")).isEmpty(),
         servers.dynamicFile(config));
   }
 
@@ -281,6 +286,9 @@ public final class ZooCfg {
     int line = Math.max(cfg.lineOf(name), cfg.lineOf(PROPERTY + name));
     if (line > 0) {
       return cfg.file() + ":" + line + ": " + name;
+    }
+    if (cfg.get(name) != null) {
+      return cfg.file() + ": " + name;
     }
     return "-D" + (WITHOUT_PREFIX.contains(name) ? "" : PROPERTY) + name;
   }
@@ -399,6 +407,7 @@ public final class ZooCfg {
     mapNumber("snapCount", "snapshot.every.commands", "", same);
     mapNumber("autopurge.snapRetainCount", "snapshots.kept", "", same);
     readLifetimes();
+    give("zookeeper.words", "isro, srvr", "4lw.commands.whitelist");
     map("4lw.commands.whitelist", "zookeeper.words", ZooCfg::words);
     mapSwitch(READ_ONLY_MODE, "zookeeper.read.only");
     mapSwitch("reconfigEnabled", "zookeeper.reconfig");

@@ -36,8 +36,17 @@ final class ZooCfgFile {
     if (Files.size(file) > FILE_BYTES_MAX) {
       throw new IOException("expected at most " + FILE_BYTES_MAX + " bytes, found more");
     }
-    String text = Files.readString(file, StandardCharsets.ISO_8859_1);
-    ZooCfgFile read = new ZooCfgFile(file, text);
+    return parse(file, Files.readString(file, StandardCharsets.ISO_8859_1), true);
+  }
+
+  /**
+   * Parses a text.
+   *
+   * @param file names the source in messages
+   * @param hasLines whether line numbers mean anything to the user
+   */
+  static ZooCfgFile parse(Path file, String text, boolean hasLines) throws IOException {
+    ZooCfgFile read = new ZooCfgFile(file, hasLines ? text : "");
     Properties properties = new Properties();
     try {
       properties.load(new StringReader(text));

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Translates the servers of a zoo.cfg: their ids, their addresses and their shared secret. */
@@ -24,7 +23,7 @@ final class ZooCfgServers {
   private static final String SERVER = "server.";
 
   private final ZooCfg cfg;
-  private final Supplier<String> hostName;
+  private final String hostName;
 
   /** The keys of the servers in the file, such as {@code server.1}, by their ids. */
   private final Map<Integer, String> serverKeys = new TreeMap<>();
@@ -37,8 +36,7 @@ final class ZooCfgServers {
    *
    * @param owner the server that the data directory belongs to; null for a new directory
    */
-  ZooCfgServers(
-      ZooCfg cfg, ZooCfgFile file, Supplier<String> hostName, @Nullable DirectoryOwner owner) {
+  ZooCfgServers(ZooCfg cfg, ZooCfgFile file, String hostName, @Nullable DirectoryOwner owner) {
     this.cfg = cfg;
     this.hostName = hostName;
     former = new FormerIds(owner, readServers(file));
@@ -91,12 +89,15 @@ final class ZooCfgServers {
     }
   }
 
-  void readId(Path dataDir) {
+  void readId(Path dataDir, String withoutFile) {
     Path file = dataDir.resolve("myid");
     String id = "";
     try {
       // Start scripts of containers append a line at each start. ZooKeeper reads the first one.
-      id = Files.exists(file) ? Files.readString(file).lines().findFirst().orElse("").strip() : "";
+      id =
+          Files.exists(file)
+              ? Files.readString(file).lines().findFirst().orElse("").strip()
+              : withoutFile;
     } catch (IOException e) {
       cfg.wrong("myid", "a readable file " + file, e.toString());
     }
@@ -130,7 +131,7 @@ final class ZooCfgServers {
           "a name or an address at which this server reaches the other one",
           peer.address().host());
     }
-    String name = servers.size() == 1 ? "" : hostName.get();
+    String name = servers.size() == 1 ? "" : hostName;
     HostPort address = new HostPort(name.isEmpty() ? ZooCfg.LOOPBACK : name, peer.address().port());
     return server.with(new PeerAddress(peer.id(), address, peer.observer()));
   }
@@ -178,7 +179,12 @@ final class ZooCfgServers {
     long local = servers.stream().filter(one -> one.peer().address().isLoopback()).count();
     boolean all =
         servers.stream().allMatch(server -> server.client() != null && server.client().port() != 0);
-    if (!servers.isEmpty() && all && (local == 0 || local == servers.size())) {
+    // A standalone ZooKeeper publishes no address. Curator would prefer it to a forwarded port.
+    boolean standalone =
+        servers.size() == 1
+            && !cfg.isTrue("reconfigEnabled")
+            && !"false".equalsIgnoreCase(cfg.take("standaloneEnabled"));
+    if (!servers.isEmpty() && !standalone && all && (local == 0 || local == servers.size())) {
       List<String> places =
           servers.stream().map(one -> one.id() + "@" + one.reachableClient()).toList();
       cfg.give("zookeeper.client.addresses", String.join(", ", places), "server.*");

@@ -69,12 +69,11 @@ final class ServerTexts {
         : List.of(server.lastLoggedBytes(), sizes.getMin(), sizes.getMax());
   }
 
-  /** Returns the mode. ZooKeeper calls a server without peers standalone, not leader. */
   static String mode(ServerView server, ServerStatus status) {
     if (server.service() == ServerView.Service.READ_ONLY) {
       return "read-only";
     }
-    return status.peers().isEmpty() ? "standalone" : status.role();
+    return ServerInfo.modeOf(status);
   }
 
   /** Reads the meters and counts the open files first, which can take long. */

@@ -5,10 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorate.data.Zxid;
 import io.quorate.server.zookeeper.migration.ZooKeeperFiles.Numbered;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +42,24 @@ public final class ZooKeeperData {
   /** Returns whether a directory exists and contains data of ZooKeeper. */
   public static boolean isIn(Path directory) throws IOException {
     return Files.isDirectory(directory) && !ZooKeeperFiles.find(directory, directory).isEmpty();
+  }
+
+  /**
+   * Returns a text that changes whenever ZooKeeper writes to the directory of its log, but not if
+   * that is copied. It is empty without a log.
+   */
+  public static String fingerprint(Path logDirectory) throws IOException {
+    List<Numbered> logs =
+        isIn(logDirectory) ? ZooKeeperFiles.find(logDirectory, logDirectory).logs() : List.of();
+    if (logs.isEmpty()) {
+      return "";
+    }
+    Path newest = logs.get(logs.size() - 1).file();
+    try (CheckedInputStream in =
+        new CheckedInputStream(Files.newInputStream(newest), new CRC32C())) {
+      in.transferTo(OutputStream.nullOutputStream());
+      return newest.getFileName() + " " + Long.toHexString(in.getChecksum().getValue());
+    }
   }
 
   /**

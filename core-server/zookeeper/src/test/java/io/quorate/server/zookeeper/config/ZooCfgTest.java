@@ -7,6 +7,7 @@ import io.quorate.server.config.AdminConfig;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ConfigParser;
 import io.quorate.server.config.EnsembleConfig;
+import io.quorate.server.config.Environment;
 import io.quorate.server.config.Need;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
@@ -30,7 +31,7 @@ class ZooCfgTest {
 
   private ZooCfg.Translated read(String text, Map<String, String> properties) throws IOException {
     Path file = Files.writeString(directory.resolve("zoo.cfg"), text);
-    return ZooCfg.read(file, properties, () -> "zoo2", data -> null);
+    return ZooCfg.read(file, properties, new Environment(Map.of(), "zoo2"), data -> null);
   }
 
   private ZooCfg.Translated read(String text) throws IOException {
@@ -43,6 +44,7 @@ class ZooCfgTest {
         directory.resolve("quorate.conf"),
         text
             + (text.contains("admin.port") ? "" : "admin.port = 8080\n")
+            + (text.contains("zookeeper.words") ? "" : "zookeeper.words = isro, srvr\n")
             + "admin.bind = 0.0.0.0\nzookeeper.commands.path = /commands\n"
             + "zookeeper.enforce.quota = off\ninsecure = yes\n");
   }
@@ -124,7 +126,7 @@ class ZooCfgTest {
                 sweep.containers.unused = 240000h
                 """
                     .formatted(directory)));
-    assertThat(translated.founds()).isTrue();
+    assertThat(translated.config().founds()).isTrue();
     assertThat(translated.notes())
         .hasSize(2)
         .anyMatch(note -> note.contains("zoo.cfg:3: initLimit is not used: "))
@@ -189,7 +191,7 @@ class ZooCfgTest {
                 log.kept.bytes = 1MiB
                 """
                     .formatted(directory)));
-    assertThat(translated.founds()).isFalse();
+    assertThat(translated.config().founds()).isFalse();
     assertThat(translated.zooKeeperLog()).isEqualTo(directory.resolve("log"));
     assertThat(translated.notes())
         .hasSize(7)
@@ -398,7 +400,8 @@ class ZooCfgTest {
         """;
     Path own = directory.resolve("zoo.cfg");
     Files.writeString(own, file.formatted(directory, "0.0.0.0"));
-    ServerConfig config = ZooCfg.read(own, Map.of(), () -> hostName, data -> null).config();
+    ServerConfig config =
+        ZooCfg.read(own, Map.of(), new Environment(Map.of(), hostName), data -> null).config();
     EnsembleConfig others = read(file.formatted(directory, "zoo2.headless")).config().ensemble();
 
     assertThat(config.ensemble().secret()).isEqualTo(others.secret());
@@ -463,7 +466,8 @@ class ZooCfgTest {
 
   @Test
   void fileThatIsNone_isSaid() {
-    assertThatThrownBy(() -> ZooCfg.read(directory.resolve("none.cfg"), data -> null))
+    assertThatThrownBy(
+            () -> ZooCfg.read(directory.resolve("none.cfg"), Environment.EMPTY, data -> null))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("expected a zoo.cfg, found none of that name");
   }

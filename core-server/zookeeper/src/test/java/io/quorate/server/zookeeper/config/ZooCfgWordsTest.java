@@ -6,6 +6,7 @@ import static io.quorate.server.config.FourLetterWord.RUOK;
 import static io.quorate.server.config.FourLetterWord.SRVR;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.server.config.Environment;
 import io.quorate.server.config.FourLetterWord;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
@@ -27,9 +28,12 @@ class ZooCfgWordsTest {
 
   private ZooKeeperConfig read(String text, Map<String, String> properties) throws IOException {
     Files.writeString(directory.resolve("myid"), "1");
-    String common = "dataDir=%s\nserver.1=n1:2888:3888;2181\n".formatted(directory);
+    String common =
+        "dataDir=%s\nstandaloneEnabled=false\nserver.1=n1:2888:3888;2181\n".formatted(directory);
     Path file = Files.writeString(directory.resolve("zoo.cfg"), common + text);
-    return ZooCfg.read(file, properties, () -> "n1", data -> null).config().zooKeeper();
+    return ZooCfg.read(file, properties, new Environment(Map.of(), "n1"), data -> null)
+        .config()
+        .zooKeeper();
   }
 
   private Set<FourLetterWord> words(String whitelist) throws IOException {

@@ -3,6 +3,7 @@ package io.quorate.server.zookeeper.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.config.ConfigException;
+import io.quorate.server.config.Environment;
 import io.quorate.server.config.TreeConfig;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -54,7 +55,7 @@ class ZooKeeperSettingsTest {
   private ZooCfg.Translated read(String line, Map<String, String> properties) throws IOException {
     Path file = directory.resolve("zoo.cfg");
     Files.writeString(file, "dataDir=" + directory + "\nclientPort=2181\n" + line);
-    return ZooCfg.read(file, properties, () -> "n1", data -> null);
+    return ZooCfg.read(file, properties, new Environment(Map.of(), "n1"), data -> null);
   }
 
   /** The text constants of a class file. */

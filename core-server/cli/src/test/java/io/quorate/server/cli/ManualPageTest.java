@@ -1,0 +1,93 @@
+package io.quorate.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.server.config.Environment;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** Compares the manual page with the help of the commands, or writes it. */
+class ManualPageTest {
+  private static final Path PAGE = Path.of("../distribution/src/main/share/man/man1/quorate.1");
+  private static final String BEGIN = ".\\\" Generated from here by ManualPageTest.\n";
+  private static final String REWRITE =
+      "To write it: mvn test -pl core-server/cli -am -Dtest=ManualPageTest"
+          + " -Dsurefire.failIfNoSpecifiedTests=false"
+          + " -Dquorate.test.jvmArgs=-Dquorate.rewrite=true";
+
+  private final StringBuilder text = new StringBuilder();
+
+  @Test
+  void page_describesEachCommand() throws IOException {
+    CliContext context =
+        new CliContext(
+            System.out, System.err, System.in, Environment.EMPTY, false, new StopSignal());
+    CommandSpec quorate = Cli.parser(new QuorateCommand(context)).getCommandSpec();
+    String page = Files.readString(PAGE);
+    text.append(page, 0, page.indexOf(BEGIN)).append(BEGIN).append(".SH OPTIONS\n");
+    describeArguments(quorate);
+    text.append(".SH COMMANDS\n");
+    describeCommands(quorate);
+    text.append(".SH EXIT STATUS\n");
+    quorate.usageMessage().exitCodeList().forEach((code, meaning) -> item(code.strip(), meaning));
+
+    if (Boolean.getBoolean("quorate.rewrite")) {
+      Files.writeString(PAGE, text);
+    }
+    assertThat(PAGE).as(REWRITE).hasContent(text.toString());
+  }
+
+  private void describeCommands(CommandSpec parent) {
+    for (CommandLine each : parent.subcommands().values()) {
+      CommandSpec command = each.getCommandSpec();
+      text.append(".SS ").append(escape(command.qualifiedName()));
+      command
+          .positionalParameters()
+          .forEach(one -> text.append(' ').append(escape(one.paramLabel())));
+      text.append('\n')
+          .append(escape(String.join(" ", command.usageMessage().description())))
+          .append('\n');
+      describeArguments(command);
+      describeCommands(command);
+    }
+  }
+
+  /** Sorts the options, because reflection finds them in any order. */
+  private void describeArguments(CommandSpec command) {
+    command.positionalParameters().forEach(one -> describe(one, one.paramLabel()));
+    command.options().stream()
+        .filter(option -> !option.inherited() && !option.hidden())
+        .sorted(Comparator.comparing(OptionSpec::longestName))
+        .forEach(
+            option ->
+                describe(
+                    option,
+                    String.join(", ", option.names())
+                        + (option.arity().max() > 0 ? " " + option.paramLabel() : "")));
+  }
+
+  private void describe(ArgSpec argument, String name) {
+    if (argument.description().length > 0) {
+      item(name, String.join(" ", argument.description()));
+    }
+  }
+
+  private void item(String name, String description) {
+    text.append(".TP\n\\fB")
+        .append(escape(name))
+        .append("\\fR\n")
+        .append(escape(description))
+        .append('\n');
+  }
+
+  private static String escape(String plain) {
+    return plain.replace("\\", "\\e").replace("-", "\\-").replace("%n", " ");
+  }
+}
