@@ -1,0 +1,52 @@
+{{/* The configuration file. It does not depend on the number of replicas, so scaling restarts no pod. */}}
+{{- define "quorate.config" -}}
+{{- $values := .Values }}
+{{- $all := dict
+  "client.port" $values.containerPorts.client
+  "admin.port" $values.containerPorts.adminServer
+  "peer.secret.file" "/secrets/peer.secret"
+  "auth.required" $values.auth.required
+  "auth.users.file" "/secrets/users"
+  "auth.admins" "user:admin"
+  "auth.operators" "user:backup"
+  "zookeeper.words" $values.fourlwCommandsWhitelist }}
+{{- if include "quorate.tlsSecret" . }}
+  {{- $all = merge $all (dict "tls.certificate" "/secrets/tls.crt" "tls.key" "/secrets/tls.key" "tls.trust" "/secrets/ca.crt") }}
+{{- else }}
+  {{- $_ := set $all "insecure" true }}
+{{- end }}
+{{- /* Without viewers, a server with plain text shows its metrics to everybody. */}}
+{{- if or $values.auth.required (include "quorate.tlsSecret" .) (hasKey $values.settings "auth.viewers") }}
+  {{- $_ := set $all "auth.viewers" "user:monitoring" }}
+{{- end }}
+{{- if $values.metrics.enabled }}
+  {{- $all = merge $all (dict "zookeeper.metrics.bind" "0.0.0.0" "zookeeper.metrics.port" $values.containerPorts.metrics) }}
+{{- end }}
+
+{{- /* Values of Bitnami's chart. */}}
+{{- with int $values.tickTime }}
+  {{- $_ := set $all "session.timeout.min" (printf "%dms" (max 3000 (mul . 2))) }}
+  {{- $_ := set $all "session.timeout.max" (printf "%dms" (max 3000 (mul . 20))) }}
+{{- end }}
+{{- with int $values.maxSessionTimeout }}{{ $_ := set $all "session.timeout.max" (printf "%dms" .) }}{{ end }}
+{{- with $values.snapCount }}{{ $_ := set $all "snapshot.every.commands" . }}{{ end }}
+{{- with ($values.autopurge).snapRetainCount }}{{ $_ := set $all "snapshots.kept" . }}{{ end }}
+{{- if hasKey $values "maxClientCnxns" }}
+  {{- $_ := set $all "client.connections.per.address.max" ($values.maxClientCnxns | default 1000000) }}
+{{- end }}
+
+{{- /* The chart needs its own users, so further identities are added to them. */}}
+{{- range $name, $value := $values.settings }}
+  {{- $isRole := has $name (list "auth.admins" "auth.operators" "auth.viewers") }}
+  {{- $_ := set $all $name (ternary (printf "%v; %v" (get $all $name) $value) $value $isRole) }}
+{{- end }}
+{{- range $name, $value := $all }}
+{{ $name }} = {{ if kindIs "bool" $value }}{{ ternary "on" "off" $value }}{{ else if kindIs "float64" $value }}{{ int64 $value }}{{ else }}{{ $value }}{{ end }}
+{{- end }}
+{{- end }}
+
+{{- define "quorate.sessionSecondsMax" -}}
+{{- $text := include "quorate.config" . | regexFind "session.timeout.max = .*" | default "1m" | replace "_" "" }}
+{{- $millis := get (dict "ms" 1 "s" 1000 "m" 60000 "h" 3600000) (regexFind "[a-z]+$" $text) }}
+{{- div (add (mul (regexFind "[0-9]+" $text) $millis) 999) 1000 }}
+{{- end }}

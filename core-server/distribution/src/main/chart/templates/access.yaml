@@ -1,0 +1,62 @@
+{{- $name := include "quorate.fullname" . }}
+{{- $namespace := include "quorate.namespace" . -}}
+apiVersion: v1
+kind: ServiceAccount
+{{ include "quorate.metadata" (dict "root" . "name" $name) }}
+---
+# The servers read the number of replicas, and nothing else.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+{{ include "quorate.metadata" (dict "root" . "name" $name) }}
+rules:
+  - { apiGroups: [apps], resources: [statefulsets/scale], resourceNames: [{{ $name }}], verbs: [get] }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+{{ include "quorate.metadata" (dict "root" . "name" $name) }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }} }
+subjects:
+  - { kind: ServiceAccount, name: {{ $name }}, namespace: {{ quote $namespace }} }
+{{- if not .Values.auth.existingSecret }}
+{{- $secret := include "quorate.credentialsSecret" . }}
+{{- $data := (lookup "v1" "Secret" $namespace $secret).data }}
+{{- if not $data }}
+  {{- $data = dict "peer.secret" (randAlphaNum 48 | b64enc) }}
+  {{- $users := "" }}
+  {{- range list "admin" "backup" "monitoring" }}
+    {{- $token := randAlphaNum 48 }}
+    {{- $_ := set $data (printf "%s.token" .) (b64enc $token) }}
+    {{- $users = printf "%s%s token-sha256:%s\n" $users . (sha256sum $token) }}
+  {{- end }}
+  {{- $_ := set $data "users" (b64enc $users) }}
+{{- end }}
+---
+apiVersion: v1
+kind: Secret
+{{ include "quorate.metadata" (dict "root" . "name" $secret) }}
+# A tool without "lookup" draws new values each time. A restarted server could not join with them.
+immutable: true
+data: {{- toYaml $data | nindent 2 }}
+{{- end }}
+{{- with .Values.tls.certManager.issuerRef }}
+---
+apiVersion: cert-manager.io/v1
+kind: Certificate
+{{ include "quorate.metadata" (dict "root" $ "name" $name) }}
+spec:
+  secretName: {{ include "quorate.tlsSecret" $ }}
+  issuerRef: {{ toJson . }}
+  duration: {{ $.Values.tls.certManager.duration }}
+  commonName: server
+  subject: { organizationalUnits: [Quorate] }
+  privateKey: { algorithm: ECDSA, size: 256, encoding: PKCS8 }
+  usages: [digital signature, server auth, client auth]
+  dnsNames:
+    - localhost
+    {{- range list $name (printf "%s-headless" $name) (printf "*.%s-headless" $name) }}
+    - "{{ . }}"
+    - "{{ . }}.{{ $namespace }}"
+    - "{{ . }}.{{ $namespace }}.svc"
+    - "{{ . }}.{{ $namespace }}.svc.{{ $.Values.clusterDomain }}"
+    {{- end }}
+{{- end }}

@@ -1,0 +1,67 @@
+{{- /* Refuses values that would fail later, or silently. */}}
+{{- $name := include "quorate.fullname" . }}
+{{- $namespace := include "quorate.namespace" . }}
+{{- $see := "See docs/operations/kubernetes.md." }}
+
+{{- if gt (len $name) 52 }}
+  {{- fail (printf "The name %s has more than 52 characters, so Kubernetes could not create its pods. Set fullnameOverride." $name) }}
+{{- end }}
+{{- if regexMatch "(^|/)zookeeper$" .Values.image.repository }}
+  {{- fail (printf "image.repository: expected an image of Quorate, found %s." .Values.image.repository) }}
+{{- end }}
+{{- range $section := list "auth" "tls" }}
+  {{- range $port := list "client" "quorum" }}
+    {{- if dig $port "enabled" false (get $.Values $section) }}
+      {{- fail (printf "%s.%s.enabled of Bitnami's chart is not supported. Use tls.existingSecret and auth.required. %s" $section $port $see) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- if contains "-Dzookeeper." (.Values.jvmFlags | default "") }}
+  {{- fail "jvmFlags: properties -Dzookeeper.* have no effect here. Use settings instead." }}
+{{- end }}
+{{- if and .Values.tls.existingSecret .Values.tls.certManager.issuerRef }}
+  {{- fail "Expected either tls.existingSecret or tls.certManager.issuerRef, found both." }}
+{{- end }}
+{{- range list "server.id" "ensemble.servers" "data.dir" "client.port" "peer.port" "admin.port" "admin.tls" "zookeeper.client.addresses" }}
+  {{- if hasKey $.Values.settings . }}
+    {{- fail (printf "settings: the chart needs its own value of %s." .) }}
+  {{- end }}
+{{- end }}
+
+{{- /* An upgrade from another chart would change the services first, and then fail at the StatefulSet. */}}
+{{- $existing := lookup "apps/v1" "StatefulSet" $namespace $name }}
+{{- if and $existing (ne (dig "spec" "selector" "matchLabels" "app.kubernetes.io/component" "" $existing) "server") }}
+  {{- fail (printf "The StatefulSet %s comes from another chart. Delete it first; its volumes stay. %s" $name $see) }}
+{{- end }}
+
+{{- /* A restarted pod could not join the others, and the rollout would stop there. */}}
+{{- with dig "metadata" "annotations" "quorate.io/first-server" "" $existing }}
+  {{- if ne . (include "quorate.firstServer" $) }}
+    {{- fail (printf "Ids and addresses cannot change: the first server is %s, not %s." . (include "quorate.firstServer" $)) }}
+  {{- end }}
+{{- end }}
+{{- with dig "metadata" "annotations" "quorate.io/secrets" "" $existing }}
+  {{- if and (ne . (include "quorate.secrets" $)) (or $existing.spec.replicas $existing.status.replicas) }}
+    {{- fail (printf "The running servers use %s, and could not connect to one with %s. First upgrade with only replicaCount=0, and wait until the pods are gone. %s" . (include "quorate.secrets" $) $see) }}
+  {{- end }}
+{{- end }}
+
+{{- /* The servers would found an empty ensemble. */}}
+{{- $restore := lookup "batch/v1" "Job" $namespace (printf "%s-restore" (include "quorate.shortname" .)) }}
+{{- if and $restore (le .Release.Revision 2) (not (dig "status" "succeeded" 0 $restore)) }}
+  {{- fail (printf "The job %s has not completed. Wait for it, or read its log and uninstall." $restore.metadata.name) }}
+{{- end }}
+
+{{- if .Values.restore.from }}
+  {{- if .Release.IsUpgrade }}
+    {{- fail (printf "restore.from works only with helm install. To start the restored servers, set it to an empty text. %s" $see) }}
+  {{- end }}
+  {{- if not .Values.persistence.enabled }}
+    {{- fail "restore.from needs persistence.enabled." }}
+  {{- end }}
+  {{- range until 9 }}
+    {{- if lookup "v1" "PersistentVolumeClaim" $namespace (printf "data-%s-%d" $name .) }}
+      {{- fail (printf "The claim data-%s-%d belongs to the old ensemble. Delete the claims of all its servers before you restore." $name .) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
