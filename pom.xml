@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.quorate</groupId>
@@ -11,6 +12,7 @@
 
   <name>Quorate</name>
   <description>A coordination service: replicated tree, sessions, watches, and recipes on top.</description>
+  <url>https://quorate.io</url>
 
   <licenses>
     <license>
@@ -18,6 +20,18 @@
       <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
     </license>
   </licenses>
+
+  <developers>
+    <developer>
+      <name>The Quorate developers</name>
+      <email>dev@quorate.io</email>
+    </developer>
+  </developers>
+
+  <scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
+    <connection>scm:git:https://quorate.io/quorate.git</connection>
+    <url>https://quorate.io/source</url>
+  </scm>
 
   <modules>
     <module>core-client/client</module>
@@ -30,7 +44,9 @@
     <module>core-server/distribution</module>
     <module>core-server/simulator</module>
     <module>core-server/system-tests</module>
+    <module>core-server/install-tests</module>
     <module>recipes/all</module>
+    <module>recipes/bom</module>
     <module>core-server/test-kit</module>
     <module>recipes/spring-boot-autoconfigure</module>
     <module>recipes/spring-boot-starter</module>
@@ -45,7 +61,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
-    <!-- Fixed, so that two builds of one commit give the same bytes. Moved at each release. -->
+    <!-- Fixed, so that two builds of one commit give the same bytes. A release uses the time of its commit. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Libraries -->
@@ -89,6 +105,7 @@
     <mariadb.version>3.5.8</mariadb.version>
     <mysql.version>9.7.0</mysql.version>
     <sqlite-jdbc.version>3.49.1.0</sqlite-jdbc.version>
+    <kerby.version>2.1.2</kerby.version>
     <hibernate.version>6.6.53.Final</hibernate.version>
 
     <!-- Tools. Newer formatters than 1.28.0 and newer Error Prones than 2.42.0 do not run on JDK 17. -->
@@ -96,6 +113,11 @@
 
     <!-- The packages whose public and protected members must have complete Javadoc. None by default. -->
     <quorate.api>-io.*</quorate.api>
+
+    <!-- A module with a name of its own is published. -->
+    <quorate.module>io.quorate.unpublished</quorate.module>
+    <!-- Modules with an API turn this off. It has an effect only with -Papi. -->
+    <japicmp.skip>true</japicmp.skip>
 
     <!-- Surefire -->
     <quorate.tags />
@@ -505,6 +527,11 @@
           <configuration>
             <!-- With -Dmaven.test.skip, Maven still resolves the test jars. They are then empty. -->
             <skip>false</skip>
+            <archive>
+              <manifestEntries>
+                <Automatic-Module-Name>${quorate.module}</Automatic-Module-Name>
+              </manifestEntries>
+            </archive>
           </configuration>
         </plugin>
         <plugin>
@@ -574,6 +601,7 @@
               <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                 <manifestEntries>
                   <Implementation-Version>${project.version}</Implementation-Version>
+                  <Automatic-Module-Name>${quorate.module}</Automatic-Module-Name>
                 </manifestEntries>
               </transformer>
             </transformers>
@@ -904,6 +932,112 @@
           -XepOpt:NullAway:TreatGeneratedAsUnannotated=true
           -XepOpt:NullAway:CheckOptionalEmptiness=false</quorate.nullaway.flags>
       </properties>
+    </profile>
+
+    <!-- Source and Javadoc jars, as Maven Central requires them. `samples/bin/dev release` uses it. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-shade-plugin</artifactId>
+              <configuration>
+                <createSourcesJar>true</createSourcesJar>
+                <shadeSourcesContent>true</shadeSourcesContent>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <executions>
+              <execution>
+                <id>sources</id>
+                <!-- Before the shade plugin, which adds the sources of the shaded libraries. -->
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <configuration>
+              <!-- The compiler has checked the comments. -->
+              <doclint>none</doclint>
+              <legacyMode>true</legacyMode>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <quiet>true</quiet>
+              <excludePackageNames>${quorate.internal}</excludePackageNames>
+            </configuration>
+            <executions>
+              <execution>
+                <id>javadoc</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+      <properties>
+        <quorate.internal>io.quorate.client.*:io.quorate.protocol:io.quorate.protocol.*:io.quorate.tls:io.quorate.recipes.internal</quorate.internal>
+      </properties>
+    </profile>
+
+    <!-- Fails if the API is not compatible with that of the last release. `samples/bin/dev api` uses it. -->
+    <profile>
+      <id>api</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.github.siom79.japicmp</groupId>
+            <artifactId>japicmp-maven-plugin</artifactId>
+            <version>0.27.0</version>
+            <configuration>
+              <oldVersion>
+                <file>
+                  <path>${quorate.baseline}/${project.artifactId}.jar</path>
+                </file>
+              </oldVersion>
+              <parameter>
+                <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                <onlyModified>true</onlyModified>
+                <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
+                <includeExclusively>true</includeExclusively>
+                <includes>
+                  <include>io.quorate</include>
+                  <include>io.quorate.client</include>
+                  <include>io.quorate.data</include>
+                  <include>io.quorate.recipes</include>
+                  <include>io.quorate.recipes.*</include>
+                  <include>io.quorate.server.embedded</include>
+                  <include>io.quorate.spring</include>
+                  <include>io.quorate.spring.*</include>
+                </includes>
+                <excludes>
+                  <exclude>io.quorate.recipes.internal</exclude>
+                </excludes>
+              </parameter>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>cmp</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
 
     <!-- The long runs: full sizes, and the tests tagged "long". -->

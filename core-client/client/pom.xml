@@ -16,6 +16,8 @@
   <description>Value types, wire messages, and the low-level asynchronous client.</description>
 
   <properties>
+    <quorate.module>io.quorate.client</quorate.module>
+    <japicmp.skip>false</japicmp.skip>
     <quorate.api>io.quorate.client,io.quorate.data</quorate.api>
   </properties>
 

@@ -15,6 +15,11 @@
   <name>Quorate console</name>
   <description>The web console, which every server serves on its admin port.</description>
 
+  <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>

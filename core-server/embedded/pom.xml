@@ -16,8 +16,9 @@
   <description>Servers inside the JVM of a test, with faults and a clock to control.</description>
 
   <properties>
+    <quorate.module>io.quorate.embedded</quorate.module>
+    <japicmp.skip>false</japicmp.skip>
     <quorate.api>io.quorate.*</quorate.api>
-    <kerby.version>2.1.2</kerby.version>
   </properties>
 
   <dependencies>

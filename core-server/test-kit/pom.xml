@@ -16,6 +16,8 @@
   <description>The ensemble to embed in tests, for those who use quorate-all.</description>
 
   <properties>
+    <quorate.module>io.quorate.testkit</quorate.module>
+    <japicmp.skip>false</japicmp.skip>
     <quorate.api>io.quorate.*</quorate.api>
   </properties>
 
@@ -87,6 +89,17 @@
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
+    <!-- The Javadoc of the embedded ensemble needs these. -->
+    <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <!-- Only @EmbeddedQuorate needs these. -->
     <dependency>
       <groupId>org.springframework</groupId>
@@ -127,4 +140,20 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <sourcepath>src/main/java:../embedded/src/main/java</sourcepath>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -15,6 +15,10 @@
   <name>Quorate for ZooKeeper</name>
   <description>What makes the server a ZooKeeper server: protocol, four-letter words, zoo.cfg, import.</description>
 
+  <properties>
+    <quorate.module>io.quorate.zookeeper</quorate.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>

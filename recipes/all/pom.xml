@@ -15,10 +15,20 @@
   <name>Quorate all</name>
   <description>Client and recipes in one jar, with Netty and protobuf inside under names of their own.</description>
 
+  <properties>
+    <quorate.module>io.quorate</quorate.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-recipes</artifactId>
+    </dependency>
+    <!-- For the Javadoc. -->
+    <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <scope>provided</scope>
     </dependency>
   </dependencies>
 
@@ -47,4 +57,20 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <sourcepath>../recipes/src/main/java:../../core-client/client/src/main/java</sourcepath>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -16,6 +16,8 @@
   <description>Locks, election, configuration, queues and discovery, on the public client only.</description>
 
   <properties>
+    <quorate.module>io.quorate.recipes</quorate.module>
+    <japicmp.skip>false</japicmp.skip>
     <quorate.api>io.quorate,io.quorate.*,-io.quorate.recipes.internal</quorate.api>
     <reactor.version>3.8.5</reactor.version>
     <kotlinx-coroutines.version>1.11.0</kotlinx-coroutines.version>

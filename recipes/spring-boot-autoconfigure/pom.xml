@@ -16,6 +16,8 @@
   <description>Locks, leader election, configuration and discovery in a Spring Boot application.</description>
 
   <properties>
+    <quorate.module>io.quorate.spring</quorate.module>
+    <japicmp.skip>false</japicmp.skip>
     <quorate.api>io.quorate.*</quorate.api>
   </properties>
 

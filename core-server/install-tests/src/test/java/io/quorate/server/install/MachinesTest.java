@@ -1,0 +1,152 @@
+package io.quorate.server.install;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.QuorateClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** The Debian package and the tarball, on containers that run systemd and sshd like machines. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class MachinesTest {
+  private static final String ADMIN = ". quorate-ensemble/admin/env; ";
+  private static final String PROCESS = "systemctl show --value -p MainPID quorate";
+
+  private final Shell shell = new Shell("user");
+
+  @BeforeAll
+  void startMachines() {
+    shell.run(
+        """
+        podman import --quiet "$CACHE/systemd.tar" machine
+        podman network create --disable-dns --subnet 10.89.0.0/24 machines
+        ssh-keygen -q -t ed25519 -N '' -f key
+        printf 'IdentityFile %s\\nUserKnownHostsFile /dev/null\\nStrictHostKeyChecking no\\nLogLevel ERROR\\n' \\
+          "$PWD/key" >/etc/ssh/ssh_config
+        for n in 1 2 3 4; do echo "10.89.0.1$n n$n" >>/etc/hosts; done
+        for n in 1 2 3 4; do
+          # The protections of the unit need SYS_ADMIN.
+          podman run -d --name n$n --hostname n$n --network machines --ip 10.89.0.1$n --systemd always \\
+            --cap-add SYS_ADMIN,AUDIT_WRITE machine /lib/systemd/systemd
+          podman exec -i n$n sh -c 'mkdir -p /root/.ssh; cat >/root/.ssh/authorized_keys' <key.pub
+        done
+        """);
+    shell.await("for n in 1 2 3 4; do ssh n$n true; done");
+  }
+
+  private String on(String host, String script) {
+    return shell.run("ssh %s bash -e <<'END'%n%s%nEND".formatted(host, script));
+  }
+
+  @Test
+  void package_isInstalledUpgradedAndPurged() throws IOException, InterruptedException {
+    List<String> commands = Shell.section("Three machines");
+    assertThat(commands).hasSizeLessThanOrEqualTo(5);
+    long begin = System.nanoTime();
+    assertThat(shell.run(commands)).contains("leader");
+    System.out.println(
+        "five commands: " + Duration.ofNanos(System.nanoTime() - begin).toSeconds() + " s");
+    shell.run(ADMIN + String.join("\n", Shell.section("Connect an application")));
+    assertThat(shell.fail("quorate get / --connect n1 --tls quorate-ensemble/admin/ca.crt"))
+        .containsIgnoringCase("auth");
+    on(
+        "n1",
+        "systemd-analyze verify --man=no quorate.service quorate-backup.service"
+            + " quorate-backup.timer");
+    System.out.println(on("n1", "systemd-analyze security --threshold 20 quorate | tail -n 1"));
+    assertThat(on("n1", "systemctl list-timers")).contains("quorate-backup.timer");
+    assertThat(on("n1", "journalctl -u quorate")).doesNotContain("slower sockets");
+
+    try (Load load =
+        new Load(
+            () ->
+                QuorateClient.builder("n1,n2,n3")
+                    .tls(shell.directory.resolve("quorate-ensemble/billing")),
+            "/billing")) {
+      load.check("install", 0);
+
+      on("n1", "systemctl start quorate-backup; quorate restore /var/backups/quorate --dry-run");
+      shell.await(
+          "promtool query instant http://localhost:9090 'min(quorate_server_backup_age_seconds) <"
+              + " 600' | grep =");
+      shell.await(
+          "promtool query instant http://localhost:9090 'sum(quorate_server_serving) == 3' | grep"
+              + " =");
+      assertThat(shell.run("curl -sS localhost:9090/api/v1/rules")).contains("QuorateNoQuorum");
+
+      on("n1", "systemctl kill --signal KILL quorate");
+      shell.await(ADMIN + "quorate status");
+      load.check("kill -9", 0);
+
+      upgrade();
+      load.check("upgrade", 0);
+
+      String process = on("n2", PROCESS);
+      shell.run(Shell.block("docs/operations/tls.md", "Renew a certificate"));
+      shell.await(
+          "openssl s_client -connect n2:9181 2>/dev/null | openssl x509 | cmp -"
+              + " quorate-ensemble/n2/tls.crt");
+      assertThat(on("n2", PROCESS)).isEqualTo(process);
+      assertThat(shell.fail("scp -r quorate-ensemble/n1 n2:; ssh n2 quorate-setup n1"))
+          .contains("has the data of server 2");
+      load.check("renewed certificates", 0);
+    }
+
+    // couchdb-pkg 52: a purge deleted the databases.
+    assertThat(on("n1", "apt-get purge -y quorate")).contains("Keeping /var/lib/quorate");
+    on(
+        "n1",
+        """
+        test -f /var/lib/quorate/data/superblock
+        ls /var/backups/quorate/*.backup
+        test ! -e /etc/quorate -a ! -e /usr/share/quorate
+        test -z "$(find /etc/systemd -name 'quorate*')"
+        test "$(systemctl is-active quorate)" = inactive
+        """);
+
+    on("n2", "echo 'wrong = 1' >>/etc/quorate/quorate.conf; systemctl restart quorate");
+    shell.await("ssh n2 systemctl is-failed quorate");
+    assertThat(on("n2", "systemctl show -p ExecMainStatus -p NRestarts quorate"))
+        .contains("ExecMainStatus=78", "NRestarts=0");
+  }
+
+  /** consul 8644: the old program ran on after an upgrade. */
+  private void upgrade() {
+    shell.run(Shell.REPOSITORY + "/core-server/distribution/src/build/make-deb . 99.0.0 next.deb");
+    for (String host : List.of("n1", "n2", "n3")) {
+      String before = on(host, PROCESS);
+      shell.run("scp next.deb %1$s:; ssh %1$s apt-get install -y ./next.deb".formatted(host));
+      assertThat(on(host, PROCESS)).isNotIn(before, "0");
+      shell.await(ADMIN + "quorate status");
+    }
+  }
+
+  @Test
+  void tarball_runsUnderSystemd() {
+    // alphagov/packager 84: a package started etcd before it was configured.
+    shell.run("scp quorate.deb n4:");
+    on(
+        "n4",
+        "apt-get install -y ./quorate.deb; test -z \"$(ls /var/lib/quorate)\"; apt-get purge -y"
+            + " quorate");
+
+    shell.run(
+        """
+        quorate init --dir single n4
+        scp -r single/n4 %s/core-server/distribution/target/quorate-*.tar.gz n4:
+        """
+            .formatted(Shell.REPOSITORY));
+    on(
+        "n4",
+        "tar -xf quorate-*.tar.gz -C /opt; /opt/quorate-*/bin/quorate-setup n4; systemctl start"
+            + " quorate-backup");
+    shell.run(". single/admin/env; quorate create /a");
+    assertThat(
+            on("n4", ". /usr/local/share/bash-completion/completions/quorate; complete -p quorate"))
+        .contains("_complete_quorate");
+  }
+}
