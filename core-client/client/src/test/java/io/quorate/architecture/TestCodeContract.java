@@ -24,6 +24,8 @@ public abstract class TestCodeContract {
   private static final Pattern ISSUE = Pattern.compile("#\\d+");
 
   final Module module = Module.of(getClass());
+
+  @SuppressWarnings("this-escape") // Each testCode() returns a constant.
   private final JavaClasses tests = module.classes(testCode());
 
   /** Returns the folders with the classes to check. In a test rig, all code is test code. */

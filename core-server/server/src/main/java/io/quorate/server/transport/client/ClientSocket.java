@@ -124,6 +124,7 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
   /**
    * @param hasMagic whether the connection begins with four bytes before its first frame
    */
+  @SuppressWarnings("this-escape") // The reader calls back only when bytes arrive.
   protected ClientSocket(ClientPort port, Channel channel, Admission admission, boolean hasMagic) {
     this.hasMagic = hasMagic;
     frames = new FrameReader(this, hasMagic);
