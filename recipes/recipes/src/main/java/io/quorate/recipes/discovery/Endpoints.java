@@ -114,9 +114,7 @@ final class Endpoints {
       }
       return first;
     }
-    if (best.stream().anyMatch(Endpoints::isUp)) {
-      best = best.stream().filter(Endpoints::isUp).toList();
-    }
+    best = Instances.healthiest(best, each -> each.known.instance());
     List<Candidate> candidates = new ArrayList<>();
     best.forEach(each -> candidates.add(new Candidate(each.known.instance(), each.outstanding)));
     Candidate choice = chooser.choose(candidates);
@@ -126,10 +124,6 @@ final class Endpoints {
           "a strategy chose what was no candidate: " + choice.instance().id());
     }
     return best.get(index);
-  }
-
-  private static boolean isUp(Endpoint endpoint) {
-    return endpoint.known.instance().health() == Health.UP;
   }
 
   synchronized void failed(Pick pick) {

@@ -2,6 +2,7 @@ package io.quorate.recipes.discovery;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The instances of a service as they were together at one zxid.
@@ -33,5 +34,19 @@ public record Instances(List<Instance> list, long zxid) {
   /** {@return the instances that take requests} */
   public List<Instance> available() {
     return list.stream().filter(Instance::isAvailable).toList();
+  }
+
+  /**
+   * {@return the instances that should get requests now} These are the {@link #available} instances
+   * that are {@link Health#UP}. If there is none, they are those that are {@link Health#DEGRADED}.
+   */
+  public List<Instance> preferred() {
+    return healthiest(available(), Function.identity());
+  }
+
+  static <T> List<T> healthiest(List<T> available, Function<T, Instance> instance) {
+    List<T> up =
+        available.stream().filter(each -> instance.apply(each).health() == Health.UP).toList();
+    return up.isEmpty() ? available : up;
   }
 }

@@ -28,6 +28,15 @@ public final class ServiceZnodes {
   private ServiceZnodes() {}
 
   /**
+   * {@return the path of a service below the default root}
+   *
+   * @param service the name of the service
+   */
+  public static String pathOf(String service) {
+    return ZnodePath.child(Discovery.ROOT, service);
+  }
+
+  /**
    * Returns the instances among the first {@code max} children of a znode. Other JSON can look like
    * an instance, so a persistent znode counts only below {@code /services}.
    *
