@@ -40,6 +40,7 @@
     <module>core-server/embedded</module>
     <module>recipes/recipes</module>
     <module>core-server/console</module>
+    <module>core-server/dns</module>
     <module>core-server/cli</module>
     <module>core-server/distribution</module>
     <module>core-server/simulator</module>
@@ -186,6 +187,11 @@
       <dependency>
         <groupId>io.quorate</groupId>
         <artifactId>quorate-console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-dns</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

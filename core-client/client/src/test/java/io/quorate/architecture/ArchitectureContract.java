@@ -60,6 +60,7 @@ public abstract class ArchitectureContract extends TestCodeContract {
   private static final String[] COMPOSITION = {
     "io.quorate.server",
     "io.quorate.server.console",
+    "io.quorate.server.dns",
     "io.quorate.server.embedded..",
     "io.quorate.server.cli..",
   };
@@ -69,6 +70,7 @@ public abstract class ArchitectureContract extends TestCodeContract {
   private static final String[] SOCKETS = {
     "io.quorate.server.transport..",
     "io.quorate.server.admin..",
+    "io.quorate.server.dns",
     "io.quorate.server.zookeeper",
     "io.quorate.server.zookeeper.fourletter",
     "io.quorate.client.connection..",
@@ -230,7 +232,9 @@ public abstract class ArchitectureContract extends TestCodeContract {
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.netty..")
-            .as("A4: Netty appears in transport, admin, TLS and the client's connection only"));
+            .as(
+                "A4: Netty appears in transport, admin, DNS, TLS and the client's connection"
+                    + " only"));
     check(
         noClasses()
             .that()

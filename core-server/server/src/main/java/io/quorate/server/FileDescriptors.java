@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * connections cannot take those that the log needs.
  *
  * <pre>
- *   limit = open at the start + reserve + log segments + ports * pending + clients
+ *   limit = open at the start + reserve + DNS + log segments + ports * pending + clients
  * </pre>
  */
 final class FileDescriptors {
@@ -48,13 +48,14 @@ final class FileDescriptors {
    * @throws IllegalArgumentException if the limit is too low for a server
    */
   static ServerConfig fit(ServerConfig config, long limit, long open) {
-    long free = limit - open - RESERVE;
+    long reserved = RESERVE + (config.dns().isOn() ? config.dns().connectionsMax() : 0);
+    long free = limit - open - reserved;
     long wantedSegments = segments(config);
     int wantedPending = config.client().pendingConnectionsMax();
     int wantedClients = config.client().connectionsMax();
     long pending = Math.min(wantedPending, free / PENDING_PART / PORTS);
     long clients = free - Math.min(wantedSegments, free / SEGMENTS_PART) - PORTS * pending;
-    long needed = open + RESERVE + wantedSegments + (long) PORTS * wantedPending + wantedClients;
+    long needed = open + reserved + wantedSegments + (long) PORTS * wantedPending + wantedClients;
     if (clients < CLIENTS_MIN || pending < 1) {
       throw new IllegalArgumentException(
           "This process may open only %d files, of which %d are open. Raise the limit (ulimit -n) to %d."

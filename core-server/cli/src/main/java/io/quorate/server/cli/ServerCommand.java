@@ -10,6 +10,7 @@ import io.quorate.server.config.Need;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.console.Console;
+import io.quorate.server.dns.DnsServer;
 import io.quorate.server.node.RemovedException;
 import io.quorate.server.security.Security;
 import io.quorate.server.threads.Worker;
@@ -84,6 +85,9 @@ final class ServerCommand implements Callable<Integer> {
         .unused()
         .forEach(name -> output.warning(name + " is not a setting, and has no effect"));
     ServerConfig settings = found.config();
+    if (!settings.dns().isOn() && !settings.dns().services().isEmpty()) {
+      output.warning("dns.services has no effect, because dns.port is off");
+    }
     if (checkConfig) {
       checkFiles(settings);
       context.out().print(settings.toText());
@@ -121,6 +125,7 @@ final class ServerCommand implements Callable<Integer> {
     }
     context.stop().arm();
     try (QuorateServer server = start(settings, found.needsAdminPort());
+        DnsServer dns = settings.dns().isOn() ? DnsServer.attachTo(server) : null;
         Worker members = new Worker("quorate-" + settings.serverId() + "-members")) {
       Supplier<ServerStatus> status =
           () -> server.status().toServerStatus(server.options().clock());
@@ -138,7 +143,8 @@ final class ServerCommand implements Callable<Integer> {
             });
       }
       boolean stopped = awaitRole(server);
-      output.info(startLine(server, settings));
+      output.info(
+          startLine(server, settings) + (dns == null ? "" : ", DNS " + text(dns.address())));
       if (!stopped) {
         context.stop().await();
       }

@@ -557,9 +557,13 @@ public final class EmbeddedEnsemble implements AutoCloseable {
      * @param name a setting from {@code docs/operations/configuration.md}
      * @param value the value as in a configuration file
      * @return this
-     * @throws IllegalArgumentException if there is no such setting
+     * @throws IllegalArgumentException if there is no such setting, or if it is one of DNS
      */
     public Builder setting(String name, String value) {
+      if (name.startsWith("dns.")) {
+        throw new IllegalArgumentException(
+            "An embedded server has no DNS port. Run `quorate server` to use " + name + ".");
+      }
       this.config = config.with(name, value);
       return this;
     }

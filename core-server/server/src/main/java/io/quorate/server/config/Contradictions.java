@@ -6,8 +6,10 @@ import io.quorate.server.base.Invariant;
 import io.quorate.tls.TlsHandshake;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Finds settings that contradict each other. */
@@ -48,6 +50,7 @@ final class Contradictions {
     contradictions.findInTls();
     contradictions.findInAuth();
     contradictions.findInPorts();
+    contradictions.findInDns();
     contradictions.findInTimes();
     contradictions.findInTheRest();
     return contradictions.found;
@@ -243,6 +246,43 @@ final class Contradictions {
         path != null && (!path.matches("/[\\w./~-]+") || path.endsWith("/")),
         "a path such as /commands",
         "zookeeper.commands.path");
+  }
+
+  private void findInDns() {
+    DnsConfig dns = config.dns();
+    List<String> others =
+        List.of(
+            "client.port", "client.tls.port", "peer.port", "admin.port", "zookeeper.metrics.port");
+    for (String other : others) {
+      refuse(
+          dns.port() > 0 && Integer.valueOf(dns.port()).equals(values.get(other)),
+          "another port than " + other,
+          "dns.port",
+          other);
+    }
+    if (dns.isOn() && dns.services().isEmpty()) {
+      add("at least one service, because dns.port is set", "none", "dns.services", "dns.port");
+    }
+    refuse(!DnsConfig.isName(dns.zone()), "a domain such as quorate.internal", "dns.domain");
+    Set<String> names = new HashSet<>();
+    for (String entry : dns.services()) {
+      DnsConfig.Exposed service = DnsConfig.Exposed.parse(entry);
+      String name = dns.nameOf(service);
+      if (!service.isValid()) {
+        add(
+            "a DNS name such as pay, or a DNS name and a path such as pay=/services/pay:v2",
+            entry,
+            "dns.services");
+      } else if (name.length() > DnsConfig.NAME_CHARS_MAX) {
+        add(
+            "at most %d characters in a name with its domain".formatted(DnsConfig.NAME_CHARS_MAX),
+            name,
+            "dns.services",
+            "dns.domain");
+      } else if (!names.add(name)) {
+        add("every name once, ignoring case", service.name() + " again", "dns.services");
+      }
+    }
   }
 
   private void findInTimes() {

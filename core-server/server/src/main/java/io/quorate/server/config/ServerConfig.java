@@ -52,7 +52,8 @@ public record ServerConfig(
     @Setting(doc = "Watches") WatchConfig watches,
     @Setting(doc = "Znodes") TreeConfig tree,
     @Setting(doc = "ZooKeeper's clients and monitors") ZooKeeperConfig zooKeeper,
-    @Setting(doc = "Health, metrics and status") AdminConfig admin) {
+    @Setting(doc = "Health, metrics and status") AdminConfig admin,
+    @Setting(doc = "DNS") DnsConfig dns) {
   private static final int MEMORY_BUDGET_HEAP_PERCENT = 60;
   private static final long MEMORY_BUDGET_MIN = 8L << 20;
 
@@ -127,7 +128,8 @@ public record ServerConfig(
         newWatches,
         tree,
         zooKeeper,
-        admin);
+        admin,
+        dns);
   }
 
   /** A limit of one part of the server, lowered to an eighth of the memory budget. */

@@ -92,6 +92,13 @@ class ServerConfigTest {
         admin.bind = 10.0.0.3
         admin.port = off
         admin.ready.file = /run/quorate.ready
+        dns.bind = 0.0.0.0
+        dns.port = 8600
+        dns.domain = shop.internal
+        dns.services = pay, web.billing=/billing/services/web
+        dns.ttl = 10s
+        dns.stale.max = 5m
+        dns.connections.max = 100
         """;
 
     ServerConfig config = ConfigParser.parse(FILE, text);

@@ -1,0 +1,222 @@
+package io.quorate.server.dns;
+
+import io.quorate.protocol.LogLimit;
+import io.quorate.recipes.discovery.ServiceZnodes;
+import io.quorate.server.QuorateServer;
+import io.quorate.server.config.DnsConfig;
+import io.quorate.server.node.Node;
+import io.quorate.server.request.ServerView;
+import io.quorate.server.statemachine.StateView;
+import io.quorate.server.status.NodeStatus;
+import io.quorate.server.threads.Worker;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a {@link Zone} up to date. It reads views of the state, so it needs no session, and the
+ * work of the node does not depend on the number of queries or instances. Thread-safe.
+ */
+final class ZoneReader implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ZoneReader.class);
+  private static final Duration INTERVAL = Duration.ofMillis(200);
+
+  /** A node that is being closed or rebuilt never answers. */
+  private static final long NODE_TIMEOUT_SECONDS = 2;
+
+  private final QuorateServer server;
+  private final DnsConfig config;
+  private final Worker worker;
+  private final LogLimit warnings = new LogLimit(10, TimeUnit.MINUTES.toNanos(1));
+  private volatile @Nullable Copy copy;
+  private volatile int problemCount;
+  private volatile DnsMeters meters;
+
+  // Confined to the worker.
+  private List<ExposedService> services;
+  private final Map<String, Map<String, List<Zone.Entry>>> records = new HashMap<>();
+  private List<String> problems = List.of();
+  private long nodeStartedNanos;
+  private boolean wasStale;
+
+  /**
+   * @param currentNanos when the zone was last known to contain all committed changes
+   */
+  private record Copy(Zone zone, long zxid, long currentNanos) {}
+
+  /**
+   * An answer of the node.
+   *
+   * @param state null if the state is not current
+   */
+  private record Look(@Nullable StateView state, NodeStatus.Detail status) {
+    void close() {
+      if (state != null) {
+        state.close();
+      }
+    }
+  }
+
+  ZoneReader(QuorateServer server) {
+    this.server = server;
+    config = server.config().dns();
+    services = config.exposed().stream().map(this::serviceOf).toList();
+    worker = new Worker("quorate-" + server.id() + "-dns-zone");
+    nodeStartedNanos = server.status().more().startedNanos();
+    meters = registerMeters();
+  }
+
+  private ExposedService serviceOf(DnsConfig.Exposed exposed) {
+    String path = exposed.path();
+    return new ExposedService(
+        config.nameOf(exposed), path == null ? ServiceZnodes.pathOf(exposed.name()) : path);
+  }
+
+  private DnsMeters registerMeters() {
+    return new DnsMeters(server, this::ageSeconds, () -> problemCount);
+  }
+
+  void start() {
+    worker.every(INTERVAL, this::refresh);
+  }
+
+  /** Returns the zone; null if it is not loaded yet, or older than {@code dns.stale.max}. */
+  @Nullable Zone zone() {
+    Copy now = copy;
+    return now == null || ageNanos(now) > config.staleMax().toNanos() ? null : now.zone();
+  }
+
+  /** Returns the meters. A rebuild of the server replaces them. */
+  DnsMeters meters() {
+    return meters;
+  }
+
+  private long ageNanos(Copy of) {
+    return server.options().clock().monotonicNanos() - of.currentNanos();
+  }
+
+  private double ageSeconds() {
+    Copy now = copy;
+    return now == null ? Double.POSITIVE_INFINITY : ageNanos(now) / 1e9;
+  }
+
+  private void refresh() {
+    Look look = askNode();
+    if (look != null) {
+      try (StateView state = look.state()) {
+        if (look.status().startedNanos() != nodeStartedNanos) {
+          nodeStartedNanos = look.status().startedNanos();
+          startOver();
+        }
+        if (state != null) {
+          read(state, look.status().caughtUpNanos());
+        }
+      }
+    }
+    logStaleness();
+  }
+
+  /** A rebuild removes the meters, and replaces a state that may have been wrong. */
+  private void startOver() {
+    meters = registerMeters();
+    services = config.exposed().stream().map(this::serviceOf).toList();
+    records.clear();
+  }
+
+  private @Nullable Look askNode() {
+    CompletableFuture<Look> answer = new CompletableFuture<>();
+    server.post(node -> node.betweenCommands(() -> look(node, answer)));
+    try {
+      return answer.orTimeout(NODE_TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof TimeoutException) {
+        return null;
+      }
+      throw e;
+    }
+  }
+
+  /** Runs on the node thread, in constant time. */
+  private static void look(Node node, CompletableFuture<Look> answer) {
+    try {
+      ServerView view = node.view();
+      NodeStatus.Detail status = node.status().more();
+      // A server that has not caught up since its start would show services as empty.
+      boolean isCurrent =
+          view.service() == ServerView.Service.ALL
+              && status.caughtUpNanos() != status.startedNanos();
+      Look look = new Look(isCurrent ? view.state().view() : null, status);
+      if (!answer.complete(look)) {
+        look.close();
+      }
+    } catch (RuntimeException e) { // must not stop the node
+      answer.completeExceptionally(e);
+    }
+  }
+
+  private void read(StateView state, long currentNanos) {
+    Copy before = copy;
+    if (before != null && before.zxid() == state.zxid() && !records.isEmpty()) {
+      copy = new Copy(before.zone(), before.zxid(), currentNanos);
+      return;
+    }
+    boolean changed = false;
+    for (ExposedService service : services) {
+      if (service.update(state) || !records.containsKey(service.name())) {
+        changed = true;
+        records.put(
+            service.name(),
+            ServiceRecords.of(
+                service.name(), service.instances(state.zxid()), config.ttl().toSeconds()));
+      }
+    }
+    Zone zone =
+        before == null || changed ? new Zone(config.zone(), records.values()) : before.zone();
+    noteProblems();
+    copy = new Copy(zone, state.zxid(), currentNanos);
+  }
+
+  private void noteProblems() {
+    List<String> now = services.stream().flatMap(each -> each.problems().stream()).toList();
+    Set<String> known = Set.copyOf(problems);
+    for (String problem : now) {
+      if (!known.contains(problem) && warnings.permits(System.nanoTime())) {
+        LOG.warn(
+            "DNS cannot show all instances: {}{} server={}",
+            problem,
+            warnings.suppressed(),
+            server.id());
+      }
+    }
+    problems = now;
+    problemCount = now.size();
+  }
+
+  private void logStaleness() {
+    boolean isStale = copy != null && zone() == null;
+    if (isStale && !wasStale) {
+      LOG.warn(
+          "DNS answers SERVFAIL, because this server has not been up to date for {} s"
+              + " (dns.stale.max). Run quorate status to see why. server={}",
+          config.staleMax().toSeconds(),
+          server.id());
+    } else if (wasStale && !isStale) {
+      LOG.info("DNS answers queries again; server={}", server.id());
+    }
+    wasStale = isStale;
+  }
+
+  @Override
+  public void close() {
+    worker.close();
+  }
+}
