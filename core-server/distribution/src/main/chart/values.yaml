@@ -15,6 +15,7 @@ image:
   pullSecrets: []
 
 # Settings of the server, such as "limits.identity.sessions: 100". They replace those of the chart.
+# "dns.port: 8600" also adds the Service FULLNAME-dns; see docs/operations/dns.md.
 settings: {}
 
 # Without a certificate, all ports use plain text.

@@ -22,6 +22,7 @@
 {{- if $values.metrics.enabled }}
   {{- $all = merge $all (dict "zookeeper.metrics.bind" "0.0.0.0" "zookeeper.metrics.port" $values.containerPorts.metrics) }}
 {{- end }}
+{{- if include "quorate.dnsPort" . }}{{ $_ := set $all "dns.bind" "0.0.0.0" }}{{ end }}
 
 {{- /* Values of Bitnami's chart. */}}
 {{- with int $values.tickTime }}
@@ -43,6 +44,11 @@
 {{- range $name, $value := $all }}
 {{ $name }} = {{ if kindIs "bool" $value }}{{ ternary "on" "off" $value }}{{ else if kindIs "float64" $value }}{{ int64 $value }}{{ else }}{{ $value }}{{ end }}
 {{- end }}
+{{- end }}
+
+{{/* Empty if DNS is off. */}}
+{{- define "quorate.dnsPort" -}}
+{{- with get .Values.settings "dns.port" | int }}{{ . }}{{ end }}
 {{- end }}
 
 {{- define "quorate.sessionSecondsMax" -}}

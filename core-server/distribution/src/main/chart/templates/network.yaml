@@ -1,5 +1,6 @@
 {{- $name := include "quorate.fullname" . }}
 {{- $selector := include "quorate.selector" (list . "server") | fromYaml }}
+{{- $dns := include "quorate.dnsPort" . }}
 {{- $ports := .Values.containerPorts -}}
 apiVersion: v1
 kind: Service
@@ -22,6 +23,17 @@ spec:
     - { name: tcp-client, port: {{ $ports.client }} }
     - { name: tcp-follower, port: {{ $ports.follower }} }
     - { name: tcp-admin, port: {{ $ports.adminServer }} }
+{{- if $dns }}
+---
+apiVersion: v1
+kind: Service
+{{ include "quorate.metadata" (dict "root" . "name" (printf "%s-dns" $name)) }}
+spec:
+  selector: {{- toYaml $selector | nindent 4 }}
+  ports:
+    - { name: udp-dns, protocol: UDP, port: 53, targetPort: {{ $dns }} }
+    - { name: tcp-dns, protocol: TCP, port: 53, targetPort: {{ $dns }} }
+{{- end }}
 {{- if .Values.networkPolicy.enabled }}
 ---
 apiVersion: networking.k8s.io/v1
@@ -39,7 +51,14 @@ spec:
     - from:
         - podSelector: { matchLabels: {{ toJson $selector }} }
       ports: [{ port: {{ $ports.follower }} }]
-    - ports: [{ port: {{ $ports.client }} }, { port: {{ $ports.adminServer }} }, { port: {{ $ports.metrics }} }]
+    - ports:
+        - { port: {{ $ports.client }} }
+        - { port: {{ $ports.adminServer }} }
+        - { port: {{ $ports.metrics }} }
+        {{- if $dns }}
+        - { port: {{ $dns }}, protocol: UDP }
+        - { port: {{ $dns }}, protocol: TCP }
+        {{- end }}
       {{- if not .Values.networkPolicy.allowExternal }}
       from:
         - podSelector: { matchLabels: { {{ $name }}-client: "true" } }

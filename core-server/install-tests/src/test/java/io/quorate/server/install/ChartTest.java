@@ -58,6 +58,19 @@ class ChartTest {
             "Service/" + name + "-metrics");
   }
 
+  @Test
+  void dnsPort_addsAService_andOpensThePolicy() throws IOException {
+    assertThat(render("a chart --set fullnameOverride=q")).doesNotContainKey("Service/q-dns");
+    Map<String, JsonNode> resources =
+        render("a chart --set fullnameOverride=q --set-json 'settings={\"dns.port\":8600}'");
+
+    assertThat(resources.get("Service/q-dns")).asString().contains("UDP", "TCP", "8600");
+    assertThat(resources.get("ConfigMap/q")).asString().contains("dns.bind = 0.0.0.0");
+    assertThat(resources.get("NetworkPolicy/q"))
+        .asString()
+        .contains("{\"port\":8600,\"protocol\":\"UDP\"}");
+  }
+
   /** helm/charts 14771 and zookeeper-operator 118. */
   @Test
   void longestName_andAnotherDomain_work() throws IOException {
