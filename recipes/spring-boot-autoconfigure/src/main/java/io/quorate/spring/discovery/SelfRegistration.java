@@ -3,6 +3,7 @@ package io.quorate.spring.discovery;
 import io.quorate.Quorate;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
+import io.quorate.recipes.internal.OwnAddress;
 import io.quorate.spring.ProblemSource;
 import io.quorate.spring.QuorateProperties;
 import java.time.Duration;
@@ -144,7 +145,7 @@ final class SelfRegistration implements SmartApplicationListener, ProblemSource 
     }
     String bound = environment.getProperty("server.address", "");
     return bound.matches("[0.:\\[\\]]*")
-        ? OwnAddress.find(quorate.client().server())
+        ? OwnAddress.find(quorate.client().server(), "quorate.registration.host")
         : bound.replaceAll("[\\[\\]]", "");
   }
 

@@ -1,4 +1,4 @@
-package io.quorate.spring.discovery;
+package io.quorate.recipes.internal;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Finds the address at which other machines can reach this one. */
-final class OwnAddress {
+public final class OwnAddress {
   private OwnAddress() {}
 
   /**
@@ -20,8 +20,9 @@ final class OwnAddress {
    * that are private to it, such as that of Docker.
    *
    * @param server a server of the ensemble as {@code host:port}
+   * @param setting the setting with which a user gives the address, for the error message
    */
-  static String find(Optional<String> server) {
+  public static String find(Optional<String> server, String setting) {
     try {
       return Stream.concat(
               server.flatMap(OwnAddress::towards).stream(),
@@ -38,7 +39,7 @@ final class OwnAddress {
           .replaceAll("%.*", "");
     } catch (SocketException e) {
       throw new UncheckedIOException(
-          "Cannot find the address of this machine. Set quorate.registration.host.", e);
+          "Cannot find the address of this machine. Set " + setting + ".", e);
     }
   }
 
