@@ -34,7 +34,7 @@ import picocli.CommandLine.TypeConversionException;
 /** Parses a command line, runs the command and reports its errors. */
 final class Cli {
   /** The commands that talk to no server. */
-  private static final List<String> LOCAL =
+  static final List<String> LOCAL =
       List.of(
           "certificate",
           "check",
@@ -48,7 +48,8 @@ final class Cli {
           "user");
 
   /** Commands that talk to servers, but cannot use the session of a shell. */
-  private static final List<String> OWN_CONNECTION = List.of("backup", "diff", "lock", "shell");
+  private static final List<String> OWN_CONNECTION =
+      List.of("backup", "diff", "elect", "lock", "register", "shell");
 
   private final QuorateCommand quorate;
   private final CliContext context;
@@ -109,6 +110,8 @@ final class Cli {
             new ConfigCommand(quorate),
             new TopCommand(quorate),
             new LockCommand(quorate),
+            new ElectCommand(quorate),
+            new RegisterCommand(quorate),
             new MemberCommand(quorate),
             new QuotaCommand(quorate),
             new TenantCommand(quorate),

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "config",
     description = "Reads and changes the configuration of an application, with its history.",
-    synopsisSubcommandLabel = "<get|set|history|diff|rollback>")
+    synopsisSubcommandLabel = "<get|set|history|diff|rollback|watch>")
 record ConfigCommand(QuorateCommand quorate) {
   /** The length up to which this command lets a history grow. */
   private static final int HISTORY = 100;
@@ -123,6 +123,19 @@ record ConfigCommand(QuorateCommand quorate) {
       @Parameters(index = "1", paramLabel = "VERSION") long version)
       throws InterruptedException {
     quorate.print("version = " + withHistory(path).rollBackTo(version));
+  }
+
+  @Command(
+      name = "watch",
+      description = {
+        "Keeps a value in a file, and runs a command after each change, until SIGTERM or Ctrl-C.",
+        "The file is replaced atomically, and keeps its owner and its permissions. It stays"
+            + " unchanged while the znode is deleted, unreadable or empty. A command that fails is"
+            + " reported and repeated.",
+        "Example: quorate config watch /config/web --file web.conf -- nginx -s reload"
+      })
+  void watch(@Mixin ConfigWatch watch) throws IOException, InterruptedException {
+    watch.run(quorate);
   }
 
   private Config<byte[]> config(String path) throws InterruptedException {

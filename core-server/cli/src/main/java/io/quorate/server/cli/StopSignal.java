@@ -55,6 +55,17 @@ final class StopSignal {
     extensionNanos = System.nanoTime() - requestedNanos + time.toNanos();
   }
 
+  /**
+   * Sleeps between two checks of a child process. The process has time limits of its own, so this
+   * time does not count towards {@link #CLOSE_MAX}.
+   */
+  void pause() throws InterruptedException {
+    if (isRequested()) {
+      extend(Duration.ZERO);
+    }
+    Thread.sleep(POLL_MILLIS);
+  }
+
   boolean isRequested() {
     return requested.getCount() == 0;
   }

@@ -513,6 +513,7 @@ class AccessMatrixTest {
       OWNER      import /billing/cli/imported $EXPORT
       OWNER      rm -r /billing/cli
       OWNER      lock /billing/job -- true
+      OWNER      elect /billing/leader -- true
       READERS    who /billing/lock
       OWNER    ! recall /billing/lock
       READERS    leader ls /billing/election
@@ -522,10 +523,12 @@ class AccessMatrixTest {
       READERS    queue dead /billing/mail
       OWNER      queue requeue /billing/mail $DEAD1
       OWNER      queue discard /billing/mail $DEAD2
+      OWNER      register billing --port $PORT --host 127.0.0.1 --drain 0s -- sleep 600
       READERS    service ls billing
       READERS    config get /billing/config
       READERS    config history /billing/config
       READERS    config diff /billing/config
+      READERS    config watch /billing/config --file $COPY
       OWNER      config set /billing/limit 1
       OWNER      config set /billing/limit 2
       OWNER      config rollback /billing/limit 0
@@ -544,21 +547,6 @@ class AccessMatrixTest {
       ADMIN    ! diff $URL $BACKUP
       """;
 
-  /** These commands use no running server. */
-  private static final List<String> LOCAL_COMMANDS =
-      List.of(
-          "certificate issue",
-          "certificate renew",
-          "check",
-          "completion",
-          "demo",
-          "ensemble",
-          "init",
-          "recover",
-          "restore",
-          "server",
-          "user");
-
   private static Stream<String> leaves(String prefix, CommandLine command) {
     return command.getSubcommands().isEmpty()
         ? Stream.of(prefix.strip())
@@ -572,7 +560,7 @@ class AccessMatrixTest {
         new CliContext(
             System.out, System.err, System.in, Environment.EMPTY, false, new StopSignal());
     assertThat(leaves("", Cli.parser(new QuorateCommand(none))))
-        .filteredOn(name -> !LOCAL_COMMANDS.contains(name))
+        .filteredOn(name -> !Cli.LOCAL.contains(name.split(" ", 2)[0]))
         .allSatisfy(name -> assertThat(COMMANDS).containsPattern("(?m)^.{11}" + name + "( |$)"));
 
     WorkQueue<String> mail = owner.queue("/billing/mail", Codec.TEXT).maxAttempts(1);
@@ -589,6 +577,8 @@ class AccessMatrixTest {
         .replace("$DEAD2", mail.deadLetters().get(1).id())
         .replace("$EXPORT", export.toString())
         .replace("$BACKUP", directory.resolve("backup").toString())
+        .replace("$COPY", directory.resolve("copy").toString())
+        .replace("$PORT", String.valueOf(server.adminPort()))
         .replace("$URL", "https://127.0.0.1:" + server.adminPort())
         .lines()
         .map(row -> dynamicTest(row, () -> checkCommand(row)));
@@ -601,10 +591,25 @@ class AccessMatrixTest {
       checkEndlessCommand(allowed, line);
       return;
     }
-    assertRefusesOthers(allowed, command(line));
+    boolean keepsRunning = line.startsWith("register") || line.startsWith("config watch");
+    Attempt attempt = keepsRunning ? untilItWorks(line) : command(line);
+    assertRefusesOthers(allowed, attempt);
     if (row.charAt(9) != '!') {
-      assertAdmits(allowed, command(line));
+      assertAdmits(allowed, attempt);
     }
+  }
+
+  /** Runs a command until it fails, registers its instance or writes its file. */
+  private Attempt untilItWorks(String line) {
+    return (actor, patience) -> {
+      Duration timeout = actor == Actor.ANONYMOUS ? patience : PATIENT;
+      CommandRun run = CommandRun.begin(server.connectString(), arguments(actor, line, timeout));
+      Pattern success = Pattern.compile(": (registered|wrote) ");
+      Await.until(run::err, () -> run.exitCode() >= 0 || success.matcher(run.err()).find());
+      run.stop();
+      boolean wrote = Files.deleteIfExists(directory.resolve("copy"));
+      return new Outcome(wrote || run.exitCode() == ExitCodes.OK, run.out() + run.err());
+    };
   }
 
   private String[] arguments(Actor actor, String line, Duration patience) {

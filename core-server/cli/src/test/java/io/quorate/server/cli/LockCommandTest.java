@@ -255,7 +255,7 @@ class LockCommandTest {
   /** Simulates a SIGKILL right after the command's process has started. */
   @Test
   void commandThatTheWatchdogDoesNotKnow_neverBegins() throws IOException {
-    try (Watchdog watchdog = Watchdog.start()) {
+    try (Watchdog watchdog = Watchdog.start("")) {
       Process command = watchdog.prepare(new ProcessBuilder("echo", "began"));
       watchdog.close();
 

@@ -59,7 +59,15 @@ class ShellTest {
   @Test
   void linesThatCannotWorkInAShell_areRefused() {
     for (String line :
-        new String[] {"ls --connect a:1", "lock /a true", "shell", "set / --file -", "get '/a"}) {
+        new String[] {
+          "ls --connect a:1",
+          "lock /a true",
+          "elect /a true",
+          "register a --port 1 true",
+          "shell",
+          "set / --file -",
+          "get '/a"
+        }) {
       assertThat(shell(line).exitCode()).as(line).isEqualTo(ExitCodes.USAGE);
     }
   }

@@ -29,8 +29,10 @@ public record Environment(Map<String, String> variables, String hostName) {
       Set.of(
           "QUORATE_AUTH",
           "QUORATE_CONNECT",
+          "QUORATE_ELECTION",
           "QUORATE_FENCING_TOKEN",
           "QUORATE_LC_ALL",
+          "QUORATE_LOCK",
           "QUORATE_LOG",
           "QUORATE_LOG_FORMAT",
           "QUORATE_OPTS",
