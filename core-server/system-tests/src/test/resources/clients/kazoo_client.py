@@ -86,7 +86,7 @@ def job(client):
 
 
 def take_locks(client, path, directory):
-    # Curator's and Quorate's places in the queue end in this.
+    # Curator's requests end in this. Quorate needs no option.
     lock = client.Lock(path, "kazoo", extra_lock_patterns=["lock-"])
     inside = os.path.join(directory, "inside")
     say("READY")

@@ -97,7 +97,7 @@ class RequestCountsTest extends EnsembleFixture {
   /** The sync lets the server of the counted client see the lock, which another client created. */
   private void awaitQueued(int count) {
     get(client.syncAsync());
-    await(count + " requests", () -> client.children(path).names().size() == count);
+    await(count + " requests", () -> withoutAliases(client.children(path).names()).size() == count);
   }
 
   /** Asserts that a release is enough for a waiter, although its requests get no answers. */

@@ -1,12 +1,10 @@
 package io.quorate.server.cli;
 
 import io.quorate.Quorate;
-import io.quorate.client.NoNodeException;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.leader.Participant;
-import io.quorate.recipes.lock.LockQueue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +19,7 @@ import picocli.CommandLine.Parameters;
     synopsisSubcommandLabel = "<ls|depose>")
 record LeaderCommand(QuorateCommand quorate) {
 
-  /** The leader and its token are empty during a lock delay. */
+  /** The leader and its token are empty during a lock delay, and while a lock is held. */
   record Election(String path, String leader, String token, List<String> candidates) {
     List<String> row() {
       return List.of(
@@ -63,23 +61,26 @@ record LeaderCommand(QuorateCommand quorate) {
   }
 
   private static Optional<Election> election(String path, List<LockRequest> requests) {
+    if (requests.stream().noneMatch(each -> each.kind().equals(LockRequest.LEADERSHIP))) {
+      return Optional.empty();
+    }
     String leader = "";
     String token = "";
     List<String> candidates = new ArrayList<>();
     for (LockRequest request : requests) {
-      if (!request.kind().equals(LockRequest.LEADERSHIP)) {
+      // Other libraries elect with their locks.
+      if (!request.kind().equals(LockRequest.LEADERSHIP)
+          && request.library().equals(LockRequest.QUORATE)) {
         continue;
       }
-      if (request.granted()) {
+      if (request.granted() && token.isEmpty()) {
         leader = request.client().clientName();
         token = Zxid.format(request.client().fencingToken());
       } else {
         candidates.add(request.client().clientName());
       }
     }
-    return token.isEmpty() && candidates.isEmpty()
-        ? Optional.empty()
-        : Optional.of(new Election(path, leader, token, candidates));
+    return Optional.of(new Election(path, leader, token, candidates));
   }
 
   @Command(
@@ -87,30 +88,24 @@ record LeaderCommand(QuorateCommand quorate) {
       description = {
         "Asks the leader of an election to step down, and prints its id. It becomes a candidate"
             + " again.",
-        "The exit code is 1 if there is no leader, or if it uses Curator's leader latch."
+        "The exit code is 1 if there is no leader, or if it uses another library, such as Curator."
       })
   void depose(@Parameters(paramLabel = "PATH") String path) throws InterruptedException {
     Optional<Participant> asked = quorate.recipes().leader(path, "quorate").depose();
     if (asked.isEmpty()) {
-      throw new CommandFailure(
-          ExitCodes.FAILED,
-          isCuratorLatch(path)
-              ? "the leader of "
-                  + path
-                  + " uses Curator's leader latch, which cannot be asked to"
-                  + " step down; close the latch in its application instead"
-              : "nobody leads " + path);
+      throw new CommandFailure(ExitCodes.FAILED, whyNobodyWasAsked(path));
     }
     quorate.print("asked " + TextTable.printable(asked.get().id()));
   }
 
-  private boolean isCuratorLatch(String path) throws InterruptedException {
-    try {
-      return quorate.client.connect().children(path).names().stream()
-          .map(LockQueue.Request::parse)
-          .anyMatch(each -> each != null && each.family() == LockQueue.Family.CURATOR_ELECTION);
-    } catch (NoNodeException e) {
-      return false;
-    }
+  private String whyNobodyWasAsked(String path) throws InterruptedException {
+    return quorate.recipes().requests(path).stream()
+        .filter(each -> each.granted() && !each.library().equals(LockRequest.QUORATE))
+        .findFirst()
+        .map(
+            leader ->
+                "the leader of %s uses another library (%s), which cannot be asked to step down; stop it in its application instead"
+                    .formatted(path, leader.library()))
+        .orElse("nobody leads " + path);
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.server.cli;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.LockRequest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -14,7 +15,9 @@ import picocli.CommandLine.Parameters;
     name = "who",
     description = {
       "Prints the holders of a lock, a read-write lock, a semaphore or an election, then the"
-          + " waiters in the order in which they came."
+          + " waiters in the order in which they came.",
+      "Also prints the requests of Curator, kazoo and go-zookeeper, and warns if requests on the"
+          + " path do not exclude each other."
     })
 final class WhoCommand implements Callable<Integer> {
   private final QuorateCommand quorate;
@@ -36,7 +39,8 @@ final class WhoCommand implements Callable<Integer> {
       String session,
       String token,
       long sinceMillis,
-      boolean idle) {
+      boolean idle,
+      String library) {
     static Request of(LockRequest request) {
       LockHolder client = request.client();
       return new Request(
@@ -46,34 +50,45 @@ final class WhoCommand implements Callable<Integer> {
           Zxid.format(client.sessionId()),
           Zxid.format(client.fencingToken()),
           client.sinceMillis(),
-          client.idle());
+          client.idle(),
+          request.library());
     }
 
     List<String> row() {
       String state = idle ? "idle" : holds ? "holds" : "waits";
-      return List.of(state, kind, client, session, token, Display.time(sinceMillis));
+      String recipe = library.equals(LockRequest.QUORATE) ? kind : kind + " (" + library + ")";
+      return List.of(state, recipe, client, session, token, Display.time(sinceMillis));
     }
   }
 
-  record Requests(String path, List<Request> requests) implements Display.View {
+  record Requests(String path, List<Request> requests, List<String> warnings)
+      implements Display.View {
+    static Requests of(String path, List<LockRequest> found) {
+      return new Requests(
+          path,
+          found.stream().map(Request::of).toList(),
+          found.stream()
+              .map(LockRequest::warning)
+              .filter(text -> !text.isEmpty())
+              .distinct()
+              .toList());
+    }
+
     @Override
     public List<String> lines() {
-      return requests.isEmpty()
-          ? List.of("Nobody holds or waits for " + path + ".")
-          : TextTable.lines(
-              List.of("STATE", "KIND", "CLIENT", "SESSION", "TOKEN", "REQUESTED"),
-              requests,
-              Request::row);
+      if (requests.isEmpty()) {
+        return List.of("Nobody holds or waits for " + path + ".");
+      }
+      List<String> heading = List.of("STATE", "KIND", "CLIENT", "SESSION", "TOKEN", "REQUESTED");
+      List<String> lines = new ArrayList<>(TextTable.lines(heading, requests, Request::row));
+      warnings.forEach(warning -> lines.add("Warning: " + warning));
+      return lines;
     }
   }
 
   @Override
   public Integer call() throws InterruptedException {
-    display.show(
-        quorate.context(),
-        () ->
-            new Requests(
-                path, quorate.recipes().requests(path).stream().map(Request::of).toList()));
+    display.show(quorate.context(), () -> Requests.of(path, quorate.recipes().requests(path)));
     return ExitCodes.OK;
   }
 }

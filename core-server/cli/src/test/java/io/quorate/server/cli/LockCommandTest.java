@@ -8,6 +8,7 @@ import io.quorate.client.NoNodeException;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodePath;
+import io.quorate.recipes.lock.LockQueue;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -81,7 +82,9 @@ class LockCommandTest {
 
   private List<String> names() {
     try {
-      return client.children(path).names();
+      return client.children(path).names().stream()
+          .filter(name -> !LockQueue.isAlias(name))
+          .toList();
     } catch (NoNodeException e) {
       return List.of();
     } catch (InterruptedException e) {

@@ -58,6 +58,34 @@ class RecipeCommandsTest {
   }
 
   @Test
+  void who_namesOtherLibraries_andWarnsIfTwoCanHold() throws InterruptedException {
+    ann.lock("/mixed").acquire();
+    for (String prefix : List.of("0af14c1e__lock__", "_c_" + new UUID(1, 2) + "-latch-")) {
+      assertThat(succeed("who", "/mixed")).doesNotContain("Warning");
+      bob.client()
+          .create("/mixed/" + prefix, Codec.TEXT.encode("host"), CreateMode.EPHEMERAL_SEQUENTIAL);
+    }
+
+    assertThat(succeed("who", "/mixed"))
+        .containsPattern("\nholds +lock +ann .*\nwaits +lock \\(kazoo\\) +host ")
+        .containsPattern("\nholds +leadership \\(Curator\\) +host ")
+        .contains(
+            "Warning: With its defaults, Curator's LeaderLatch does not wait for Quorate's lock");
+    assertThat(succeed("who", "--json", "/mixed"))
+        .contains("\"library\":\"kazoo\"", "\"warnings\":[\"With");
+  }
+
+  @Test
+  void lockOnThePathOfAnElection_waitsForTheLeader() throws InterruptedException {
+    ann.leader("/billing", "a").start().await(PATIENCE);
+
+    var script = run("lock", "--wait", "0s", "/billing", "--", "true");
+
+    assertThat(script.exitCode()).isNotEqualTo(ExitCodes.OK);
+    assertThat(script.err()).contains("held by client 'a'");
+  }
+
+  @Test
   void who_showsAnIdleHolder() throws InterruptedException {
     ann.lock("/cached").cached().acquire().close();
 
@@ -105,7 +133,8 @@ class RecipeCommandsTest {
     }
 
     assertThat(who("/curator"))
-        .containsExactly("holds read host", "holds read host", "waits write host");
+        .containsExactly(
+            "holds read (Curator) host", "holds read (Curator) host", "waits write (Curator) host");
   }
 
   @Test
@@ -165,7 +194,7 @@ class RecipeCommandsTest {
     var depose = run("leader", "depose", "/latch");
 
     assertThat(depose.exitCode()).isEqualTo(ExitCodes.FAILED);
-    assertThat(depose.err()).contains("Curator's leader latch").doesNotContain("nobody leads");
+    assertThat(depose.err()).contains("another library (Curator)").doesNotContain("nobody leads");
     assertThat(succeed("leader", "ls", "/latch")).containsPattern("\n/latch +host +0x");
   }
 

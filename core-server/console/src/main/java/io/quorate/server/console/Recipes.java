@@ -6,6 +6,7 @@ import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.LockHolder;
+import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.config.ConfigZnodes;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.ServiceZnodes;
@@ -58,6 +59,7 @@ record Recipes(ReadableTree tree, Journal journal) {
   record Request(
       Timeline.Owner owner,
       String mode,
+      String library,
       boolean holds,
       boolean idle,
       long requestedMillis,
@@ -67,13 +69,15 @@ record Recipes(ReadableTree tree, Journal journal) {
    * A lock, a semaphore or an election.
    *
    * @param delayedUntilMillis the end of the lock delay after a lost holder; otherwise 0
+   * @param warnings about requests that do not exclude each other
    */
   record Lock(
       String path,
       LockQueue.Kind kind,
       List<Request> requests,
       int waiters,
-      long delayedUntilMillis) {}
+      long delayedUntilMillis,
+      List<String> warnings) {}
 
   record Member(String path, Instance instance, String session, long sinceMillis) {}
 
@@ -204,10 +208,12 @@ record Recipes(ReadableTree tree, Journal journal) {
     return found;
   }
 
-  /** Whether a znode is a request for a lock, a part of a queue, or in a history. */
+  /** Whether a znode is a request for a lock or its alias, a part of a queue, or in a history. */
   static boolean isTraffic(ReadableTree tree, String path) {
     int slash = path.lastIndexOf('/');
-    return LockQueue.Request.parse(path.substring(slash + 1)) != null
+    String name = path.substring(slash + 1);
+    return LockQueue.Request.parse(name) != null
+        || LockQueue.isAlias(name)
         || ConfigZnodes.isHistory(path.substring(0, slash + 1))
         || QueueZnodes.isTraffic(tree, path);
   }
@@ -231,22 +237,30 @@ record Recipes(ReadableTree tree, Journal journal) {
     for (LockQueue.Request request : queue.first(LIST_MAX)) {
       boolean holds = holders.contains(request);
       long heldSinceMillis = holds ? timeline.heldSinceMillis(path, request) : 0;
+      String mode = request.kind() == queue.kind() ? request.mode() : request.description();
       requests.add(
-          request(ZnodePath.child(path, request.name()), request.mode(), holds, heldSinceMillis));
+          request(
+              ZnodePath.child(path, request.name()),
+              mode,
+              request.library(),
+              holds,
+              heldSinceMillis));
     }
     queue.turns().stream()
         .limit(LIST_MAX)
-        .forEach(turn -> requests.add(request(turn, "by policy", false, 0)));
+        .forEach(turn -> requests.add(request(turn, "by policy", LockRequest.QUORATE, false, 0)));
     int waiters = queue.size() - holders.size();
-    return new Lock(path, queue.kind(), requests, waiters, queue.delayedUntilMillis());
+    return new Lock(
+        path, queue.kind(), requests, waiters, queue.delayedUntilMillis(), queue.warnings());
   }
 
-  private Request request(String path, String mode, boolean holds, long heldSinceMillis) {
+  private Request request(
+      String path, String mode, String library, boolean holds, long heldSinceMillis) {
     Znode znode = tree.get(path);
     long requestedMillis = znode == null ? 0 : znode.stat().ctimeMillis();
     boolean idle = znode != null && LockHolder.of(znode).idle();
     return new Request(
-        Timeline.ownerOf(tree, path), mode, holds, idle, requestedMillis, heldSinceMillis);
+        Timeline.ownerOf(tree, path), mode, library, holds, idle, requestedMillis, heldSinceMillis);
   }
 
   // ---- services

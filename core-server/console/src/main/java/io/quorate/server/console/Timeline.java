@@ -102,11 +102,17 @@ final class Timeline {
     }
   }
 
-  private static boolean belongsToALock(String path, Predicate<String> wanted) {
+  private boolean belongsToALock(String path, Predicate<String> wanted) {
     String name = ZnodePath.name(path);
-    return (name.equals(LockQueue.DELAY_MARKER) || LockQueue.Request.parse(name) != null)
-        && path.lastIndexOf('/') > 0
-        && wanted.test(ZnodePath.parent(path));
+    LockQueue.Request request = LockQueue.Request.parseAny(name);
+    if ((request == null && !name.equals(LockQueue.DELAY_MARKER)) || path.lastIndexOf('/') <= 0) {
+      return false;
+    }
+    // A znode of an unknown library is a request only beside known ones.
+    boolean isUnknown = request != null && request.family() == LockQueue.Family.UNKNOWN;
+    return isUnknown
+        ? histories.containsKey(ZnodePath.parent(path))
+        : wanted.test(ZnodePath.parent(path));
   }
 
   private void undo(JournalEntry entry, int historiesMax) {
@@ -201,7 +207,7 @@ final class Timeline {
     void undo(JournalEntry entry) {
       JournalEntry.Change change = Objects.requireNonNull(entry.change());
       boolean isDeletion = change.type() == WatchEvent.Type.NODE_DELETED;
-      LockQueue.Request request = LockQueue.Request.parse(ZnodePath.name(entry.path()));
+      LockQueue.Request request = LockQueue.Request.parseAny(ZnodePath.name(entry.path()));
       if (request == null) {
         // The servers delete the marker at the end of a lock delay. A release deletes it too.
         if (isDeletion && entry.actor().sessionId() == 0) {

@@ -138,7 +138,7 @@ class RecipesTest extends ConsoleFixture {
     assertThat(each(get("recipes").at("/timeline/rows/0/spans"), "/owner/name"))
         .containsExactly("first");
     assertThat(each(get("changes?traffic=hidden").path("rows"), "/path"))
-        .noneMatch(path -> path.contains("lock-"));
+        .noneMatch(path -> path.contains("lock-") || path.contains("zk."));
   }
 
   @Test
@@ -201,6 +201,35 @@ class RecipesTest extends ConsoleFixture {
   }
 
   @Test
+  void lockOnThePathOfAnElection_isShownAsTheHolder() throws Exception {
+    Grant script = enqueue("/e", connect("script").lock("/e")).join();
+    var unused = connect("app").leader("/e", "a").start();
+
+    assertRequests("/e", "holds lock", "waits leadership");
+    assertThat(each(requests("/e"), "/mode")).containsExactly("", "leadership");
+    assertThat(get("recipe?path=/e").at("/locks/0/kind").asText()).isEqualTo("LOCK");
+    assertThat(get("recipe?path=/e").at("/locks/0/warnings")).isEmpty();
+
+    script.close();
+    assertRequests("/e", "holds leadership");
+  }
+
+  @Test
+  void requestOfAnUnknownLibrary_isShownWithAWarning() throws Exception {
+    curator()
+        .create()
+        .creatingParentsIfNeeded()
+        .withMode(org.apache.zookeeper.CreateMode.EPHEMERAL_SEQUENTIAL)
+        .forPath("/l/x-7-");
+    var unused = enqueue("/l", connect("app").lock("/l"));
+
+    assertRequests("/l", "holds lock", "waits lock");
+    assertThat(each(requests("/l"), "/library")).containsExactly("unknown", "Quorate");
+    assertThat(get("recipe?path=/l").at("/locks/0/warnings/0").asText())
+        .contains("may not wait for Quorate's lock");
+  }
+
+  @Test
   void readWriteLockOfCurator_looksTheSameToWho() throws Exception {
     InterProcessReadWriteLock lock = new InterProcessReadWriteLock(curator(), "/rw");
     lock.writeLock().acquire();
@@ -238,14 +267,16 @@ class RecipesTest extends ConsoleFixture {
   }
 
   @Test
-  void differentRecipesAtOnePath_doNotWaitForEachOther() throws InterruptedException {
+  void semaphore_hasItsOwnQueue_andAllLocksShareOne() throws InterruptedException {
     Quorate app = connect("app");
     app.semaphore("/x", 2).permits(2).acquire();
     app.lock("/x").acquire();
-    app.readWriteLock("/x").writeLock().acquire();
-
-    assertRequests("/x", "holds 2 permits", "holds lock", "holds write");
+    assertRequests("/x", "holds 2 permits", "holds lock");
     assertThat(get("contention")).isEmpty();
+
+    var unused = enqueue("/x", app.readWriteLock("/x").writeLock());
+
+    assertRequests("/x", "holds 2 permits", "holds lock", "waits write");
   }
 
   @Test

@@ -5,6 +5,7 @@ import static io.quorate.recipes.history.Entry.CACHED_LOCK;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.history.Share;
 import io.quorate.recipes.lock.DistributedLock;
+import io.quorate.recipes.lock.LockQueue;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -82,7 +83,7 @@ final class CachedLockJob implements Job {
         .childrenAsync(CACHED_LOCK)
         .thenAccept(
             children -> {
-              if (children.names().size() > 1) {
+              if (children.names().stream().filter(name -> !LockQueue.isAlias(name)).count() > 1) {
                 held.sawWaiter();
               }
             });

@@ -76,7 +76,7 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               new Mutant(
                   "cache-ignores-earlier-waiters",
                   RECIPES + "lock/KeptZnode.java",
-                  "|| LockQueue.Request.parse(name) == null",
+                  "|| RequestNames.labelOf(name) == null",
                   "|| !name.isEmpty()"),
               Company.CACHED_LOCK,
               "calm",

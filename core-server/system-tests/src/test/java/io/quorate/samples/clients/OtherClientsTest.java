@@ -224,7 +224,9 @@ class OtherClientsTest {
     }
   }
 
-  /** Curator sorts a foreign name correctly only if its own marker precedes the number. */
+  /**
+   * Curator and kazoo need options to wait for each other. {@link MixedLocksTest} has the defaults.
+   */
   private static final class AnyPlace extends StandardLockInternalsDriver {
     @Override
     public String fixForSorting(String name, String lockName) {

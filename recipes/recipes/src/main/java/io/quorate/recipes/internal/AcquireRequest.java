@@ -24,6 +24,10 @@ public final class AcquireRequest {
   final String what;
   final String directory;
   final String prefix;
+
+  /** The labels of the aliases. Only locks and elections have any. */
+  final List<String> aliases;
+
   Function<String, @Nullable String> labelOf;
   QueuePolicy policy = QueuePolicy.FIRST;
   Duration maxHold = Duration.ZERO;
@@ -44,14 +48,16 @@ public final class AcquireRequest {
   /**
    * @param what for messages, such as "lock /locks/a"
    * @param directory the znode that the queue is below; created if it is missing
-   * @param prefix what the names of the request's znode and of its competitors begin with
+   * @param prefix what the names of the request's znode and of its competitors begin with. A lock
+   *     or an election competes with all {@link RequestNames}
    */
   public AcquireRequest(String what, String directory, String prefix) {
     this.what = what;
     this.directory = directory;
     this.prefix = prefix;
     this.holderDirectory = directory;
-    this.labelOf = QueueView.labels(prefix);
+    this.aliases = RequestNames.aliasLabels(prefix);
+    this.labelOf = aliases.isEmpty() ? QueueView.labels(prefix) : RequestNames::labelOf;
   }
 
   /**
@@ -131,15 +137,27 @@ public final class AcquireRequest {
   }
 
   /**
-   * Creates the request's znode and reads the queue, in one transaction. The results are the znode,
-   * the names, and the directory if it has data.
+   * Creates the request's znode with its aliases and reads the queue, in one transaction. The
+   * results are the znode, the names, and the directory if it has data.
    */
   CompletableFuture<MultiResult> enqueue(QuorateClient client, int namesMax) {
     String path = ZnodePath.child(directory, prefix);
     Op names = Op.children(directory, "", namesMax);
     if (directoryData == null) {
-      Op create = Parents.child(path, dataFor(client), CreateMode.EPHEMERAL_SEQUENTIAL);
-      return Parents.write(client, path, () -> client.multiAsync(create, names));
+      byte[] owner = dataFor(client);
+      List<Op> ops = new ArrayList<>();
+      ops.add(Parents.child(path, owner, CreateMode.EPHEMERAL_SEQUENTIAL));
+      for (String alias : aliases) {
+        ops.add(
+            Op.create(ZnodePath.child(directory, alias), owner, CreateMode.EPHEMERAL_SEQUENTIAL));
+      }
+      ops.add(names);
+      return Parents.write(client, path, () -> client.multiAsync(ops))
+          .thenApply(
+              done ->
+                  new MultiResult(
+                      done.zxid(),
+                      List.of(done.results().get(0), done.results().get(ops.size() - 1))));
     }
     // A directory with data cannot be created as a mere parent.
     Op create = Op.create(path, dataFor(client), CreateMode.EPHEMERAL_SEQUENTIAL);

@@ -92,6 +92,9 @@ public final class Acquisition<G> {
     private final Ephemeral znode;
     private final OwnZnode presence;
 
+    /** The names of its aliases. Without them, other libraries would not wait for the grant. */
+    private final List<String> aliases;
+
     /** The place in the queue, from 0, when it was last read. */
     private int index;
 
@@ -111,6 +114,7 @@ public final class Acquisition<G> {
     Entry(Ephemeral znode, OwnZnode presence) {
       this.znode = znode;
       this.presence = presence;
+      this.aliases = RequestNames.aliasesOf(ZnodePath.name(znode.path()));
     }
 
     void stopWatching() {
@@ -245,9 +249,12 @@ public final class Acquisition<G> {
     if (mine != entry) {
       return;
     }
-    if (queue.index() < 0) {
+    if (queue.index() < 0 || !queue.others().containsAll(mine.aliases)) {
       requeue();
       return;
+    }
+    if (!mine.aliases.isEmpty()) {
+      QueueWarnings.log(client, request.directory, queue);
     }
     mine.index = queue.index();
     mine.mayBeFollowed = queue.mayBeFollowed();
@@ -301,7 +308,7 @@ public final class Acquisition<G> {
     }
     mine.waitsFor = wait;
     // A cached holder may be idle, and releases the lock only when it sees this request.
-    boolean mayYield = mine.index == 1 && wait.name().startsWith(CachedRequests.PREFIX);
+    boolean mayYield = mine.index == 1 && wait.name().startsWith(RequestNames.CACHED_LOCK);
     if (!mayWait() && !mayYield) {
       onTimeout();
     } else if (!watched) {
@@ -321,7 +328,8 @@ public final class Acquisition<G> {
     boolean isNext =
         request.policy == QueuePolicy.FIRST
             && mine.index == 1
-            && event.type() == ZnodeEvent.Type.DELETED;
+            && event.type() == ZnodeEvent.Type.DELETED
+            && !RequestNames.mayBeReplaced(wait.name());
     boolean isAwaited = mine == entry && !mine.deciding && wait.equals(mine.waitsFor);
     QueueView queue = request.queueIn(event, ZnodePath.name(mine.znode.path()));
     if (isAwaited && queue != null) {
@@ -352,6 +360,7 @@ public final class Acquisition<G> {
       holdUntil = null;
     } else {
       ops.add(Op.setExpiry(mine.znode.path(), request.maxHold));
+      mine.znode.aliases().forEach(alias -> ops.add(Op.setExpiry(alias.path(), request.maxHold)));
       holdUntil = ZnodeGrant.holdUntil(client, request.maxHold);
     }
     mine.deciding = true;

@@ -7,9 +7,6 @@ import java.time.Duration;
 /** How the znode of a cached lock looks to other clients and to tools. */
 public final class CachedRequests {
 
-  /** Ends like the prefix of a plain request, so older clients and Curator wait for it. */
-  public static final String PREFIX = "cached-lock-";
-
   /** The time that a request with a timeout of zero gives a cached holder to release the lock. */
   static final Duration TIME_TO_YIELD = Duration.ofMillis(500);
 

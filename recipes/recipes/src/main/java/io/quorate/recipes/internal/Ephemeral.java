@@ -3,6 +3,7 @@ package io.quorate.recipes.internal;
 import io.quorate.client.Created;
 import io.quorate.client.Op;
 import io.quorate.data.ZnodePath;
+import java.util.List;
 
 /**
  * An ephemeral znode of this client.
@@ -13,6 +14,14 @@ import io.quorate.data.ZnodePath;
 public record Ephemeral(String path, long czxid, long sessionId) {
   public static Ephemeral of(Created created) {
     return new Ephemeral(created.path(), created.stat().czxid(), created.stat().ephemeralOwner());
+  }
+
+  /** Returns the {@linkplain RequestNames aliases} that were created with a request. */
+  public List<Ephemeral> aliases() {
+    String directory = ZnodePath.parent(path);
+    return RequestNames.aliasesOf(ZnodePath.name(path)).stream()
+        .map(name -> new Ephemeral(ZnodePath.child(directory, name), czxid, sessionId))
+        .toList();
   }
 
   /** Returns an operation that fails with {@code GrantLostException} if the znode is gone. */

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -26,12 +27,20 @@ public record Holders(
 
   /** Returns the first client of the queue; empty if there is none. */
   public CompletableFuture<Optional<LockHolder>> first() {
-    return first(TO_FIND_THE_FIRST).thenApply(all -> all.stream().findFirst());
+    return firstIf(any -> true);
   }
 
-  /** Returns the first clients of the queue, in its order. */
-  public CompletableFuture<List<LockHolder>> first(int most) {
-    return each(all -> all.subList(0, Math.min(most, all.size())), Holders::counts);
+  /** Returns the first client of the queue; empty if there is none, or if it does not match. */
+  public CompletableFuture<Optional<LockHolder>> firstIf(Predicate<Contender> matches) {
+    return each(
+            all -> all.stream().limit(TO_FIND_THE_FIRST).takeWhile(matches).toList(),
+            Holders::counts)
+        .thenApply(all -> all.stream().findFirst());
+  }
+
+  /** Returns the first matching clients of the queue, in its order. */
+  public CompletableFuture<List<LockHolder>> first(int most, Predicate<Contender> matches) {
+    return each(all -> all.stream().filter(matches).limit(most).toList(), Holders::counts);
   }
 
   private static CompletableFuture<Boolean> counts(String path, Znode znode) {

@@ -14,8 +14,8 @@ import java.util.function.Function;
 @FunctionalInterface
 public interface QueuePolicy {
   /**
-   * First come, first served, one at a time. Nobody can take the place of a contender who has left,
-   * so its deletion is all that the next one has to know.
+   * First come, first served, one at a time. The deletion of the only earlier contender grants the
+   * request, unless that contender was a writer that may have downgraded.
    */
   QueuePolicy FIRST = of(QueuePolicy::first);
 

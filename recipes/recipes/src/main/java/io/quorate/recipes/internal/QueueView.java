@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,10 +101,10 @@ public record QueueView(
     return index <= 0 ? null : contenders.get(index - 1);
   }
 
-  /** Returns the nearest contender with this label before the own one, or null. */
-  public @Nullable Contender previous(String label) {
+  /** Returns the nearest matching contender before the own one, or null. */
+  public @Nullable Contender previous(Predicate<Contender> matches) {
     for (int i = index - 1; i >= 0; i--) {
-      if (contenders.get(i).label().equals(label)) {
+      if (matches.test(contenders.get(i))) {
         return contenders.get(i);
       }
     }

@@ -21,9 +21,6 @@ public final class RecipePaths {
   /** Begins the names of the children by which a client finds out whether its write succeeded. */
   public static final String RECEIPT = ".receipt-";
 
-  /** Begins the names of the participants of an election. The data of each is its id. */
-  public static final String PARTICIPANT = "participant-";
-
   private RecipePaths() {}
 
   /** Whether recipes use a znode of this name for themselves. No recipe shows it to its users. */

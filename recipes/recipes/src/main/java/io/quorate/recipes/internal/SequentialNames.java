@@ -14,6 +14,8 @@ public final class SequentialNames {
   /** As "%010d" writes it. */
   private static final Pattern NUMBER = Pattern.compile("[0-9]{10}|-[0-9]{9,10}");
 
+  private static final int DIGITS = 10;
+
   private SequentialNames() {}
 
   /** Returns the number after {@code prefix}, or null if the server did not write the name. */
@@ -24,6 +26,36 @@ public final class SequentialNames {
     } catch (NumberFormatException e) {
       return null;
     }
+  }
+
+  /** Returns the part of a name before its number, or null if it does not end in a number. */
+  static @Nullable String prefix(String name) {
+    int digits = 0;
+    while (digits < DIGITS && isDigit(name, name.length() - 1 - digits)) {
+      digits++;
+    }
+    // Prefixes end in a dash themselves, so only a further separator makes the dash a minus sign.
+    int dash = name.length() - digits - 1;
+    boolean isNegative =
+        (name.startsWith("--", dash - 1) || name.startsWith("_-", dash - 1))
+            && (digits == DIGITS - 1 || (digits == DIGITS && name.charAt(dash + 1) != '0'));
+    return isNegative
+        ? name.substring(0, dash)
+        : digits == DIGITS ? name.substring(0, dash + 1) : null;
+  }
+
+  private static boolean isDigit(String name, int index) {
+    return index >= 0 && name.charAt(index) >= '0' && name.charAt(index) <= '9';
+  }
+
+  /** Returns the name that the server gives to a znode with this prefix and number. */
+  static String name(String prefix, int number) {
+    String sign = number < 0 ? "-" : "";
+    String digits = Long.toString(Math.abs((long) number));
+    return prefix
+        + sign
+        + "0".repeat(Math.max(0, DIGITS - sign.length() - digits.length()))
+        + digits;
   }
 
   /** Whether {@code number} was given out before {@code other}. */

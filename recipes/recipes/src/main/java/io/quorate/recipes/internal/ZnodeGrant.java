@@ -9,10 +9,12 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.SessionLoss;
 import io.quorate.client.Subscription;
 import io.quorate.data.CreateMode;
+import io.quorate.data.ZnodePath;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -202,6 +204,9 @@ public final class ZnodeGrant implements Grant {
       onHoldExpired();
     } else {
       lose(GrantLoss.Cause.ZNODE_DELETED, "somebody deleted " + node.path());
+      if (!removing.get()) {
+        node.aliases().forEach(alias -> new Removal(client, alias, List.of(), () -> {}).begin());
+      }
     }
   }
 
@@ -323,13 +328,19 @@ public final class ZnodeGrant implements Grant {
   public CompletableFuture<ZnodeGrant> moveTo(
       String newNode, byte @Nullable [] data, Consumer<ZnodeGrant> prepare) {
     CompletableFuture<ZnodeGrant> moved = new CompletableFuture<>();
+    List<Op> ops = new ArrayList<>();
+    ops.add(guard());
+    ops.add(Op.delete(node.path()));
+    ops.add(Op.create(newNode, data, CreateMode.EPHEMERAL));
+    // Aliases have the czxid of their request, so even those that keep their names are replaced.
+    node.aliases().forEach(alias -> ops.add(Op.delete(alias.path())));
+    for (String alias : RequestNames.aliasesOf(ZnodePath.name(newNode))) {
+      String aliasPath = ZnodePath.child(ZnodePath.parent(newNode), alias);
+      ops.add(Op.create(aliasPath, data, CreateMode.EPHEMERAL));
+    }
     moving = true;
     Settled.then(
-        client
-            .spi()
-            .withoutRequestTimeout()
-            .multiAsync(
-                guard(), Op.delete(node.path()), Op.create(newNode, data, CreateMode.EPHEMERAL)),
+        client.spi().withoutRequestTimeout().multiAsync(ops),
         client.spi().executor(),
         answer -> onMoved(Ephemeral.of(answer.created(2)), prepare, moved),
         failure -> {

@@ -6,6 +6,7 @@ import io.quorate.client.QuorateException;
 import io.quorate.client.Subscription;
 import io.quorate.client.UnavailableException;
 import io.quorate.data.Zxid;
+import io.quorate.recipes.Contender;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.AcquireRequest;
@@ -15,9 +16,10 @@ import io.quorate.recipes.internal.Holders;
 import io.quorate.recipes.internal.ListenerChain;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.Problem;
-import io.quorate.recipes.internal.QueueView;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.RequestNames;
+import io.quorate.recipes.internal.RequestType;
 import io.quorate.recipes.internal.Settled;
 import io.quorate.recipes.internal.Tenure;
 import io.quorate.recipes.internal.Waits;
@@ -297,19 +299,23 @@ public final class LeaderLatch implements AutoCloseable {
   }
 
   private String whoLeads() {
-    return leader(client.withRequestTimeout(LOOK))
-        .handle(
-            (leader, failure) ->
-                failure != null
-                    ? "who leads could not be read: " + Settled.unwrap(failure).getMessage()
-                    : leader
-                        .map(it -> it.id() + " leads, session " + Zxid.format(it.sessionId()))
-                        .orElse("nobody leads"))
+    QuorateClient brief = client.withRequestTimeout(LOOK);
+    return leader(brief)
+        .thenCombine(
+            queue(brief).first(),
+            (leader, holder) ->
+                leader
+                    .map(it -> it.id() + " leads, session " + Zxid.format(it.sessionId()))
+                    .or(() -> holder.map(it -> "nobody leads, because a lock is held by " + it))
+                    .orElse("nobody leads"))
+        .exceptionally(
+            failure -> "who leads could not be read: " + Settled.unwrap(failure).getMessage())
         .join();
   }
 
   /**
-   * {@return the present leader; empty if there is none}
+   * {@return the present leader; empty if there is none} Nobody leads while a client of Quorate
+   * holds a lock on the path. A lock holder of another library counts as the leader.
    *
    * @throws InterruptedException if the thread is interrupted while it waits
    */
@@ -323,7 +329,9 @@ public final class LeaderLatch implements AutoCloseable {
   }
 
   private CompletableFuture<Optional<Participant>> leader(QuorateClient asking) {
-    return queue(asking).first().thenApply(first -> first.map(LeaderLatch::participant));
+    return queue(asking)
+        .firstIf(LeaderLatch::mayLead)
+        .thenApply(first -> first.map(LeaderLatch::participant));
   }
 
   /**
@@ -342,12 +350,16 @@ public final class LeaderLatch implements AutoCloseable {
 
   private CompletableFuture<List<Participant>> participants(int most) {
     return queue(client)
-        .first(most)
+        .first(most, LeaderLatch::mayLead)
         .thenApply(all -> all.stream().map(LeaderLatch::participant).toList());
   }
 
   private Holders queue(QuorateClient asking) {
-    return new Holders(asking, path, QueueView.labels(RecipePaths.PARTICIPANT));
+    return new Holders(asking, path, RequestNames::labelOf);
+  }
+
+  private static boolean mayLead(Contender request) {
+    return RequestType.of(request.label()).mayLead();
   }
 
   private static Participant participant(LockHolder client) {
@@ -358,7 +370,7 @@ public final class LeaderLatch implements AutoCloseable {
    * Makes the present leader step down. It queues again. Works without {@link #start}.
    *
    * @return the leader that was asked, which leads until its {@code onDeposed} has returned; empty
-   *     if there is none
+   *     if there is none, or if it uses another library and cannot be asked
    * @throws InterruptedException if the thread is interrupted while it waits
    */
   public Optional<Participant> depose() throws InterruptedException {
@@ -368,7 +380,13 @@ public final class LeaderLatch implements AutoCloseable {
   /** {@return the result of {@link #depose} as a future} */
   public CompletableFuture<Optional<Participant>> deposeAsync() {
     return queue(client)
-        .recall(all -> all.subList(0, Math.min(1, all.size())), 0)
+        .recall(
+            all ->
+                all.stream()
+                    .limit(1)
+                    .filter(first -> first.label().equals(RequestNames.PARTICIPANT))
+                    .toList(),
+            0)
         .thenApply(asked -> asked.stream().findFirst().map(LeaderLatch::participant));
   }
 
@@ -426,7 +444,7 @@ public final class LeaderLatch implements AutoCloseable {
   private void queue() {
     if (end == null) {
       AcquireRequest request =
-          new AcquireRequest("leadership of " + path, path, RecipePaths.PARTICIPANT)
+          new AcquireRequest("leadership of " + path, path, RequestNames.PARTICIPANT)
               .data(id.getBytes(StandardCharsets.UTF_8))
               .lockDelay(client, lockDelay);
       attempt = new Acquisition<>(client, request, Acquisition.ENDLESS, meters, it -> it).begin();

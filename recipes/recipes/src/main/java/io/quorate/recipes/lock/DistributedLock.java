@@ -7,11 +7,10 @@ import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.LockPolicy;
 import io.quorate.recipes.internal.AcquireRequest;
 import io.quorate.recipes.internal.Acquisition;
-import io.quorate.recipes.internal.CachedRequests;
 import io.quorate.recipes.internal.Holders;
-import io.quorate.recipes.internal.QueuePolicy;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.RequestNames;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.ZnodeGrant;
 import java.time.Duration;
@@ -25,15 +24,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A fair lock for processes. The {@link Grant} owns it, not a thread, so it is not reentrant.
  *
- * <p>ZooKeeper clients that lock the same path with Curator's or kazoo's mutex use the same queue;
- * docs/recipes/lock.md describes their configuration.
+ * <p>It shares its queue with the read-write locks and elections on the same path, and with the
+ * locks of Curator, kazoo and go-zookeeper. docs/recipes/lock.md lists the exceptions.
  *
  * <p>{@link Acquirable} has the rules for threads and failures.
  */
 public final class DistributedLock extends Acquirable<Grant> {
-  /** The prefix of our own requests, which Curator uses as well. */
-  static final String PREFIX = "lock-";
-
   private final String path;
   private final Duration maxHold;
   private final Duration lockDelay;
@@ -165,7 +161,7 @@ public final class DistributedLock extends Acquirable<Grant> {
       return LockCache.of(client).acquire(path, timeout, this::enqueueForCache);
     }
     if (policy == null) {
-      return enqueue(PREFIX, timeout);
+      return enqueue(RequestNames.LOCK, timeout);
     }
     Turn turn = new Turn(client, path, policy);
     AcquireRequest request = turn.request();
@@ -182,33 +178,17 @@ public final class DistributedLock extends Acquirable<Grant> {
         .begin();
   }
 
-  /**
-   * Returns the part of a request's name before its number, or null for another name. The mutexes
-   * of Curator and kazoo use the same queue, so that their owners and ours never hold the lock
-   * together.
-   */
-  static @Nullable String labelOf(String name) {
-    for (String ending : List.of(PREFIX, "__lock__")) {
-      int at = name.lastIndexOf(ending);
-      if (at >= 0) {
-        return name.substring(0, at + ending.length());
-      }
-    }
-    return null;
-  }
-
   private CompletableFuture<Grant> enqueue(String prefix, Duration timeout) {
     return acquire(request(prefix), timeout);
   }
 
   private CompletableFuture<ZnodeGrant> enqueueForCache(Duration timeout) {
-    AcquireRequest request = request(CachedRequests.PREFIX).unlisted();
+    AcquireRequest request = request(RequestNames.CACHED_LOCK).unlisted();
     return new Acquisition<ZnodeGrant>(client, request, timeout, meters, grant -> grant).begin();
   }
 
   private AcquireRequest request(String prefix) {
     return new AcquireRequest(toString(), path, prefix)
-        .policy(DistributedLock::labelOf, QueuePolicy.FIRST)
         .maxHold(maxHold)
         .lockDelay(client, lockDelay);
   }
@@ -258,7 +238,7 @@ public final class DistributedLock extends Acquirable<Grant> {
 
   /** {@return the result of {@link #recall} as a future} */
   public CompletableFuture<List<LockHolder>> recallAsync() {
-    return queue().recall(all -> all.subList(0, Math.min(1, all.size())), 0);
+    return queue().recall(RequestNames::holders, 0);
   }
 
   /**
@@ -278,7 +258,7 @@ public final class DistributedLock extends Acquirable<Grant> {
   }
 
   private Holders queue() {
-    return new Holders(client, path, DistributedLock::labelOf);
+    return new Holders(client, path, RequestNames::labelOf);
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.quorate.recipes.internal.QueuePolicy;
 import io.quorate.recipes.internal.QueueView;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.RequestNames;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.ZnodeGrant;
 import io.quorate.recipes.lock.ThreadHolds.Side;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A lock for many readers or one writer. It is fair: readers and writers share one queue, so a
@@ -34,11 +34,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */
 public final class DistributedReadWriteLock {
-  static final String READ = "read-";
-  static final String WRITE = "write-";
-
-  static final Function<String, @Nullable String> LABELS = QueueView.labels(READ, WRITE);
-
   private final QuorateClient client;
   private final String path;
   private final RecipeMeters meters;
@@ -94,7 +89,7 @@ public final class DistributedReadWriteLock {
       Function<ZnodeGrant, G> view) {
     Objects.requireNonNull(timeout, "timeout");
     AcquireRequest request =
-        new AcquireRequest(what, path, label).policy(LABELS, QueuePolicy.of(policy));
+        new AcquireRequest(what, path, label).policy(RequestNames::labelOf, QueuePolicy.of(policy));
     return new Acquisition<>(client, request, timeout, meters, view).begin();
   }
 
@@ -117,7 +112,8 @@ public final class DistributedReadWriteLock {
 
     @Override
     CompletableFuture<Grant> begin(Duration timeout) {
-      return ask(toString(), READ, DistributedReadWriteLock::read, timeout, grant -> grant);
+      return ask(
+          toString(), RequestNames.READ, DistributedReadWriteLock::read, timeout, grant -> grant);
     }
 
     @Override
@@ -148,7 +144,7 @@ public final class DistributedReadWriteLock {
       // Not FIRST itself: after a downgrade, a reader has the place of the writer.
       return ask(
           toString(),
-          WRITE,
+          RequestNames.WRITE,
           QueuePolicy::first,
           timeout,
           grant -> new WriteGrant(client, path, grant));
@@ -160,9 +156,9 @@ public final class DistributedReadWriteLock {
     }
   }
 
-  /** A reader waits for the nearest writer before it, and for nobody else. */
+  /** A reader waits for the nearest earlier request that is no reader. */
   static Decision read(QueueView queue) {
-    Contender writer = queue.previous(WRITE);
+    Contender writer = queue.previous(each -> !RequestNames.reads(each));
     return writer == null ? Decision.grant() : Decision.waitFor(writer);
   }
 
@@ -179,13 +175,7 @@ public final class DistributedReadWriteLock {
 
   /** {@return the result of {@link #recall} as a future} */
   public CompletableFuture<List<LockHolder>> recallAsync() {
-    return new Holders(client, path, LABELS).recall(DistributedReadWriteLock::holders, 0);
-  }
-
-  /** Returns the readers before the first writer, or that writer. */
-  static List<Contender> holders(List<Contender> queue) {
-    List<Contender> readers = queue.stream().takeWhile(each -> each.label().equals(READ)).toList();
-    return readers.isEmpty() ? queue.subList(0, Math.min(1, queue.size())) : readers;
+    return new Holders(client, path, RequestNames::labelOf).recall(RequestNames::holders, 0);
   }
 
   @Override

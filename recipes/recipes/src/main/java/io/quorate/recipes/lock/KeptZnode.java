@@ -8,6 +8,7 @@ import io.quorate.data.ZnodePath;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.internal.CachedRequests;
 import io.quorate.recipes.internal.RecipeMeters;
+import io.quorate.recipes.internal.RequestNames;
 import io.quorate.recipes.internal.Settled;
 import io.quorate.recipes.internal.ZnodeGrant;
 import java.time.Duration;
@@ -108,7 +109,7 @@ final class KeptZnode {
     boolean isAlone =
         children.names().contains(own)
             && children.names().stream()
-                .allMatch(name -> name.equals(own) || LockQueue.Request.parse(name) == null);
+                .allMatch(name -> name.equals(own) || RequestNames.labelOf(name) == null);
     synchronized (monitor) {
       watching = isAlone;
       keeping &= isAlone;

@@ -1,26 +1,29 @@
 package io.quorate.recipes.lock;
 
-import static io.quorate.recipes.lock.DistributedReadWriteLock.READ;
-import static io.quorate.recipes.lock.DistributedReadWriteLock.WRITE;
-
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodePath;
+import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.Contender;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.ZnodeReader;
-import io.quorate.recipes.internal.CachedRequests;
 import io.quorate.recipes.internal.HeldMarker;
 import io.quorate.recipes.internal.QueueView;
-import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.RequestNames;
+import io.quorate.recipes.internal.RequestType;
 import io.quorate.recipes.internal.SequentialNames;
+import io.quorate.recipes.internal.Visibility;
 import io.quorate.recipes.lock.PermitQueue.StoredLimit;
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,19 +31,14 @@ import org.jspecify.annotations.Nullable;
  * The requests for the locks, semaphores and elections at one path, for tools such as the console.
  * Applications use {@code Quorate.requests}.
  *
- * <p>It also understands the znodes of Curator and kazoo. A tool can add and remove requests to
- * find the holders at another time. Not thread-safe.
+ * <p>It also understands the znodes of Curator, kazoo and go-zookeeper, and knows which of them
+ * wait for each other. A tool can add and remove requests to find the holders at another time. Not
+ * thread-safe.
  */
 public final class LockQueue {
   /** After the loss of a holder, nobody gets the lock until this child has expired. */
   public static final String DELAY_MARKER = HeldMarker.NAME;
 
-  /** Curator begins its names with this prefix, a UUID and a dash. */
-  private static final String CURATOR = "_c_";
-
-  private static final int CURATOR_CHARS = 40;
-  private static final String CURATOR_READ = "__READ__";
-  private static final String KAZOO_READ = "__rlock__";
   private static final int NAMES_TO_RECOGNIZE = 12;
 
   /** The recipe that a request belongs to. */
@@ -55,63 +53,90 @@ public final class LockQueue {
     ELECTION
   }
 
-  /** A set of names that compete with each other. A client ignores the names of other families. */
+  /** A group of recipes with similar names. All groups except semaphores share one queue. */
   public enum Family {
-    /** The exclusive locks of Quorate, Curator and kazoo, and kazoo's read-write lock. */
-    MUTEX(Kind.LOCK, LockQueue::mutexLabel),
+    /** The exclusive locks of Quorate, Curator, kazoo and go-zookeeper, and kazoo's read lock. */
+    MUTEX(Kind.LOCK),
     /** Quorate's read-write lock. */
-    READ_WRITE(Kind.READ_WRITE_LOCK, DistributedReadWriteLock.LABELS),
+    READ_WRITE(Kind.READ_WRITE_LOCK),
     /** Curator's {@code InterProcessReadWriteLock}. */
-    CURATOR_READ_WRITE(Kind.READ_WRITE_LOCK, curatorLabels(CURATOR_READ, "__WRIT__")),
+    CURATOR_READ_WRITE(Kind.READ_WRITE_LOCK),
     /** Quorate's semaphore. */
-    SEMAPHORE(Kind.SEMAPHORE, PermitQueue::labelOf),
+    SEMAPHORE(Kind.SEMAPHORE),
     /** Quorate's election. */
-    ELECTION(Kind.ELECTION, QueueView.labels(RecipePaths.PARTICIPANT)),
+    ELECTION(Kind.ELECTION),
     /** Curator's {@code LeaderLatch}. */
-    CURATOR_ELECTION(Kind.ELECTION, curatorLabels("latch-"));
+    CURATOR_ELECTION(Kind.ELECTION),
+    /** Any other sequential znode. */
+    UNKNOWN(Kind.LOCK);
 
     private final Kind kind;
 
-    @SuppressWarnings("ImmutableEnumChecker") // the functions have no state
-    private final Function<String, @Nullable String> labelOf;
-
-    Family(Kind kind, Function<String, @Nullable String> labelOf) {
+    Family(Kind kind) {
       this.kind = kind;
-      this.labelOf = labelOf;
     }
 
-    /** Gives all readers our own label, so that the rule of our read-write lock applies. */
-    private Request request(Contender found) {
-      boolean reads = found.label().endsWith(CURATOR_READ) || found.label().endsWith(KAZOO_READ);
-      return new Request(this, reads ? new Contender(found.name(), READ, found.number()) : found);
+    private static Family of(String label) {
+      if (PermitQueue.labelOf(label) != null) {
+        return SEMAPHORE;
+      }
+      return switch (RequestType.of(label)) {
+        case LOCK, CURATOR_MUTEX, KAZOO_LOCK, KAZOO_READER, GO_LOCK -> MUTEX;
+        case READER, WRITER -> READ_WRITE;
+        case CURATOR_READER, CURATOR_WRITER -> CURATOR_READ_WRITE;
+        case ELECTION -> ELECTION;
+        case CURATOR_LATCH -> CURATOR_ELECTION;
+        case UNKNOWN -> RequestType.isKnown(label) ? MUTEX : UNKNOWN;
+      };
     }
   }
 
   /**
    * One request, as the name of its znode describes it.
    *
-   * @param family the requests that it competes with
+   * @param family the group of its recipe
    * @param contender its name, label and sequence number
    */
   public record Request(Family family, Contender contender) {
     /**
-     * Returns the request with this name, or null if such a znode is no request.
+     * Returns the request with this name, or null if no known recipe uses such a name.
      *
      * @param name the name of a znode, without the path
      * @return the request, or null
      */
     public static @Nullable Request parse(String name) {
-      // The console asks this for each change, and most names end in no number.
-      if (!name.isEmpty() && Character.isDigit(name.charAt(name.length() - 1))) {
-        for (Family family : Family.values()) {
-          String label = family.labelOf.apply(name);
-          Integer number = label == null ? null : SequentialNames.number(label, name);
-          if (label != null && number != null) {
-            return family.request(new Contender(name, label, number));
-          }
-        }
-      }
-      return null;
+      Request request = parseAny(name);
+      return request == null || request.family == Family.UNKNOWN ? null : request;
+    }
+
+    /**
+     * Like {@link #parse}, but also accepts a sequential znode of an unknown library.
+     *
+     * @param name the name of a znode in a queue, without the path
+     * @return the request, or null
+     */
+    public static @Nullable Request parseAny(String name) {
+      String label =
+          name.startsWith(RequestNames.PERMITS)
+              ? PermitQueue.labelOf(name)
+              : RequestNames.labelOf(name);
+      Integer number = label == null ? null : SequentialNames.number(label, name);
+      return label == null || number == null ? null : of(new Contender(name, label, number));
+    }
+
+    private static Request of(Contender contender) {
+      return new Request(Family.of(contender.label()), contender);
+    }
+
+    /**
+     * Returns the library that made it.
+     *
+     * @return a value of {@link LockRequest#library}
+     */
+    public String library() {
+      return family == Family.SEMAPHORE
+          ? LockRequest.QUORATE
+          : RequestType.of(contender.label()).library();
     }
 
     /**
@@ -129,7 +154,7 @@ public final class LockQueue {
      * @return the kind of the recipe
      */
     public Kind kind() {
-      return contender.label().equals(READ) ? Kind.READ_WRITE_LOCK : family.kind;
+      return RequestNames.reads(contender) ? Kind.READ_WRITE_LOCK : family.kind;
     }
 
     /**
@@ -140,13 +165,17 @@ public final class LockQueue {
     public String mode() {
       return switch (kind()) {
         case LOCK, ELECTION -> "";
-        case READ_WRITE_LOCK -> contender.label().equals(READ) ? "read" : "write";
+        case READ_WRITE_LOCK -> RequestNames.reads(contender) ? "read" : "write";
         case SEMAPHORE -> String.valueOf(PermitQueue.sum(List.of(contender)));
       };
     }
 
-    /** Returns the text for {@link LockRequest#kind}. */
-    private String description() {
+    /**
+     * Returns what it asks for.
+     *
+     * @return a value of {@link LockRequest#kind}
+     */
+    public String description() {
       return switch (kind()) {
         case LOCK -> "lock";
         case ELECTION -> LockRequest.LEADERSHIP;
@@ -156,7 +185,16 @@ public final class LockQueue {
     }
   }
 
-  private final Map<Family, List<Contender>> queues = new EnumMap<>(Family.class);
+  /** The requests for locks and for leadership. */
+  private final List<Contender> exclusive = new ArrayList<>();
+
+  private final List<Contender> forPermits = new ArrayList<>();
+
+  /** Has an entry for each name that is or was in {@link #exclusive}. */
+  private final Map<String, Visibility> visibilities = new HashMap<>();
+
+  private final Set<Visibility> distinctVisibilities = new LinkedHashSet<>();
+  private final Map<Visibility, String> warnings;
   private final List<String> turns;
   private final int permits;
   private final long delayedUntilMillis;
@@ -165,13 +203,17 @@ public final class LockQueue {
 
   private LockQueue(ZnodeReader tree, String path) {
     List<String> names = tree.children(path);
-    for (Family family : Family.values()) {
-      for (Contender found : QueueView.of(names, "", family.labelOf).contenders()) {
-        Request request = family.request(found);
-        queueOf(family).add(request.contender);
-        kind = request.kind();
+    forPermits.addAll(QueueView.of(names, "", PermitQueue::labelOf).contenders());
+    QueueView queue = QueueView.of(names, "", RequestNames::labelOf);
+    if (areRequests(tree, path, queue.contenders())) {
+      Set<String> aliases = new HashSet<>(queue.others());
+      for (Contender found : queue.contenders()) {
+        exclusive.add(found);
+        note(Request.of(found), aliases::contains);
       }
     }
+    forPermits.forEach(found -> note(Request.of(found), alias -> false));
+    warnings = Visibility.warnings(distinctVisibilities);
     turns = Turn.waiting(tree, path, names);
     delayedUntilMillis = HeldMarker.delayedUntilMillis(tree, path, names);
     isDelayed = delayedUntilMillis != 0;
@@ -180,6 +222,37 @@ public final class LockQueue {
     StoredLimit stored =
         directory == null ? StoredLimit.of(1) : StoredLimit.parse(directory.data());
     permits = stored == null ? 0 : stored.limit();
+  }
+
+  /** Tells a queue of an unknown library from other sequential znodes, such as stored items. */
+  private static boolean areRequests(ZnodeReader tree, String path, List<Contender> found) {
+    if (found.isEmpty() || found.stream().anyMatch(each -> RequestType.isKnown(each.label()))) {
+      return true;
+    }
+    ZnodeStat first = tree.stat(ZnodePath.child(path, found.get(0).name()));
+    return first != null && first.ephemeralOwner() != 0;
+  }
+
+  private void note(Request request, Predicate<String> exists) {
+    if (request.family != Family.SEMAPHORE) {
+      Visibility visibility = Visibility.of(request.contender, exists);
+      visibilities.put(request.name(), visibility);
+      distinctVisibilities.add(visibility);
+    }
+    if (kind != Kind.ELECTION) {
+      kind = request.kind();
+    }
+  }
+
+  /**
+   * Returns whether a znode is an alias. Each request for a lock or for leadership has a few, which
+   * make other libraries wait for it.
+   *
+   * @param name the name of a znode, without the path
+   * @return true for an alias
+   */
+  public static boolean isAlias(String name) {
+    return RequestNames.isAlias(name);
   }
 
   /**
@@ -206,13 +279,13 @@ public final class LockQueue {
       // Other children can come before the requests.
       Stream<String> firstPerPrefix =
           Stream.of(
-                  CURATOR,
-                  DistributedLock.PREFIX,
-                  CachedRequests.PREFIX,
-                  RecipePaths.PARTICIPANT,
-                  PermitQueue.PREFIX,
-                  READ,
-                  WRITE)
+                  RequestNames.PROTECTED,
+                  RequestNames.LOCK,
+                  RequestNames.CACHED_LOCK,
+                  RequestNames.PARTICIPANT,
+                  RequestNames.PERMITS,
+                  RequestNames.READ,
+                  RequestNames.WRITE)
               .flatMap(prefix -> tree.page(path, prefix, 1).stream());
       names = Stream.concat(names, firstPerPrefix);
     }
@@ -235,7 +308,11 @@ public final class LockQueue {
       if (znode != null) {
         found.add(
             new LockRequest(
-                request.description(), holders.contains(request), LockHolder.of(znode)));
+                request.description(),
+                holders.contains(request),
+                LockHolder.of(znode),
+                request.library(),
+                queue.warning(request)));
       }
     }
     for (String turn : queue.turns) {
@@ -247,23 +324,27 @@ public final class LockQueue {
     return List.copyOf(found);
   }
 
-  /** The readers of kazoo's read-write lock share the queue of its mutex. */
-  private static @Nullable String mutexLabel(String name) {
-    int at = name.lastIndexOf(KAZOO_READ);
-    return at < 0 ? DistributedLock.labelOf(name) : name.substring(0, at) + KAZOO_READ;
+  /**
+   * Returns why a request was unsafe beside the others when the queue was read.
+   *
+   * @param request one of the requests that were read
+   * @return a value of {@link LockRequest#warning}; usually empty
+   */
+  public String warning(Request request) {
+    return warnings.getOrDefault(visibilities.get(request.name()), "");
   }
 
-  private static Function<String, @Nullable String> curatorLabels(String... labels) {
-    Function<String, @Nullable String> labelOf = QueueView.labels(labels);
-    return name -> {
-      int at = name.startsWith(CURATOR) && name.length() > CURATOR_CHARS ? CURATOR_CHARS : 0;
-      String label = labelOf.apply(name.substring(at));
-      return label == null ? null : name.substring(0, at) + label;
-    };
+  /**
+   * Returns the {@linkplain #warning warnings} of all requests.
+   *
+   * @return each text once; usually none
+   */
+  public List<String> warnings() {
+    return warnings.values().stream().distinct().toList();
   }
 
   private List<Contender> queueOf(Family family) {
-    return queues.computeIfAbsent(family, any -> new ArrayList<>());
+    return family == Family.SEMAPHORE ? forPermits : exclusive;
   }
 
   /**
@@ -281,7 +362,7 @@ public final class LockQueue {
       }
     }
     queue.add(at, request.contender);
-    kind = request.kind();
+    note(request, alias -> true);
   }
 
   /**
@@ -316,12 +397,17 @@ public final class LockQueue {
   }
 
   /**
-   * Returns the kind of the request that was added last.
+   * Returns the kind of the request that was added last. A path with a participant is an election,
+   * except while a lock keeps the participants waiting.
    *
    * @return {@link Kind#LOCK} if there was no request
    */
   public Kind kind() {
-    return kind;
+    boolean isLocked =
+        kind == Kind.ELECTION
+            && !exclusive.isEmpty()
+            && !RequestType.of(exclusive.get(0).label()).mayLead();
+    return isLocked ? Request.of(exclusive.get(0)).kind() : kind;
   }
 
   /**
@@ -330,7 +416,7 @@ public final class LockQueue {
    * @return the number of requests
    */
   public int size() {
-    return queues.values().stream().mapToInt(List::size).sum() + turns.size();
+    return exclusive.size() + forPermits.size() + turns.size();
   }
 
   /**
@@ -343,48 +429,44 @@ public final class LockQueue {
   }
 
   /**
-   * Returns the first requests in the order in which they came, one recipe after the other.
+   * Returns the first requests in the order in which they came. Requests for permits come last.
    *
    * @param count the largest number of requests
    * @return a new list
    */
   public List<Request> first(int count) {
-    List<Request> first = new ArrayList<>();
-    queues.forEach(
-        (family, queue) ->
-            queue.stream()
-                .limit(count - first.size())
-                .forEach(each -> first.add(new Request(family, each))));
-    return first;
+    return Stream.concat(exclusive.stream(), forPermits.stream())
+        .limit(count)
+        .map(Request::of)
+        .collect(Collectors.toCollection(ArrayList::new));
   }
 
   /**
-   * Returns the requests that are granted. After the limit of a semaphore became smaller, some of
-   * its holders can be missing.
+   * Returns the requests that are granted, each by the rules of its own library. After the limit of
+   * a semaphore became smaller, some of its holders can be missing.
    *
    * @return a new list
    */
   public List<Request> holders() {
     List<Request> holders = new ArrayList<>();
-    queues.forEach(
-        (family, queue) ->
-            holders(family, queue).forEach(each -> holders.add(new Request(family, each))));
+    Set<Visibility> unblocked = new HashSet<>(distinctVisibilities);
+    Contender granted = null;
+    for (Contender each : exclusive) {
+      // A writer of Curator that also takes the read lock uses its number twice.
+      boolean holdsBoth = granted != null && granted.number() == each.number();
+      if (unblocked.isEmpty() && !holdsBoth) {
+        break;
+      }
+      Visibility visibility = Objects.requireNonNull(visibilities.get(each.name()));
+      RequestType type = visibility.type();
+      boolean pauses = isDelayed && (type == RequestType.LOCK || type == RequestType.ELECTION);
+      if (holdsBoth || (unblocked.contains(visibility) && !pauses)) {
+        holders.add(Request.of(each));
+        granted = each;
+      }
+      unblocked.removeIf(later -> later.waitsFor(visibility));
+    }
+    PermitQueue.within(forPermits, permits).forEach(each -> holders.add(Request.of(each)));
     return holders;
-  }
-
-  private List<Contender> holders(Family family, List<Contender> queue) {
-    if (family == Family.SEMAPHORE) {
-      return PermitQueue.within(queue, permits);
-    }
-    if (isDelayed && (family == Family.MUTEX || family == Family.ELECTION)) {
-      return List.of();
-    }
-    int count = DistributedReadWriteLock.holders(queue).size();
-    // A writer of Curator that also takes the read lock uses its number twice.
-    boolean holdsBoth =
-        family == Family.CURATOR_READ_WRITE
-            && queue.size() > 1
-            && queue.get(0).number() == queue.get(1).number();
-    return queue.subList(0, holdsBoth ? 2 : count);
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.recipes.CountMismatchException;
 import io.quorate.recipes.Decision;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.QueueView;
+import io.quorate.recipes.internal.RequestNames;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param expected the limit that the user expects; 0 if it was found to be right before
  */
 record PermitQueue(String directory, int permits, int expected) {
-  static final String PREFIX = "permits-";
+  private static final String PREFIX = RequestNames.PERMITS;
 
   static String prefix(int permits) {
     return PREFIX + permits + "-";

@@ -11,6 +11,7 @@ import io.quorate.recipes.internal.AcquireRequest;
 import io.quorate.recipes.internal.Ephemeral;
 import io.quorate.recipes.internal.QueuePolicy;
 import io.quorate.recipes.internal.QueueView;
+import io.quorate.recipes.internal.RequestNames;
 import io.quorate.recipes.internal.ZnodeGrant;
 import java.util.List;
 import java.util.Set;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * grow, whatever the policy decides.
  */
 record Turn(QuorateClient client, String lock, LockPolicy policy) implements QueuePolicy {
-  private static final String PREFIX = "turn.";
+  private static final String PREFIX = RequestNames.TURN;
   private static final String FOLDER = "turns";
 
   AcquireRequest request() {
@@ -37,7 +38,7 @@ record Turn(QuorateClient client, String lock, LockPolicy policy) implements Que
     }
     return new AcquireRequest("lock " + lock, ZnodePath.child(lock, FOLDER), PREFIX + label + ".")
         .policy(Turn::labelOf, this)
-        .heldIn(lock, DistributedLock::labelOf)
+        .heldIn(lock, RequestNames::labelOf)
         .unlisted();
   }
 
@@ -51,7 +52,7 @@ record Turn(QuorateClient client, String lock, LockPolicy policy) implements Que
   }
 
   private static String lockPrefix(String turn) {
-    return turn + "." + DistributedLock.PREFIX;
+    return turn + "." + RequestNames.LOCK;
   }
 
   @Override
@@ -77,7 +78,7 @@ record Turn(QuorateClient client, String lock, LockPolicy policy) implements Que
 
   /** Grants the turn, unless the owner of another turn still has the lock or queues for it. */
   private CompletableFuture<Decision> afterHolder(QueueView queue) {
-    return QueueView.read(client, lock, "", DistributedLock::labelOf)
+    return QueueView.read(client, lock, "", RequestNames::labelOf)
         .thenApply(
             locks ->
                 queue.contenders().stream()
@@ -102,7 +103,7 @@ record Turn(QuorateClient client, String lock, LockPolicy policy) implements Que
     }
     String folder = ZnodePath.child(lock, FOLDER);
     Set<String> queued =
-        QueueView.of(names, "", DistributedLock::labelOf).contenders().stream()
+        QueueView.of(names, "", RequestNames::labelOf).contenders().stream()
             .map(Contender::label)
             .collect(Collectors.toSet());
     return QueueView.of(tree.children(folder), "", Turn::labelOf).contenders().stream()

@@ -4,6 +4,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.ForwardingGrant;
 import io.quorate.recipes.Grant;
+import io.quorate.recipes.internal.RequestNames;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.ZnodeGrant;
 import io.quorate.recipes.lock.ThreadHolds.Side;
@@ -60,8 +61,7 @@ public final class WriteGrant extends ForwardingGrant {
     String reader =
         ZnodePath.child(
             ZnodePath.parent(grant.node().path()),
-            DistributedReadWriteLock.READ
-                + name.substring(DistributedReadWriteLock.WRITE.length()));
+            RequestNames.READ + name.substring(RequestNames.WRITE.length()));
     byte[] data = client.clientName().getBytes(StandardCharsets.UTF_8);
     Consumer<ZnodeGrant> record =
         read -> {

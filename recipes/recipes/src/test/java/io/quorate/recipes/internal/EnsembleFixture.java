@@ -123,6 +123,13 @@ public abstract class EnsembleFixture {
     return client;
   }
 
+  /** Leaves out the aliases of requests from a list of names or paths. */
+  protected static List<String> withoutAliases(List<String> znodes) {
+    return znodes.stream()
+        .filter(each -> !RequestNames.isAlias(each.substring(each.lastIndexOf('/') + 1)))
+        .toList();
+  }
+
   protected static <T> T take(BlockingQueue<T> queue) throws InterruptedException {
     T taken = queue.poll(LONG.toMillis(), TimeUnit.MILLISECONDS);
     assertThat(taken).as("within " + LONG).isNotNull();

@@ -67,7 +67,8 @@ class GivenUpTest extends EnsembleFixture {
         hold(other, what, place);
         CompletableFuture<?> request = REQUESTS.get(what).apply(Quorate.on(caller), place);
         int places = what.equals("two locks") ? 2 : 1;
-        await(what + " to be waited for", () -> caller.ephemerals().size() == places);
+        await(
+            what + " to be waited for", () -> withoutAliases(caller.ephemerals()).size() == places);
 
         WAYS.get(way).accept(request);
 
@@ -123,7 +124,7 @@ class GivenUpTest extends EnsembleFixture {
     CompletableFuture<String> work = new CompletableFuture<>();
 
     CompletableFuture<String> result = lock.callAsync(PATIENCE, grant -> work);
-    await("the lock to be held", () -> client.ephemerals().size() == 1);
+    await("the lock to be held", () -> withoutAliases(client.ephemerals()).size() == 1);
     assertThat(lock.tryAcquire()).isNull();
     work.complete("done");
 
@@ -165,7 +166,7 @@ class GivenUpTest extends EnsembleFixture {
                   begun.set(true);
                   return CompletableFuture.completedFuture("done");
                 });
-    await("the request to wait", () -> caller.ephemerals().size() == 1);
+    await("the request to wait", () -> withoutAliases(caller.ephemerals()).size() == 1);
 
     result.completeExceptionally(new TimeoutException());
 
@@ -257,7 +258,7 @@ class GivenUpTest extends EnsembleFixture {
               interrupted.complete(Thread.interrupted());
             });
     thread.start();
-    await("the waiter to queue", () -> waiter.ephemerals().size() == 1);
+    await("the waiter to queue", () -> withoutAliases(waiter.ephemerals()).size() == 1);
     List<String> place = waiter.ephemerals();
 
     thread.interrupt();

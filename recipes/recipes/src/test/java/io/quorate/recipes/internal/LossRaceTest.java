@@ -162,7 +162,8 @@ class LossRaceTest extends EnsembleFixture {
 
     try (Grant grant = get(wish)) {
       assertThat(grant.isHeld()).isTrue();
-      assertThat(get(client.childrenAsync("/late")).names()).hasSize(1);
+      assertThat(EnsembleFixture.withoutAliases(get(client.childrenAsync("/late")).names()))
+          .hasSize(1);
     }
   }
 }

@@ -19,7 +19,7 @@ class QueueViewTest {
 
     assertThat(queue.index()).isEqualTo(2);
     assertThat(queue.previous()).isEqualTo(new Contender("write-0000000002", "write-", 2));
-    assertThat(queue.previous("read-")).isNull();
+    assertThat(queue.previous(RequestNames::reads)).isNull();
   }
 
   @Test
@@ -50,6 +50,6 @@ class QueueViewTest {
 
     assertThat(queue.index()).isEqualTo(-1);
     assertThat(queue.previous()).isNull();
-    assertThat(queue.previous("read-")).isNull();
+    assertThat(queue.previous(RequestNames::reads)).isNull();
   }
 }

@@ -198,7 +198,9 @@ class LeaderTrapsTest extends EnsembleFixture {
         });
     ensemble.await("one leader", () -> latches.stream().filter(LeaderLatch::isLeader).count() == 1);
     int made = clients.get(0).join(clients.get(0).existsAsync(path)).orElseThrow().cversion();
-    assertThat(made).as("changes of children: 12 created, 6 deleted").isLessThanOrEqualTo(18);
+    assertThat(made)
+        .as("12 requests created and 6 deleted, each with 4 aliases")
+        .isLessThanOrEqualTo(18 * 5);
   }
 
   @Test
@@ -208,9 +210,11 @@ class LeaderTrapsTest extends EnsembleFixture {
     LeaderLatch latch = listening(client, "a");
     Term term = latch.await(LONG);
     operator.sync(); // the two clients may use different servers
-    String own = path + "/" + operator.children(path).names().get(0);
+    List<Op> deletions = new ArrayList<>();
+    operator.children(path).names().forEach(name -> deletions.add(Op.delete(path + "/" + name)));
+    deletions.add(Op.delete(path));
 
-    operator.multi(Op.delete(own), Op.delete(path));
+    operator.multi(deletions);
 
     assertThat(take(told)).isEqualTo("+" + term.fencingToken());
     assertThat(take(told)).isEqualTo("-" + term.fencingToken());
@@ -536,7 +540,7 @@ class LeaderTrapsTest extends EnsembleFixture {
     LeaderLatch waiting = listening(client("b"), "b");
     awaitParticipants(leading, 2);
     QuorateClient operator = client("operator");
-    List<String> names = operator.children(path).names();
+    List<String> names = withoutAliases(operator.children(path).names());
 
     // Write the znode as depose() would, but that of the next leader, which has not set its watch
     // yet.

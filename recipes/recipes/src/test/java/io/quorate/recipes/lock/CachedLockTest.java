@@ -165,7 +165,13 @@ class CachedLockTest extends LockTestBase {
 
     get(first).close();
 
-    assertThat(get(second).fencingToken()).isGreaterThan(ann.client().get(foreign).stat().czxid());
+    await(
+        "the reader to hold the lock",
+        () -> ann.requests(path).stream().anyMatch(it -> it.granted() && it.kind().equals("read")));
+    assertThat(second).isNotDone();
+    long foreignToken = ann.client().get(foreign).stat().czxid();
+    ann.client().delete(foreign);
+    assertThat(get(second).fencingToken()).isGreaterThan(foreignToken);
   }
 
   @Test
@@ -365,8 +371,11 @@ class CachedLockTest extends LockTestBase {
     }
     grants.forEach(grant -> get(grant).close());
 
-    await("the limit", () -> ann.client().ephemerals().size() == LockCache.IDLE_LOCKS_MAX);
-    assertThat(ann.client().children(path + (grants.size() - 1)).names()).hasSize(1);
+    await(
+        "the limit",
+        () -> withoutAliases(ann.client().ephemerals()).size() == LockCache.IDLE_LOCKS_MAX);
+    assertThat(withoutAliases(ann.client().children(path + (grants.size() - 1)).names()))
+        .hasSize(1);
 
     ensemble.advance(KeptZnode.IDLE_MAX.plus(KeptZnode.TICK));
     await("no znode", () -> ann.client().ephemerals().isEmpty());

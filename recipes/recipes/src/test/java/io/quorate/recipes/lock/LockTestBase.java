@@ -15,11 +15,11 @@ abstract class LockTestBase extends EnsembleFixture {
     return Quorate.on(client(name));
   }
 
-  /** Returns the current children of the lock's znode. */
+  /** Returns the current children of the lock's znode, without aliases. */
   List<String> names(QuorateClient client) {
     try {
       client.sync();
-      return client.children(path).names();
+      return withoutAliases(client.children(path).names());
     } catch (NoNodeException e) {
       return List.of();
     } catch (InterruptedException e) {

@@ -467,10 +467,10 @@ class LockTrapsTest extends LockTestBase {
   }
 
   @Test
-  void l17_foreignZnodes_areIgnored() throws InterruptedException {
+  void l17_znodesWithoutANumber_areIgnored() throws InterruptedException {
     QuorateClient client = client("a");
     Quorate.on(client).lock(path).acquire(LONG).close();
-    for (String name : List.of("note", "lock-", "lock-12", "lock-000000000x", "a-0000000000")) {
+    for (String name : List.of("note", "lock-", "lock-12", "lock-000000000x", "a-000000000")) {
       client.create(ZnodePath.child(path, name), null);
     }
 
@@ -660,7 +660,9 @@ class LockTrapsTest extends LockTestBase {
     try (Subscription frozen = ensemble.freeze(old)) {
       assertThat(frozen).isNotNull();
       released = mine.releaseAsync(); // on its way, and not sent yet
-      operator.delete(path + "/" + place.get(0));
+      for (String name : operator.children(path).names()) {
+        operator.delete(path + "/" + name);
+      }
       operator.delete(path);
       theirs = Quorate.on(operator).lock(path).acquire(LONG);
       assertThat(names(operator)).as("the directory counts anew").isEqualTo(place);
@@ -670,6 +672,7 @@ class LockTrapsTest extends LockTestBase {
     old.sync();
 
     assertThat(names(operator)).isEqualTo(place);
+    assertThat(operator.children(path).names()).as("with its aliases").hasSize(3);
     assertThat(theirs.isHeld()).isTrue();
   }
 

@@ -13,8 +13,10 @@ import io.quorate.client.Subscription;
 import io.quorate.client.ZnodeEvent;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
+import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.internal.EnsembleFixture;
+import io.quorate.recipes.lock.LockQueue;
 import io.quorate.server.faults.FaultProxy;
 import io.quorate.server.faults.FaultProxy.Fault;
 import io.quorate.server.faults.FaultProxy.Verb;
@@ -228,7 +230,11 @@ abstract class RecipeContract extends EnsembleFixture {
       throws InterruptedException {
     try {
       ZnodeStat stat = admin.get(where).stat();
-      if (counts(where, stat)) {
+      // An alias has the czxid of its request, which sorts before it. It counts if it is left
+      // alone.
+      boolean isCounted =
+          LockQueue.isAlias(ZnodePath.name(where)) && found.containsValue(stat.czxid());
+      if (counts(where, stat) && !isCounted) {
         found.put(where, stat.czxid());
       }
       for (String child : admin.children(where).names()) {

@@ -20,6 +20,7 @@ export function Recipes({ parameters }) {
     <${Filters} view="recipes" parameters=${parameters} fields=${[['q', 'Path contains'], ['minutes', 'Timeline of', WINDOWS]]} />
     <${Loaded} result=${result}>${({ locks, services, queues, configs, timeline, truncated }) => html`
       ${truncated && html`<p class="warning">Each list shows at most 100 recipes. Use the filter to find the others.</p>`}
+      ${locks.map((lock) => lock.warnings.map((warning) => html`<p class="warning"><${PathLink} path=${lock.path} />: ${warning}</p>`))}
       <${Section} title="Who held what"><${Timeline} chart=${timeline} /><//>
       <${Section} title="Locks">
         <${Locks} locks=${locks.filter((lock) => !isElection(lock))} headings=${['Lock', 'Holder', 'Held for', 'Waiters, in order']} empty="No client holds a lock." />
@@ -64,7 +65,7 @@ function Locks({ locks, headings: [recipe, holder, time, waiters], empty }) {
   ]} />`;
 }
 
-const Owner = ({ request: { owner, mode } }) => html`<${SessionLink} id=${owner.session} name=${owner.name} />${modeOf(mode)}`;
+const Owner = ({ request: { owner, mode, library } }) => html`<${SessionLink} id=${owner.session} name=${owner.name} />${modeOf(mode)}${library !== 'Quorate' && ` (${library})`}`;
 
 const modeOf = (mode) => mode && ` (${isNaN(mode) ? mode : count(Number(mode), 'permit')})`;
 
@@ -102,6 +103,7 @@ function Lock({ lock }) {
   const holders = holdersOf(lock);
   const [holds, waits] = isElection(lock) ? ['leads', 'candidate'] : ['holds', 'waits'];
   return html`<${Section} title=${KINDS[lock.kind]}>
+    ${lock.warnings.map((warning) => html`<p class="warning">${warning}</p>`)}
     <p class="lead">
       ${lock.delayedUntilMillis
         ? `The last holder was lost. The lock delay keeps the others out until ${clock(lock.delayedUntilMillis)}.`
