@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.quorate.client.connection.ClientPlatform;
 import io.quorate.client.connection.SessionDriver;
 import io.quorate.client.connection.SessionIo;
+import io.quorate.client.connection.SessionRunner;
 import io.quorate.client.dispatch.CallbackDispatcher;
 import io.quorate.client.dispatch.SerialExecutor;
 import io.quorate.client.session.SessionConfig;
@@ -80,7 +81,7 @@ final class ClientCore {
   final CallbackDispatcher callbacks;
 
   final List<CallbackDispatcher> dispatchers;
-  private final SessionDriver driver;
+  private final SessionRunner driver;
   private final ClientMeters meters;
   private final AtomicBoolean overtakingScheduled = new AtomicBoolean();
   private final AtomicBoolean closeBegun = new AtomicBoolean();
@@ -138,7 +139,7 @@ final class ClientCore {
             : new CallbackDispatcher(
                 settings.executor(), clock, "quorate-callbacks", meters::callbackRan);
     this.dispatchers = callbacks == internal ? List.of(internal) : List.of(internal, callbacks);
-    this.driver = new SessionDriver(settings.session(), clock, random, new Outputs(), io);
+    this.driver = io.runner(settings.session(), clock, random, new Outputs());
   }
 
   void start() {

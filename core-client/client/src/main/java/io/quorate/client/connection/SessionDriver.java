@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Inputs can come from any thread. The driver handles them in batches, with one wake-up, one
  * flush and one hand-over of callbacks for each batch.
  */
-public final class SessionDriver {
+public final class SessionDriver implements SessionRunner {
   /** The largest number of inputs before a flush. */
   private static final int BATCH_MAX = 1024;
 
@@ -64,12 +64,12 @@ public final class SessionDriver {
     this.io = io;
   }
 
-  /** Starts to connect. */
+  @Override
   public void start() {
     submit(new SessionInput.Tick());
   }
 
-  /** Gives the machine an input. Returns false if the I/O thread may have ended before. */
+  @Override
   public boolean submit(SessionInput input) {
     inbox.add(input);
     if (wakeUpDue.compareAndSet(false, true)) {
@@ -127,7 +127,7 @@ public final class SessionDriver {
     scheduleTick();
   }
 
-  /** Starts or stops reading, as the sink wants it. Call this on the I/O thread after a change. */
+  @Override
   public void readIfWanted() {
     SessionIo.Link from = link;
     if (from != null) {

@@ -1,8 +1,10 @@
 package io.quorate.client.connection;
 
+import io.quorate.client.session.SessionConfig;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongSupplier;
 
 /**
  * The thread, the timers and the connections that a {@link SessionDriver} uses. {@link ClientIo}
@@ -80,6 +82,12 @@ public interface SessionIo {
    * @return lets the JVM exit, as the end of the I/O thread does
    */
   Runnable keepJvmAlive(String why);
+
+  /** Returns the runner for one client. The default opens its own sessions and keeps them alive. */
+  default SessionRunner runner(
+      SessionConfig config, LongSupplier clock, LongSupplier random, SessionDriver.Sink sink) {
+    return new SessionDriver(config, clock, random, sink, this);
+  }
 
   /** Whether the caller is on the I/O thread. */
   boolean inThread();

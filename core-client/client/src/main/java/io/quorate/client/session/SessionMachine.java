@@ -147,6 +147,11 @@ public final class SessionMachine {
     return safe.contactNanos();
   }
 
+  /** Returns the part of a session timeout that a client may rely on. */
+  public static long safeSpan(long timeoutNanos) {
+    return SafeDeadline.span(timeoutNanos);
+  }
+
   /** Whether there is a session that the client has not ended. */
   private boolean hasSession() {
     return sessionId != 0 && !released;
