@@ -18,6 +18,7 @@ import io.quorate.server.replication.SnapshotMeta;
 import io.quorate.server.replication.StateDigest;
 import io.quorate.server.request.Confirmations;
 import io.quorate.server.request.Proposals;
+import io.quorate.server.request.Renewals;
 import io.quorate.server.request.Replies;
 import io.quorate.server.request.RequestAdmission;
 import io.quorate.server.request.RequestPath;
@@ -290,6 +291,13 @@ public final class Node {
    */
   public void backUp(CompletableFuture<CapturedState> result) {
     requests.confirmations().sync(() -> !result.isDone(), () -> snapshots.backUp(result));
+  }
+
+  /**
+   * Renews sessions that have no connection. Use it {@linkplain #betweenCommands between commands}.
+   */
+  public Renewals renewals() {
+    return requests.renewals();
   }
 
   /** Runs a reader of the state now, or as soon as no command is applied in part. */

@@ -53,6 +53,7 @@ public final class RequestPath {
   private final Replies replies;
   private final RequestAdmission admission;
   private final LeaderLoss leaderLoss;
+  private final Renewals renewals;
 
   /**
    * @param proposals where commands for the log are put
@@ -110,10 +111,15 @@ public final class RequestPath {
     replies = new Replies(this);
     admission = new RequestAdmission(this, replies, new GuessLimit(secrets));
     leaderLoss = new LeaderLoss(this, replies);
+    renewals = new Renewals(this);
   }
 
   public RequestAdmission admission() {
     return admission;
+  }
+
+  public Renewals renewals() {
+    return renewals;
   }
 
   public Replies replies() {

@@ -108,7 +108,7 @@ final class SessionGate {
   }
 
   /** Whether sessions are accepted. Otherwise the client should try another server. */
-  private boolean takesSessions() {
+  boolean takesSessions() {
     return server.serves() && server.hearsLeader() && !server.holdsWrites() && !server.isLeaving();
   }
 

@@ -1,0 +1,87 @@
+package io.quorate.server.request;
+
+import io.quorate.server.serving.AppliedState;
+import io.quorate.server.serving.ServerState;
+import io.quorate.server.session.SessionInfo;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Restarts the timeout of a session for a client that knows its secret. This works like a ping, but
+ * needs no connection, so it neither writes to the log nor moves the session to this server.
+ */
+public final class Renewals {
+  private static final int EPHEMERALS_MAX = 1_000;
+
+  /** The answer to a renewal. */
+  public sealed interface Outcome {}
+
+  /**
+   * The session is open.
+   *
+   * @param renewed whether the leader has restarted its timeout after the request
+   * @param ephemerals the first paths of its ephemeral znodes
+   */
+  public record Open(boolean renewed, long timeoutMillis, List<String> ephemerals)
+      implements Outcome {}
+
+  /** The session has ended, or the secret is wrong. */
+  public record Ended() implements Outcome {}
+
+  /** This server cannot tell. */
+  public record Unavailable(String reason) implements Outcome {}
+
+  private final ServerState server;
+  private final AppliedState applied;
+  private final SessionGate gate;
+  private final Confirmations confirmations;
+  private final SecretHash hash = new SecretHash();
+
+  Renewals(RequestPath path) {
+    server = path.server;
+    applied = server.applied();
+    gate = path.gate;
+    confirmations = path.confirmations;
+  }
+
+  /**
+   * @param ephemeralsMax a session with more ephemeral znodes is not renewed
+   * @param result the caller may complete it to give up
+   */
+  public void renew(
+      long sessionId, byte[] secret, int ephemeralsMax, CompletableFuture<Outcome> result) {
+    if (!gate.takesSessions()) {
+      result.complete(new Unavailable(server.whyNoSessions()));
+      return;
+    }
+    byte[] secretHash = hash.of(secret);
+    Runnable touch =
+        () -> {
+          Outcome before = look(sessionId, secretHash, false);
+          if (before instanceof Open open && open.ephemerals().size() <= ephemeralsMax) {
+            confirmations.add(
+                new Confirmations.Waiter(
+                    () -> !result.isDone(),
+                    sessionId,
+                    () -> result.complete(look(sessionId, secretHash, true))));
+          } else {
+            result.complete(before);
+          }
+        };
+    if (applied.machine().session(sessionId) == null) {
+      // Another server may have opened it a moment ago.
+      confirmations.sync(() -> !result.isDone(), touch);
+    } else {
+      touch.run();
+    }
+  }
+
+  private Outcome look(long sessionId, byte[] secretHash, boolean renewed) {
+    SessionInfo session = applied.machine().session(sessionId);
+    if (session == null || !applied.machine().mayAttach(sessionId, secretHash)) {
+      return new Ended();
+    }
+    List<String> paths = applied.machine().ephemeralsAfter(sessionId, "", EPHEMERALS_MAX).paths();
+    return new Open(renewed, session.timeoutMillis(), paths);
+  }
+}
