@@ -361,7 +361,8 @@ public final class Config<T> extends LocalCopy<T> {
                       ? znode.read(inTime)
                       : CompletableFuture.<@Nullable Znode>completedFuture(copy))
                   .thenComposeAsync(
-                      current -> znode.write(inTime, current, change.apply(current), history),
+                      current ->
+                          znode.write(inTime, current, change.apply(current), history, List.of()),
                       executor);
             })
         .thenCompose(written -> shown(written.zxid()).thenApply(done -> written));

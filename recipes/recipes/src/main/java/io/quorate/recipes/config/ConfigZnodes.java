@@ -1,5 +1,8 @@
 package io.quorate.recipes.config;
 
+import io.quorate.client.Op;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.Znode;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.ZnodeReader;
@@ -7,8 +10,10 @@ import io.quorate.recipes.internal.RecipePaths;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the znodes of a configuration, for tools such as the console. Applications use {@link
@@ -109,5 +114,27 @@ public final class ConfigZnodes {
               ZnodeStat stat = tree.stat(path);
               return stat != null && stat.dataLength() > 0;
             });
+  }
+
+  /**
+   * Writes a configuration with its history once, unless it has changed since it was read.
+   *
+   * @param client the client that writes
+   * @param path the path of the configuration
+   * @param current the znode as it was read; null if it was missing
+   * @param data the new data
+   * @param history as for {@link Config#history}
+   * @param also further operations for the same transaction
+   * @return a future of the written znode
+   */
+  public static CompletableFuture<Znode> replace(
+      QuorateClient client,
+      String path,
+      @Nullable Znode current,
+      byte[] data,
+      int history,
+      List<Op> also) {
+    return new VersionedZnode(RecipePaths.valid(path, "a config"))
+        .write(client, current, data, history, also);
   }
 }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,19 +53,20 @@ final class VersionedZnode {
    * @param kept how many earlier values to keep
    */
   CompletableFuture<Znode> write(
-      QuorateClient client, @Nullable Znode current, byte[] data, int kept) {
+      QuorateClient client, @Nullable Znode current, byte[] data, int kept, List<Op> also) {
     if (current == null) {
-      return replace(client, null, data, List.of())
+      return replace(client, null, data, also)
           .thenCompose(first -> kept == 0 ? done(first) : noteFirst(client, first));
     }
     return (kept == 0 ? done(List.<Op>of()) : notes(client, current, data, kept))
-        .thenCompose(notes -> replace(client, current, data, notes));
+        .thenApply(notes -> Stream.concat(notes.stream(), also.stream()).toList())
+        .thenCompose(more -> replace(client, current, data, more));
   }
 
   private CompletableFuture<Znode> replace(
-      QuorateClient client, @Nullable Znode current, byte[] data, List<Op> notes) {
+      QuorateClient client, @Nullable Znode current, byte[] data, List<Op> more) {
     List<Op> ops = Parents.replace(path, current, data);
-    ops.addAll(notes);
+    ops.addAll(more);
     return client.multiAsync(ops).thenApply(done -> new Znode(data, done.stat(0), done.zxid()));
   }
 

@@ -188,18 +188,31 @@ public final class Discovery extends LocalCopy<Instances> {
    * @param client the client that sends the requests
    */
   public static CompletableFuture<List<String>> services(QuorateClient client) {
-    return children(client, ROOT)
+    return services(client, ROOT);
+  }
+
+  /**
+   * Lists the services that have instances below another root.
+   *
+   * @param client the client that reads
+   * @param root see {@link #root}
+   * @return a future of the names, in their order
+   */
+  public static CompletableFuture<List<String>> services(QuorateClient client, String root) {
+    return children(client, root)
         .thenCompose(
             services ->
-                Settled.all(services.stream().map(service -> ifUsed(client, service)).toList()))
+                Settled.all(
+                    services.stream().map(service -> ifUsed(client, root, service)).toList()))
         .thenApply(used -> used.stream().flatMap(Optional::stream).toList());
   }
 
   /** A service that this client may not read can have instances. */
-  private static CompletableFuture<Optional<String>> ifUsed(QuorateClient client, String service) {
+  private static CompletableFuture<Optional<String>> ifUsed(
+      QuorateClient client, String root, String service) {
     return Settled.orIf(
         OperationException.class,
-        children(client, ZnodePath.child(ROOT, service))
+        children(client, ZnodePath.child(root, service))
             .thenApply(instances -> Optional.of(service).filter(used -> !instances.isEmpty())),
         Optional.of(service));
   }

@@ -71,4 +71,17 @@ public final class ServiceZnodes {
       return Stream.empty();
     }
   }
+
+  /**
+   * Returns the data of an instance's znode, which {@link Instance#parse} reads.
+   *
+   * @param service the name of the service
+   * @param instance the instance
+   * @param registration tells this registration from others with the same id
+   * @return JSON that Curator can read too
+   * @throws IllegalArgumentException if it exceeds 64 KiB
+   */
+  public static byte[] data(String service, Instance instance, String registration) {
+    return InstancePayload.encode(service, instance, registration);
+  }
 }

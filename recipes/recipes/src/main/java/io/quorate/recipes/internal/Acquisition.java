@@ -48,7 +48,7 @@ public final class Acquisition<G> {
   public static final Duration ENDLESS = Duration.ofSeconds(Long.MAX_VALUE);
 
   /** So many names come with the own znode. A longer queue is read separately. */
-  private static final int FIRST_PAGE = 512;
+  static final int FIRST_PAGE = 512;
 
   /** For reading who holds the lock after the timeout. */
   private static final Duration TIME_TO_EXPLAIN = Duration.ofSeconds(1);

@@ -1,0 +1,213 @@
+package io.quorate.recipes.internal;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.quorate.client.ChildrenPage;
+import io.quorate.client.NoNodeException;
+import io.quorate.client.Op;
+import io.quorate.client.QuorateClient;
+import io.quorate.data.WriteOp;
+import io.quorate.data.ZnodePath;
+import io.quorate.recipes.Decision;
+import io.quorate.recipes.LockHolder;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The steps of a lock or an election whose owner has no client, such as a request of the HTTP API.
+ * It uses the names, the order and the rule of an {@link Acquisition}. But each step can run in
+ * another process, and only {@link #enqueue} needs the session of the owner.
+ */
+public final class LeasedQueue {
+  private final String what;
+  private final String path;
+  private final String prefix;
+
+  /**
+   * A request in the queue.
+   *
+   * @param order the queue with this request; null if it has to be read
+   */
+  public record Place(Ephemeral znode, @Nullable Order order) {}
+
+  /**
+   * The first request of the queue.
+   *
+   * @param recalled whether a client has asked for its release
+   */
+  public record Holder(Ephemeral znode, boolean recalled) {}
+
+  private LeasedQueue(String what, String path, String prefix) {
+    this.what = what;
+    this.path = path;
+    this.prefix = prefix;
+  }
+
+  public static LeasedQueue ofLock(String path) {
+    return new LeasedQueue("lock " + path, RecipePaths.valid(path, "a lock"), RequestNames.LOCK);
+  }
+
+  public static LeasedQueue ofElection(String path) {
+    return new LeasedQueue(
+        "leadership of " + path, RecipePaths.valid(path, "an election"), RequestNames.PARTICIPANT);
+  }
+
+  public String path() {
+    return path;
+  }
+
+  /** Returns the number of ephemeral znodes that one request has, with its aliases. */
+  public int znodesPerRequest() {
+    return 1 + RequestNames.aliasLabels(prefix).size();
+  }
+
+  /** Creates a request in the session of {@code client}, and reads the queue with it. */
+  public CompletableFuture<Place> enqueue(QuorateClient client, byte[] owner) {
+    return new AcquireRequest(what, path, prefix)
+        .data(owner)
+        .enqueue(client, Acquisition.FIRST_PAGE)
+        .thenApply(
+            done -> {
+              ChildrenPage page = done.children(1);
+              Order order = new Order(QueueView.of(page.names(), "", RequestNames::labelOf));
+              return new Place(Ephemeral.of(done.created(0)), page.more() ? null : order);
+            });
+  }
+
+  /** Reads the queue. The result is valid for requests that were made before this call. */
+  public CompletableFuture<Order> read(QuorateClient client) {
+    return QueueView.read(client, path, "", RequestNames::labelOf).thenApply(Order::new);
+  }
+
+  /** Returns the first request; empty if there is none, or if it has just left. */
+  public CompletableFuture<Optional<Holder>> holder(QuorateClient client) {
+    return read(client)
+        .thenCompose(
+            order -> {
+              if (order.view.contenders().isEmpty()) {
+                return completedFuture(Optional.empty());
+              }
+              String first = order.first();
+              return client
+                  .existsAsync(first)
+                  .thenApply(
+                      found ->
+                          found.map(
+                              stat ->
+                                  new Holder(
+                                      new Ephemeral(first, stat.czxid(), stat.ephemeralOwner()),
+                                      stat.version() > 0)));
+            });
+  }
+
+  /** Deletes an ephemeral znode with its aliases. Returns false if it was gone already. */
+  public static CompletableFuture<Boolean> remove(QuorateClient client, Ephemeral znode) {
+    return remove(client, znode, List.of())
+        .thenCompose(
+            removed ->
+                removed
+                    ? completedFuture(true)
+                    : removeAliases(client, znode).thenApply(done -> false));
+  }
+
+  /** Returns false if the znode is gone or a condition fails. */
+  private static CompletableFuture<Boolean> remove(
+      QuorateClient client, Ephemeral znode, List<Op> conditions) {
+    List<Op> alone = new ArrayList<>(conditions);
+    alone.add(Op.checkCzxid(znode.path(), znode.czxid()));
+    alone.add(Op.delete(znode.path()));
+    List<Op> all = new ArrayList<>(alone);
+    znode.aliases().forEach(alias -> all.add(Op.delete(alias.path())));
+    CompletableFuture<Boolean> removed =
+        client
+            .multiAsync(all)
+            .thenApply(done -> true)
+            .exceptionallyCompose(
+                failure ->
+                    Settled.unwrap(failure) instanceof NoNodeException alias
+                            && alias.opIndex() >= alone.size()
+                        ? client
+                            .multiAsync(alone)
+                            .thenCompose(done -> removeAliases(client, znode))
+                            .thenApply(done -> true)
+                        : failedFuture(failure));
+    return Settled.orIfGone(removed, false);
+  }
+
+  /** Deletes what is left of a request whose znode is gone. Other libraries would wait for it. */
+  public static CompletableFuture<?> removeAliases(QuorateClient client, Ephemeral znode) {
+    return Settled.all(
+        znode.aliases().stream().map(alias -> remove(client, alias, List.of())).toList());
+  }
+
+  @Override
+  public String toString() {
+    return what;
+  }
+
+  /** The queue as it was read. Thousands of requests can share it. */
+  public final class Order {
+    private final QueueView view;
+    private final Map<String, Integer> indexes = new HashMap<>();
+
+    private Order(QueueView view) {
+      this.view = view;
+      view.contenders().forEach(each -> indexes.put(each.name(), indexes.size()));
+    }
+
+    private int indexOf(Ephemeral request) {
+      return indexes.getOrDefault(ZnodePath.name(request.path()), -1);
+    }
+
+    private String first() {
+      return ZnodePath.child(path, view.contenders().get(0).name());
+    }
+
+    public boolean contains(Ephemeral request) {
+      return indexOf(request) >= 0;
+    }
+
+    /** Returns whether a request that this contains is granted. */
+    public boolean grants(Ephemeral request) {
+      QueueView own =
+          new QueueView(view.contenders(), indexOf(request), view.others(), null, false);
+      return QueuePolicy.first(own) instanceof Decision.Granted;
+    }
+
+    /** Returns how long a request waits. Even a short one lets a cached holder release the lock. */
+    public Duration patience(Ephemeral request, Duration timeout) {
+      boolean mayYield =
+          indexOf(request) == 1
+              && view.contenders().get(0).name().startsWith(RequestNames.CACHED_LOCK);
+      return mayYield && timeout.compareTo(CachedRequests.TIME_TO_YIELD) < 0
+          ? CachedRequests.TIME_TO_YIELD
+          : timeout;
+    }
+
+    /**
+     * Deletes a waiting request, but only while the holder is still there. So nobody can have seen
+     * the request as granted. Returns false if the queue has to be read again.
+     */
+    public CompletableFuture<Boolean> withdraw(QuorateClient client, Ephemeral request) {
+      return remove(client, request, List.of(Op.check(first(), WriteOp.ANY_VERSION)));
+    }
+
+    /** Returns a sentence about the first request. The future does not fail. */
+    public CompletableFuture<String> describeHolder(QuorateClient client) {
+      return client
+          .getAsync(first())
+          .handle(
+              (znode, failure) ->
+                  failure == null
+                      ? "It is held by " + LockHolder.of(znode) + "."
+                      : "The holder is unknown: " + Settled.unwrap(failure).getMessage());
+    }
+  }
+}
