@@ -39,6 +39,7 @@
     <module>core-server/zookeeper</module>
     <module>core-server/embedded</module>
     <module>recipes/recipes</module>
+    <module>core-server/http</module>
     <module>core-server/console</module>
     <module>core-server/dns</module>
     <module>core-server/cli</module>
@@ -183,6 +184,22 @@
         <artifactId>quorate-recipes</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-http</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>com.networknt</groupId>
+        <artifactId>json-schema-validator</artifactId>
+        <version>1.5.8</version>
       </dependency>
       <dependency>
         <groupId>io.quorate</groupId>

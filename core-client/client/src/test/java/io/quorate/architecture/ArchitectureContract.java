@@ -61,6 +61,7 @@ public abstract class ArchitectureContract extends TestCodeContract {
     "io.quorate.server",
     "io.quorate.server.console",
     "io.quorate.server.dns",
+    "io.quorate.server.http",
     "io.quorate.server.embedded..",
     "io.quorate.server.cli..",
   };
@@ -71,6 +72,7 @@ public abstract class ArchitectureContract extends TestCodeContract {
     "io.quorate.server.transport..",
     "io.quorate.server.admin..",
     "io.quorate.server.dns",
+    "io.quorate.server.http",
     "io.quorate.server.zookeeper",
     "io.quorate.server.zookeeper.fourletter",
     "io.quorate.client.connection..",
@@ -233,7 +235,7 @@ public abstract class ArchitectureContract extends TestCodeContract {
             .dependOnClassesThat()
             .resideInAPackage("io.netty..")
             .as(
-                "A4: Netty appears in transport, admin, DNS, TLS and the client's connection"
+                "A4: Netty appears in transport, admin, HTTP, DNS, TLS and the client's connection"
                     + " only"));
     check(
         noClasses()

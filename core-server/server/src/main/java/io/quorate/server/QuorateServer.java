@@ -32,6 +32,7 @@ import io.quorate.server.storage.file.RealDisk;
 import io.quorate.server.storage.file.StorageOptions;
 import io.quorate.server.transport.EventLoops;
 import io.quorate.server.transport.client.ClientListener;
+import io.quorate.server.transport.client.HttpProtocol;
 import io.quorate.server.transport.client.Monitors;
 import io.quorate.server.transport.client.PortMeters;
 import io.quorate.server.transport.client.ServerInfo;
@@ -85,6 +86,7 @@ public final class QuorateServer implements AutoCloseable {
   private final @Nullable AdminServer admin;
   private final @Nullable AdminServer metricsPort;
   private volatile @Nullable WebConsole console;
+  private volatile @Nullable HttpProtocol http;
 
   /** The sockets of a server, all bound. */
   private record Sockets(
@@ -413,6 +415,7 @@ public final class QuorateServer implements AutoCloseable {
     opened.add(peers);
     ClientListener clients = new ClientListener(security, loops, new PortMeters(meters));
     opened.add(clients);
+    clients.serveHttp(() -> http);
     return new Sockets(loops, peers, clients, peers.bind(), clients.bind(clientPort));
   }
 
@@ -499,7 +502,12 @@ public final class QuorateServer implements AutoCloseable {
     return running.sockets().peers();
   }
 
-  // ---- for the console -------------------------------------------------------------------------
+  // ---- for the HTTP API and the console --------------------------------------------------------
+
+  /** Lets an API answer the HTTP requests at the client port. This server closes it. */
+  public void serveHttp(HttpProtocol api) {
+    http = api;
+  }
 
   /** Serves a console on the admin port, and closes it with this server. */
   public void serve(WebConsole webConsole) {
@@ -601,6 +609,9 @@ public final class QuorateServer implements AutoCloseable {
         }
         if (console != null) {
           console.close();
+        }
+        if (http != null) {
+          http.close();
         }
         ending.accept(running);
         archive.close();

@@ -11,6 +11,7 @@ import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.console.Console;
 import io.quorate.server.dns.DnsServer;
+import io.quorate.server.http.HttpApi;
 import io.quorate.server.node.RemovedException;
 import io.quorate.server.security.Security;
 import io.quorate.server.threads.Worker;
@@ -132,14 +133,15 @@ final class ServerCommand implements Callable<Integer> {
       if (found.dynamicFile() != null) {
         found.dynamicFile().follow(members, look -> server.post(node -> look.accept(node.view())));
       }
-      Console console = Console.attachTo(server);
+      HttpApi http = HttpApi.attachTo(server);
+      Console.attachTo(server, http);
       if (follower != null) {
         Identity admin = ReplicaFollower.adminOf(settings);
         members.every(
             ReplicaFollower.INTERVAL,
             () -> {
               follower.restartIfOutdated(status.get(), settings, context.stop());
-              follower.adjust(status.get(), () -> console.localClient(admin));
+              follower.adjust(status.get(), () -> http.localClient(admin));
             });
       }
       boolean stopped = awaitRole(server);

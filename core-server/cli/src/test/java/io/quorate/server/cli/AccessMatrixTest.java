@@ -711,7 +711,7 @@ class AccessMatrixTest {
     views.put("largest", List.of("path=/", "\"/billing"));
     views.put("changes", List.of("path=/billing/config", SECRET));
     views.put("change", List.of("path=/billing/config&zxid=" + changed, SECRET));
-    List<String> edits = List.of("editing", "preview", "edit");
+    List<String> edits = List.of("editing", "preview");
     String api =
         Files.readString(Path.of("../console/src/main/java/io/quorate/server/console/Api.java"));
     assertThat(
@@ -725,7 +725,8 @@ class AccessMatrixTest {
             .map(
                 view ->
                     dynamicTest(view.getKey(), () -> checkView(view.getKey(), view.getValue()))),
-        edits.stream().map(edit -> dynamicTest(edit, () -> checkEdit(edit))));
+        Stream.concat(edits.stream(), Stream.of("v1/znodes/set"))
+            .map(edit -> dynamicTest(edit, () -> checkEdit(edit))));
   }
 
   private void checkView(String name, List<String> row) throws IOException {

@@ -10,6 +10,7 @@ import io.quorate.server.config.ConfigParser;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.console.Console;
 import io.quorate.server.embedded.FreePorts;
+import io.quorate.server.http.HttpApi;
 import io.quorate.server.transport.Await;
 import io.quorate.server.zookeeper.ZooKeeperProtocol;
 import java.io.IOException;
@@ -72,7 +73,7 @@ final class SecuredServer implements AutoCloseable {
                 ZooKeeperProtocol::new,
                 (where, cause) -> faults.add(where + ": " + cause),
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT)));
-    Console.attachTo(server);
+    Console.attachTo(server, HttpApi.attachTo(server));
     Await.until("a serving server", server::serves);
     for (String step : steps.subList(3, 6)) {
       run(step);

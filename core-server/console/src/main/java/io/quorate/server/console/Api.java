@@ -4,7 +4,13 @@ import io.quorate.data.Identity;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.admin.WebConsole;
 import io.quorate.server.audit.Journal;
+import io.quorate.server.config.AuthConfig;
+import io.quorate.server.config.UserRole;
+import io.quorate.server.http.HttpApi;
+import io.quorate.server.http.Response;
+import io.quorate.server.http.User;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** Checks the role of the user, and calls the method that a request names. Thread-safe. */
 final class Api {
@@ -16,25 +22,22 @@ final class Api {
   /** What a browser learns before it signs in. */
   record Me(int server, List<String> identities, boolean mayView, boolean mayEdit) {}
 
-  Api(QuorateServer server, LocalNode node, Reports reports, LocalClients clients) {
+  Api(QuorateServer server, LocalNode node, Reports reports, HttpApi http) {
     this.server = server;
     this.node = node;
     this.reports = reports;
-    edits = new Edits(server, clients);
+    edits = new Edits(server, http);
   }
 
   /** Returns the data of the response, or throws an {@link ApiException}. */
   Object call(String method, WebConsole.Request request, Budget budget) {
-    if (request.headers().getOrDefault("sec-fetch-site", "").endsWith("-site")) {
-      throw new ApiException(403, "The console does not answer the pages of other sites.");
-    }
+    User user = userOf(request);
     budget.checkTime(); // the request may have waited for a thread
-    User user = User.of(request, server.config());
     if (method.equals("me")) {
       List<String> names = user.verified().stream().map(Identity::text).toList();
-      return new Me(server.id(), names, user.mayView(), user.mayEdit());
+      return new Me(server.id(), names, mayView(user), mayEdit(user));
     }
-    if (!user.mayView()) {
+    if (!mayView(user)) {
       throw new ApiException(
           403, "Sign in with an identity that has the role viewer (auth.viewers).");
     }
@@ -68,24 +71,52 @@ final class Api {
     };
   }
 
-  private Object post(String method, WebConsole.Request request, User user, Budget budget) {
+  /** Passes a change on to the HTTP API, or throws an {@link ApiException}. Does not block. */
+  CompletableFuture<Response> edit(String method, WebConsole.Request request) {
+    User user = userOf(request);
+    requireEditor(request, user);
+    return edits.forward(method, request, user);
+  }
+
+  private User userOf(WebConsole.Request request) {
+    if (User.isCrossSite(request.headers())) {
+      throw new ApiException(403, "The console does not answer the pages of other sites.");
+    }
+    return User.of(request.headers(), request.identities(), server.config(), "console");
+  }
+
+  private boolean mayView(User user) {
+    return user.role().includes(UserRole.VIEWER)
+        && !server.config().auth().lacksIdentity(user.identities());
+  }
+
+  private boolean mayEdit(User user) {
+    AuthConfig auth = server.config().auth();
+    return mayView(user)
+        && (user.role().includes(UserRole.OPERATOR) || auth.trustsLocally(user.identities()));
+  }
+
+  private void requireEditor(WebConsole.Request request, User user) {
     // A cross-site request with JSON needs a CORS preflight, which we never allow.
     if (!request.headers().getOrDefault("content-type", "").startsWith("application/json")) {
       throw new ApiException(415, "Expected the content type application/json.");
     }
-    if (!user.mayEdit()) {
+    if (!mayEdit(user)) {
       throw new ApiException(403, "Editing needs the role operator (auth.operators).");
     }
+  }
+
+  private Object post(String method, WebConsole.Request request, User user, Budget budget) {
+    requireEditor(request, user);
     if (method.equals("editing")) {
       return edits.enable(user);
     }
+    if (!method.equals("preview")) {
+      throw new ApiException(404, "The console has no method " + method + ".");
+    }
     Edits.Edit edit = ConsoleJson.read(request.body(), Edits.Edit.class);
     try (ReadableTree tree = node.tree(user, budget)) {
-      return switch (method) {
-        case "preview" -> edits.preview(edit, tree);
-        case "edit" -> edits.apply(edit, tree, user);
-        default -> throw new ApiException(404, "The console has no method " + method + ".");
-      };
+      return edits.preview(edit, tree);
     }
   }
 }

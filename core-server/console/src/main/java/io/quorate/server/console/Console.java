@@ -1,11 +1,9 @@
 package io.quorate.server.console;
 
-import io.quorate.client.QuorateClientBuilder;
-import io.quorate.data.Identity;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.admin.Page;
 import io.quorate.server.admin.WebConsole;
-import io.quorate.server.config.UserRole;
+import io.quorate.server.http.HttpApi;
 import io.quorate.server.threads.Worker;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -36,7 +34,6 @@ public final class Console implements WebConsole {
 
   private final Worker sampler;
   private final Reports reports;
-  private final LocalClients clients;
   private final Api api;
 
   /**
@@ -48,7 +45,7 @@ public final class Console implements WebConsole {
   record Response(
       @Nullable Object data, @Nullable String problem, long nowMillis, long pauseMillis) {}
 
-  private Console(QuorateServer server) {
+  private Console(QuorateServer server, HttpApi http) {
     this.server = server;
     String name = "quorate-" + server.id() + "-console";
     browsers = new Worker(name, 2);
@@ -57,25 +54,15 @@ public final class Console implements WebConsole {
     LocalNode node = new LocalNode(server);
     LoadHistory history = new LoadHistory();
     reports = new Reports(server, node, history);
-    clients = new LocalClients(server);
-    api = new Api(server, node, reports, clients);
+    api = new Api(server, node, reports, http);
     sampler.every(Duration.ofMillis(LoadHistory.INTERVAL_MILLIS), () -> history.add(server.load()));
   }
 
   /** Serves the console on the admin port of a server, until the server is closed. */
-  public static Console attachTo(QuorateServer server) {
-    Console console = new Console(server);
+  public static Console attachTo(QuorateServer server, HttpApi http) {
+    Console console = new Console(server, http);
     server.serve(console);
     return console;
-  }
-
-  /**
-   * Returns a builder for one client inside this server. It needs no socket and no login, but the
-   * server checks and audits it like any client with this identity.
-   */
-  public QuorateClientBuilder localClient(Identity identity) {
-    UserRole role = server.config().auth().roleOf(List.of(identity));
-    return clients.builder(new User(List.of(identity), role, false, false));
   }
 
   private static <T> CompletableFuture<T> submit(Worker worker, Supplier<T> task) {
@@ -91,21 +78,28 @@ public final class Console implements WebConsole {
       if (!request.path().startsWith(API)) {
         return CompletableFuture.completedFuture(ConsoleFiles.page(request.path()));
       }
+      String method = request.path().substring(API.length());
+      if (request.method().equals("POST") && Edits.isEndpoint(method)) {
+        return api.edit(method, request)
+            .thenApply(answer -> new Page(answer.status(), answer.contentType(), answer.body()));
+      }
       Budget budget = new Budget();
-      return submit(browsers, () -> call(request, budget));
+      return submit(browsers, () -> call(method, request, budget));
+    } catch (ApiException e) {
+      return CompletableFuture.completedFuture(page(null, e, 0));
     } catch (RejectedExecutionException e) {
       return CompletableFuture.completedFuture(
           new Page(503, "text/plain", "The console of this server is busy. Try again."));
     }
   }
 
-  private Page call(Request request, Budget budget) {
+  private Page call(String method, Request request, Budget budget) {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     long startNanos = threads.getCurrentThreadCpuTime();
     Object data = null;
     ApiException problem = null;
     try {
-      data = api.call(request.path().substring(API.length()), request, budget);
+      data = api.call(method, request, budget);
     } catch (ApiException e) {
       problem = e;
     } catch (RuntimeException e) {
@@ -117,6 +111,10 @@ public final class Console implements WebConsole {
       problem = new ApiException(500, "The console has failed. The log of the server says why.");
     }
     long cpuMillis = TimeUnit.NANOSECONDS.toMillis(threads.getCurrentThreadCpuTime() - startNanos);
+    return page(data, problem, cpuMillis);
+  }
+
+  private static Page page(@Nullable Object data, @Nullable ApiException problem, long cpuMillis) {
     Response response =
         new Response(
             data,

@@ -2,46 +2,51 @@ package io.quorate.server.console;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.quorate.Quorate;
-import io.quorate.client.Op;
-import io.quorate.client.QuorateException;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodePath;
-import io.quorate.data.ZnodeStat;
-import io.quorate.data.Zxid;
-import io.quorate.recipes.Codec;
-import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ConfigZnodes;
 import io.quorate.recipes.internal.Envelope;
-import io.quorate.recipes.queue.QueueZnodes;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.access.Access;
 import io.quorate.server.access.AclText;
+import io.quorate.server.admin.WebConsole;
+import io.quorate.server.http.HttpApi;
+import io.quorate.server.http.Response;
+import io.quorate.server.http.User;
+import io.quorate.server.http.ZnodeRevision;
 import io.quorate.server.tree.FoundZnode;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes znodes for a user. An edit needs a permit, which expires, and the zxid from its preview.
- * So it replaces exactly the data that the user has seen. Thread-safe.
+ * Previews changes, and passes them on to the HTTP API. That needs a permit, which expires. The
+ * browser sends the revision from the preview, so it replaces exactly the data that the user has
+ * seen. Thread-safe.
  */
 final class Edits {
   private static final Duration PERMIT_TIME = Duration.ofMinutes(10);
-  private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final int PERMITS_MAX = 1_000;
 
-  private final QuorateServer server;
+  /** The admin port can be open to other networks than the client port, so it offers only these. */
+  private static final Set<String> ENDPOINTS =
+      Set.of(
+          "v1/znodes/create",
+          "v1/znodes/set",
+          "v1/znodes/delete",
+          "v1/config/set",
+          "v1/queues/requeue");
 
   /** The identities to which each permit was given. */
   private final Cache<String, List<Identity>> permits;
 
-  private final LocalClients clients;
+  private final HttpApi http;
 
   enum Action {
     CREATE,
@@ -53,15 +58,8 @@ final class Edits {
   /**
    * @param path of the znode, or of the dead letter
    * @param data for {@code CREATE} and {@code SET}
-   * @param mzxid from the preview; for {@code CREATE}, the version of the parent's access control
-   *     list
    */
-  record Edit(
-      @Nullable Action action,
-      @Nullable String path,
-      byte @Nullable [] data,
-      @Nullable String mzxid,
-      @Nullable String permit) {
+  record Edit(@Nullable Action action, @Nullable String path, byte @Nullable [] data) {
     String validPath() {
       return Query.valid(Objects.requireNonNullElse(path, ""));
     }
@@ -80,11 +78,14 @@ final class Edits {
 
   record Permit(String permit, long seconds) {}
 
-  record Preview(List<String> difference, String mzxid) {}
+  /**
+   * @param revision of the znode; empty for a new one
+   * @param hasHistory whether it is a configuration, whose history a write must continue
+   */
+  record Preview(List<String> difference, String revision, boolean hasHistory) {}
 
-  Edits(QuorateServer server, LocalClients clients) {
-    this.clients = clients;
-    this.server = server;
+  Edits(QuorateServer server, HttpApi http) {
+    this.http = http;
     permits =
         Caffeine.newBuilder()
             .ticker(server.options().clock()::monotonicNanos)
@@ -106,32 +107,28 @@ final class Edits {
       String acl =
           Access.masked(parent.acl()).stream().map(AclText::of).collect(Collectors.joining(","));
       String title = "+znode " + edit.validPath() + " with the ACL of its parent, " + acl;
-      return new Preview(
-          withTitle(title, Difference.of(new byte[0], edit.newData())), aclVersion(parent));
+      return new Preview(withTitle(title, Difference.of(new byte[0], edit.newData())), "", false);
     }
     FoundZnode znode = tree.require(edit.validPath());
     byte[] data = ReadableTree.dataOf(znode);
     Envelope item = Formats.itemOf(data);
-    String mzxid = Zxid.format(znode.stat().mzxid());
+    String revision = ZnodeRevision.of(znode.stat()).toString();
     if (edit.action() == Action.REQUEUE) {
       String preview = Value.preview(item == null ? data : item.payload());
-      return new Preview(List.of("-dead:  " + preview, "+ready: " + preview), mzxid);
+      return new Preview(List.of("-dead:  " + preview, "+ready: " + preview), revision, false);
     }
     List<String> difference = Difference.of(data, edit.newData());
     return new Preview(
         edit.action() == Action.DELETE
             ? withTitle("-znode " + edit.validPath(), difference)
             : difference,
-        mzxid);
+        revision,
+        !ConfigZnodes.storedVersions(tree, edit.validPath()).isEmpty());
   }
 
   private static FoundZnode parentOf(Edit edit, ReadableTree tree) {
     String path = edit.validPath();
     return tree.require(path.equals(ZnodePath.ROOT) ? path : ZnodePath.parent(path));
-  }
-
-  private static String aclVersion(FoundZnode znode) {
-    return Zxid.format(znode.stat().czxid()) + "/" + znode.stat().aversion();
   }
 
   private static List<String> withTitle(String title, List<String> difference) {
@@ -140,73 +137,16 @@ final class Edits {
         .toList();
   }
 
-  /** Returns when the ensemble has made the change. */
-  boolean apply(Edit edit, ReadableTree tree, User user) {
-    if (edit.permit() == null || !user.identities().equals(permits.getIfPresent(edit.permit()))) {
+  static boolean isEndpoint(String method) {
+    return ENDPOINTS.contains(method);
+  }
+
+  /** Returns the answer of the HTTP API. */
+  CompletableFuture<Response> forward(String method, WebConsole.Request request, User user) {
+    String permit = request.headers().getOrDefault("quorate-permit", "");
+    if (!user.identities().equals(permits.getIfPresent(permit))) {
       throw new ApiException(403, "Editing is not enabled, or its time is over. Enable it again.");
     }
-    try (Quorate quorate =
-        Quorate.on(
-            clients
-                .builder(user)
-                .clientName("console of server " + server.id())
-                .requestTimeout(TIMEOUT)
-                .build())) {
-      if (edit.validAction() == Action.CREATE) {
-        FoundZnode parent = parentOf(edit, tree);
-        if (!aclVersion(parent).equals(edit.mzxid())) {
-          throw changedMeanwhile("The access control list of the parent");
-        }
-        quorate.client().create(edit.validPath(), edit.newData());
-      } else {
-        change(edit, tree, quorate);
-      }
-      return true;
-    } catch (QuorateException | IllegalArgumentException e) {
-      throw new ApiException(String.valueOf(e.getMessage()));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new ApiException("The server is closing. The change may have happened or not.");
-    }
-  }
-
-  private static void change(Edit edit, ReadableTree tree, Quorate quorate)
-      throws InterruptedException {
-    String path = edit.validPath();
-    FoundZnode znode = tree.require(path);
-    ZnodeStat stat = znode.stat();
-    if (!Zxid.format(stat.mzxid()).equals(edit.mzxid())) {
-      throw changedMeanwhile(path);
-    }
-    int versions = ConfigZnodes.storedVersions(tree, path).size();
-    if (edit.action() == Action.REQUEUE) {
-      String queue = QueueZnodes.queueOfDeadLetter(path);
-      if (queue == null) {
-        throw new ApiException(path + " is not a dead letter.");
-      }
-      quorate.queue(queue, Codec.BYTES).requeue(ZnodePath.name(path));
-    } else if (edit.action() == Action.DELETE) {
-      quorate.client().multi(Op.checkCzxid(path, stat.czxid()), Op.delete(path, stat.version()));
-    } else if (versions == 0) {
-      quorate
-          .client()
-          .multi(Op.checkCzxid(path, stat.czxid()), Op.set(path, edit.newData(), stat.version()));
-    } else {
-      byte[] seen = ReadableTree.dataOf(znode);
-      quorate
-          .config(path, Codec.BYTES)
-          .history(Math.min(versions, Config.HISTORY_MAX))
-          .update(
-              present -> {
-                if (!Arrays.equals(present, seen)) {
-                  throw changedMeanwhile(path);
-                }
-                return edit.newData();
-              });
-    }
-  }
-
-  private static ApiException changedMeanwhile(String path) {
-    return new ApiException(path + " has changed since the preview. Look at the difference again.");
+    return http.post("/" + method, request.body(), user);
   }
 }

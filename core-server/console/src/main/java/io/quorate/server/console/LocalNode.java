@@ -1,6 +1,7 @@
 package io.quorate.server.console;
 
 import io.quorate.server.QuorateServer;
+import io.quorate.server.http.User;
 import io.quorate.server.request.ServerView;
 import io.quorate.server.statemachine.StateView;
 import java.util.concurrent.CompletableFuture;

@@ -6,6 +6,7 @@ import io.quorate.data.OpResult;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.ZnodeReader;
+import io.quorate.server.http.User;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.StateView;
 import io.quorate.server.tree.FoundZnode;

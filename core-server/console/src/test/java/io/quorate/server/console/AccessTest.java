@@ -17,6 +17,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -194,17 +195,14 @@ class AccessTest extends ConsoleFixture {
     start(1);
     QuorateClient client = connect("app").client();
     client.create("/a", bytes("seen"));
-    Map<String, Object> edit = previewed("SET", "/a", "mine");
+    Supplier<Reply> edit = previewed("SET", "/a", "mine");
     client.set("/a", bytes("newer"));
-    assertThat(request("edit", edit).problem()).contains("has changed since the preview");
+    assertThat(edit.get().problem()).contains("Expected the revision");
 
     edit = previewed("DELETE", "/a", "");
-    Map<String, Object> creation = previewed("CREATE", "/a/b", "mine");
-    client.setAcl("/a", AclText.parse("world:anyone:cr"), -1);
-    assertThat(request("edit", creation).problem()).contains("has changed since the preview");
-
+    assertThat(request("v1/leases/create", Map.of()).status()).isEqualTo(404);
     skippedNanos.set(TimeUnit.MINUTES.toNanos(11));
-    assertThat(request("edit", edit).problem()).contains("Editing is not enabled");
+    assertThat(edit.get().problem()).contains("Editing is not enabled");
     assertThat(get("znode?path=/a").at("/value/text").asText()).isEqualTo("newer");
   }
 }

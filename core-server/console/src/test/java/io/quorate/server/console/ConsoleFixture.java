@@ -13,6 +13,7 @@ import io.quorate.server.ServerOptions;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.embedded.FreePorts;
+import io.quorate.server.http.HttpApi;
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.transport.Await;
 import io.quorate.server.zookeeper.ZooKeeperProtocol;
@@ -24,10 +25,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -53,7 +56,7 @@ abstract class ConsoleFixture {
     }
 
     String problem() {
-      return json().path("problem").asText("");
+      return json().path("problem").asText(json().path("detail").asText(""));
     }
   }
 
@@ -102,7 +105,7 @@ abstract class ConsoleFixture {
                   UnaryOperator.identity(),
                   clock,
                   true)));
-      Console.attachTo(servers.get(id - 1));
+      Console.attachTo(servers.get(id - 1), HttpApi.attachTo(servers.get(id - 1)));
     }
     Await.until("all servers to serve", () -> servers.stream().allMatch(QuorateServer::serves));
   }
@@ -172,15 +175,31 @@ abstract class ConsoleFixture {
 
   /** Previews an edit and applies it. Returns the problem; empty if there is none. */
   String edit(String action, String path, String data) {
-    return request("edit", previewed(action, path, data)).problem();
+    return previewed(action, path, data).get().problem();
   }
 
-  Map<String, Object> previewed(String action, String path, String data) {
-    Map<String, Object> edit =
-        new HashMap<>(Map.of("action", action, "path", path, "data", bytes(data)));
-    edit.put("mzxid", post("preview", edit).path("mzxid").asText());
-    edit.put("permit", post("editing", Map.of()).path("permit").asText());
-    return edit;
+  /** Returns the request that a browser sends after the preview. */
+  Supplier<Reply> previewed(String action, String path, String data) {
+    JsonNode preview = post("preview", Map.of("action", action, "path", path, "data", bytes(data)));
+    String permit = post("editing", Map.of()).path("permit").asText();
+    Map<String, Object> body = new HashMap<>(Map.of("path", path));
+    if (action.equals("SET") || action.equals("CREATE")) {
+      body.put("value", data);
+    }
+    if (action.equals("SET") || action.equals("DELETE")) {
+      body.put("ifRevision", preview.path("revision").asText());
+    }
+    String endpoint =
+        switch (action) {
+          case "REQUEUE" -> "queues/requeue";
+          case "SET" -> preview.path("hasHistory").asBoolean() ? "config/set" : "znodes/set";
+          default -> "znodes/" + action.toLowerCase(Locale.ROOT);
+        };
+    return () ->
+        send(
+            "POST /console/api/v1/" + endpoint,
+            "Content-Type: application/json\r\nQuorate-Permit: " + permit + "\r\n",
+            new String(ConsoleJson.write(body), UTF_8));
   }
 
   /** Returns one field of each element of an array, such as {@code /owner/name}. */

@@ -18,7 +18,6 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
-import io.quorate.data.Credential;
 import io.quorate.data.Identity;
 import io.quorate.server.config.Need;
 import io.quorate.server.config.UserRole;
@@ -27,8 +26,6 @@ import io.quorate.server.security.Security;
 import io.quorate.server.transport.Unwatched;
 import io.quorate.tls.TlsHandshake;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -171,15 +168,11 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       Consumer<List<Identity>> accepted,
       Function<String, Page> refusal) {
     List<Identity> identities = Remote.identities(context.channel());
-    String[] parts = authorization.strip().split("\\s+", 2);
-    String credential = parts[parts.length - 1];
-    boolean basic = parts[0].equalsIgnoreCase("Basic");
     security
         .logins()
-        .check(
+        .checkHeader(
             context.channel(),
-            basic ? Credential.PASSWORD : Credential.TOKEN,
-            basic ? decodeBase64(credential) : credential.getBytes(StandardCharsets.UTF_8),
+            authorization,
             user -> accepted.accept(Stream.concat(identities.stream(), Stream.of(user)).toList()),
             reason -> answer(context, refusal.apply(reason)));
   }
@@ -210,14 +203,6 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     UserRole role = AdminPages.roleFor(path);
     return (role == UserRole.VIEWER && security.config().opensMetrics())
         || security.config().auth().roleOf(identities).includes(role);
-  }
-
-  private static byte[] decodeBase64(String text) {
-    try {
-      return Base64.getDecoder().decode(text);
-    } catch (IllegalArgumentException e) {
-      return new byte[0]; // fails like any wrong password
-    }
   }
 
   private static Page failed(ChannelHandlerContext context, Throwable cause) {

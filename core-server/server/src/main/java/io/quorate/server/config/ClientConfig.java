@@ -31,6 +31,13 @@ public record ClientConfig(
             doc = "Port on which this server accepts clients; 0 for any free port.")
         int port,
     @Setting(
+            name = "client.http",
+            value = "on",
+            doc =
+                "Whether the client port also serves the HTTP API. The rules for TLS, logins and"
+                    + " connections are the same as for other clients.")
+        boolean http,
+    @Setting(
             name = "session.timeout.min",
             value = "4s",
             min = "150ms",
@@ -127,6 +134,7 @@ public record ClientConfig(
     return new ClientConfig(
         bind,
         newPort,
+        http,
         sessionTimeoutMin,
         sessionTimeoutMax,
         connections,

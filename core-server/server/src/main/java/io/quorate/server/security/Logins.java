@@ -10,6 +10,7 @@ import io.quorate.server.config.AuthConfig;
 import io.quorate.tls.Reloadable;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -137,6 +138,26 @@ public final class Logins {
           }
           return Duration.ZERO;
         });
+  }
+
+  /** Checks the password or the token in HTTP's header {@code Authorization}. */
+  public void checkHeader(
+      Channel channel, String header, Consumer<Identity> accepted, Consumer<String> refused) {
+    String[] parts = header.strip().split("\\s+", 2);
+    String credential = parts[parts.length - 1];
+    if (parts[0].equalsIgnoreCase("Basic")) {
+      check(channel, Credential.PASSWORD, decodeBase64(credential), accepted, refused);
+    } else {
+      check(channel, Credential.TOKEN, credential.getBytes(UTF_8), accepted, refused);
+    }
+  }
+
+  private static byte[] decodeBase64(String text) {
+    try {
+      return Base64.getDecoder().decode(text);
+    } catch (IllegalArgumentException e) {
+      return new byte[0]; // fails like any wrong password
+    }
   }
 
   /** Runs a check. Returns null if it passes; otherwise records and reports the failure. */

@@ -44,16 +44,22 @@ export function queryOf(parameters) {
 
 /** Resolves to { data, problem, pauseMillis }. Never rejects. */
 export async function call(method, body) {
-  const headers = shared.authorization ? { Authorization: shared.authorization } : {};
+  const headers = {
+    ...(shared.authorization && { Authorization: shared.authorization }),
+    ...(shared.editing && { 'Quorate-Permit': shared.editing.permit }),
+  };
   const options = body
     ? { method: 'POST', headers: { ...headers, 'Content-Type': 'application/json' }, body: JSON.stringify(body) }
     : { headers };
   try {
     const response = await fetch('console/api/' + method, options);
-    if (response.headers.get('Content-Type') !== 'application/json') {
+    const type = response.headers.get('Content-Type');
+    if (type === 'application/problem+json') return { problem: (await response.json()).detail };
+    if (type !== 'application/json') {
       return { problem: (await response.text()) || `The server answered with ${response.status}.` };
     }
     const result = await response.json();
+    if (method.startsWith('v1/')) return { data: result };
     clockOffsetMillis = result.nowMillis - Date.now();
     return result;
   } catch {

@@ -28,6 +28,21 @@ export function EditingSwitch() {
     : html`<button onClick=${enable}>Enable editing</button>`;
 }
 
+/** Makes a previewed change through the HTTP API. */
+async function send({ action, path, data, difference, revision, hasHistory }) {
+  if (action === 'REQUEUE') return call('v1/queues/requeue', { path });
+  if (action === 'DELETE') return call('v1/znodes/delete', { path, ifRevision: revision });
+  const value = { path, valueBase64: data ?? '' };
+  if (action === 'SET') return call(hasHistory ? 'v1/config/set' : 'v1/znodes/set', { ...value, ifRevision: revision });
+
+  // The first line of the difference has the list that the new znode inherits.
+  const again = await call('preview', { action, path, data });
+  if (again.problem) return again;
+  return again.data.difference[0] === difference[0]
+    ? call('v1/znodes/create', value)
+    : { problem: 'The access control list of the parent has changed since the preview. Look at the difference again.' };
+}
+
 /**
  * An edit is { title, action, path, data, asks }. With asks, the user first types the data, and
  * the name of a new znode. The data is in Base64.
@@ -54,14 +69,13 @@ export function EditDialog({ edit }) {
   }
 
   async function apply() {
-    const { difference, ...request } = previewed;
     setBusy(true);
-    const { problem } = await call('edit', { ...request, permit: shared.editing?.permit });
+    const { problem } = await send(previewed);
     setBusy(false);
     setProblem(problem);
     if (problem) return setPreviewed(null);
     dialog.current.close();
-    announce(`Done: ${edit.title}, ${request.path}`);
+    announce(`Done: ${edit.title}, ${previewed.path}`);
     if (edit.leaves) location.hash = to('tree', { path: parentOf(edit.path) });
     update({ revision: shared.revision + 1 });
   }

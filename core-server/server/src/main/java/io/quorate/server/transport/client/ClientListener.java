@@ -26,6 +26,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +63,8 @@ public final class ClientListener implements AutoCloseable {
   private final ChannelGroup channels;
   private final List<Channel> listeners = new ArrayList<>();
   private volatile @Nullable ProtocolDetector detector;
+
+  private Supplier<@Nullable HttpProtocol> http = () -> null;
 
   /** Opens nothing before {@link #bind}. */
   public ClientListener(Security security, EventLoops loops, PortMeters meters) {
@@ -128,9 +131,14 @@ public final class ClientListener implements AutoCloseable {
     Invariant.check(!listeners.isEmpty(), "bind() comes before start()");
     security.follow(other.files());
     ClientPort port = new ClientPort(inbox, security, meters, faults).relaying(members);
-    detector = new ProtocolDetector(port, other);
+    detector = new ProtocolDetector(port, other, http);
     listeners.forEach(listener -> listener.config().setAutoRead(true));
     return other.monitors(port, listeners.get(0).eventLoop());
+  }
+
+  /** Sets the source of the HTTP API, which can arrive later. Call it before {@link #start}. */
+  public void serveHttp(Supplier<@Nullable HttpProtocol> api) {
+    http = api;
   }
 
   private void accept(SocketChannel channel, Need tls) {

@@ -4,7 +4,7 @@ import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Limits the number of admitted connections, in total and for each address. */
+/** Limits the number of admitted connections, in total and for each address. Thread-safe. */
 final class ConnectionLimits {
   private final int max;
   private final int perAddressMax;
@@ -17,7 +17,7 @@ final class ConnectionLimits {
   }
 
   /** Decides about a connection. Call {@link #leave} at the end of an admitted one. */
-  Admission enter(InetAddress address) {
+  synchronized Admission enter(InetAddress address) {
     int fromThere = perAddress.getOrDefault(address, 0);
     if (admitted >= max || fromThere >= perAddressMax) {
       return Admission.SHED;
@@ -27,13 +27,13 @@ final class ConnectionLimits {
     return Admission.ADMITTED;
   }
 
-  void leave(InetAddress address) {
+  synchronized void leave(InetAddress address) {
     admitted--;
     perAddress.computeIfPresent(address, (key, count) -> count == 1 ? null : count - 1);
   }
 
   /** Returns how many more connections can be admitted. */
-  int room() {
+  synchronized int room() {
     return max - admitted;
   }
 }

@@ -37,6 +37,7 @@ final class ProtocolDetector {
 
   private final ClientPort port;
   private final ClientProtocol other;
+  private final Supplier<@Nullable HttpProtocol> http;
 
   /** The connections of ports with TLS, until their protocol is known. */
   private final PendingConnections handshakes;
@@ -47,7 +48,8 @@ final class ProtocolDetector {
   /**
    * @param other serves the connections that are not native
    */
-  ProtocolDetector(ClientPort port, ClientProtocol other) {
+  ProtocolDetector(ClientPort port, ClientProtocol other, Supplier<@Nullable HttpProtocol> http) {
+    this.http = http;
     this.port = port;
     this.other = other;
     int max = port.security().config().tls().handshakesMax();
@@ -73,6 +75,10 @@ final class ProtocolDetector {
   /** Creates the handler that serves a connection; null if no protocol begins like this. */
   private @Nullable ChannelHandler connection(ByteBuf start, Channel channel, Admission admission) {
     int firstByte = start.getUnsignedByte(start.readerIndex());
+    if (isHttp(firstByte)) {
+      HttpProtocol api = http.get();
+      return api == null ? null : api.connection(port, admission);
+    }
     if (firstByte != NATIVE) {
       return other.connection(firstByte, port, channel, admission);
     }
@@ -104,6 +110,11 @@ final class ProtocolDetector {
             Unwatched.close(channel);
           }
         });
+  }
+
+  /** HTTP's methods are in upper case, and the four-letter words in lower case. */
+  private static boolean isHttp(int firstByte) {
+    return firstByte >= 'A' && firstByte <= 'Z';
   }
 
   private void reportTls(Channel channel, String reason) {
@@ -187,7 +198,8 @@ final class ProtocolDetector {
     /** Refuses plain text. Returns the handler that tells a native client why; null for others. */
     private @Nullable ChannelHandler refusal(ByteBuf start, Channel channel) {
       reportTls(channel, "it sends plain text, but this port requires TLS");
-      return start.getUnsignedByte(start.readerIndex()) == NATIVE
+      int firstByte = start.getUnsignedByte(start.readerIndex());
+      return firstByte == NATIVE || isHttp(firstByte)
           ? connection(start, channel, Admission.UNENCRYPTED)
           : null;
     }

@@ -74,7 +74,7 @@ public final class ClientPortTarget implements FuzzTarget {
     UnpooledByteBufAllocator memory = new UnpooledByteBufAllocator(false);
     EmbeddedChannel channel = new EmbeddedChannel();
     channel.config().setAllocator(memory);
-    ProtocolDetector detector = new ProtocolDetector(port, other);
+    ProtocolDetector detector = new ProtocolDetector(port, other, () -> null);
     channel.pipeline().addLast(detector.firstHandler(() -> Admission.ADMITTED, Need.OFF));
     boolean session = damage.random().nextBoolean();
     if (session) {

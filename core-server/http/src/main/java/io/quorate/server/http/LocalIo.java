@@ -1,34 +1,79 @@
-package io.quorate.server.console;
+package io.quorate.server.http;
 
-import io.quorate.client.connection.ClientIo;
-import io.quorate.client.connection.ConnectionSecurity;
+import io.netty.channel.EventLoop;
+import io.quorate.client.connection.SessionIo;
 import io.quorate.data.Identity;
 import io.quorate.protocol.NativeCodec;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
+import io.quorate.protocol.message.ServerMessage.Events;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.request.ClientConnection;
 import io.quorate.server.request.RequestAdmission;
+import io.quorate.server.threads.Threads;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Connects a client with the node of this server, without a socket. The node sees the address and
- * the identities of a user, so it checks and audits the client like any other.
+ * Connects one client with the node of this server, without a socket and without a thread of its
+ * own. The node sees the address and the identities of a user, so it checks and audits the client
+ * like any other.
  */
-final class LocalIo extends ClientIo {
+class LocalIo implements SessionIo {
+  /** The node answers no more requests while the client has not taken so many bytes. */
+  private static final long UNREAD_BYTES_MAX = 1 << 20;
+
   private final QuorateServer server;
+  private final EventLoop loop;
   private final User user;
   private final LongSupplier connectionIds;
 
-  LocalIo(QuorateServer server, User user, LongSupplier connectionIds) {
-    super("quorate-" + server.id() + "-console-client", ConnectionSecurity.NONE);
+  LocalIo(QuorateServer server, EventLoop loop, User user, LongSupplier connectionIds) {
     this.server = server;
+    this.loop = loop;
     this.user = user;
     this.connectionIds = connectionIds;
   }
+
+  @Override
+  public void execute(Runnable task) {
+    loop.execute(task);
+  }
+
+  @Override
+  public Runnable schedule(long delayNanos, Runnable task) {
+    try {
+      ScheduledFuture<?> timer = Threads.after(loop, Duration.ofNanos(delayNanos), task);
+      return () -> timer.cancel(false);
+    } catch (RejectedExecutionException e) {
+      return () -> {};
+    }
+  }
+
+  /** The server decides when the JVM ends. */
+  @Override
+  public Runnable keepJvmAlive(String why) {
+    return () -> {};
+  }
+
+  @Override
+  public boolean inThread() {
+    return loop.inEventLoop();
+  }
+
+  @Override
+  public boolean isEnding() {
+    return loop.isShuttingDown();
+  }
+
+  /** The other clients still need the thread. */
+  @Override
+  public void shutDown() {}
 
   @Override
   public Link connect(String address, Events events) {
@@ -58,6 +103,9 @@ final class LocalIo extends ClientIo {
   /** The connection as the node sees it. */
   private final class ServerSide implements ClientConnection {
     private final long id = connectionIds.getAsLong();
+    private final String address = user.address();
+    private final List<Identity> verified = user.verified();
+    private final AtomicLong unreadBytes = new AtomicLong();
     private final Events events;
 
     /** Confined to the node thread. */
@@ -92,7 +140,7 @@ final class LocalIo extends ClientIo {
               events.idle();
             });
       } catch (RejectedExecutionException e) {
-        end(); // the client is closed
+        end(); // the API is closed
       }
     }
 
@@ -103,17 +151,22 @@ final class LocalIo extends ClientIo {
 
     @Override
     public String remoteAddress() {
-      return hostAddress() + " (console)";
+      return address + " (" + user.via() + ")";
     }
 
     @Override
     public String hostAddress() {
-      return user.address();
+      return address;
     }
 
     @Override
     public List<Identity> verifiedIdentities() {
-      return user.verified();
+      return verified;
+    }
+
+    @Override
+    public boolean takesMore() {
+      return unreadBytes.get() < UNREAD_BYTES_MAX;
     }
 
     @Override
@@ -121,7 +174,16 @@ final class LocalIo extends ClientIo {
 
     @Override
     public void send(ServerMessage message) {
-      tell(() -> events.received(message));
+      long bytes = message instanceof ServerMessage.Response answer ? answer.result().bytes() : 0;
+      unreadBytes.addAndGet(bytes);
+      tell(
+          () -> {
+            long before = unreadBytes.getAndAdd(-bytes);
+            if (before >= UNREAD_BYTES_MAX && before - bytes < UNREAD_BYTES_MAX) {
+              post(requests -> requests.resumed(this));
+            }
+            events.received(message);
+          });
     }
 
     @Override

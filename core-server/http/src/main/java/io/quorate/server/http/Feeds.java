@@ -1,0 +1,63 @@
+package io.quorate.server.http;
+
+import io.netty.channel.EventLoop;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.WatchScope;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The feeds for one kind of state, by user and path.
+ *
+ * @param <S> the state
+ */
+final class Feeds<S> {
+  /** Reads a state. */
+  interface Reader<S> {
+    /**
+     * @param revision of the state that the client has; empty if it has none
+     */
+    CompletableFuture<? extends S> read(QuorateClient client, String path, String revision);
+  }
+
+  private record Key(User user, String path) {}
+
+  private final EventLoop loop;
+  private final LocalClients clients;
+  private final WatchScope scope;
+  private final Reader<S> reader;
+  private final Map<Key, Feed<S>> feeds = new HashMap<>();
+
+  Feeds(EventLoop loop, LocalClients clients, WatchScope scope, Reader<S> reader) {
+    this.loop = loop;
+    this.clients = clients;
+    this.scope = scope;
+    this.reader = reader;
+  }
+
+  /** Returns a feed, to which the caller must {@linkplain Feed#listen listen} at once. */
+  Feed<S> of(User user, String path) {
+    Key key = new Key(user, path);
+    Feed<S> feed = feeds.get(key);
+    if (feed == null || feed.isBroken()) {
+      QuorateClient watching = clients.of(user);
+      feed =
+          new Feed<>(
+              loop,
+              watching,
+              path,
+              scope,
+              revision -> {
+                // This also counts as a use, so only the limit for their number closes the client.
+                if (!clients.of(user).equals(watching)) {
+                  throw Problem.Code.LIMIT_REACHED.because("This server has too many clients.");
+                }
+                return reader.read(watching, path, revision).thenApply(state -> state);
+              },
+              unused -> feeds.remove(key, unused));
+      feeds.put(key, feed);
+    }
+    return feed;
+  }
+}

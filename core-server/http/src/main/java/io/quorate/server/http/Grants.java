@@ -1,0 +1,181 @@
+package io.quorate.server.http;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.netty.channel.EventLoop;
+import io.quorate.client.NoNodeException;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.WatchScope;
+import io.quorate.client.Znode;
+import io.quorate.data.ZnodePath;
+import io.quorate.data.Zxid;
+import io.quorate.recipes.LockHolder;
+import io.quorate.recipes.internal.Ephemeral;
+import io.quorate.recipes.internal.LeasedQueue;
+import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.internal.Settled;
+import io.quorate.recipes.lock.LockQueue;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The endpoints for locks, or those for elections. Only the names of their znodes differ. */
+final class Grants {
+  private static final int HOLDERS_MAX = 100;
+
+  private final EventLoop loop;
+  private final LocalClients clients;
+  private final Leases leases;
+  private final Function<String, LeasedQueue> queues;
+  private final Feeds<LeasedQueue.Order> orders;
+  private final View view;
+
+  record Grant(
+      String path, String znode, String fencingToken, long safeForMillis, boolean recalled) {
+    static Grant of(Ephemeral znode, long safeForMillis, boolean recalled) {
+      String token = Long.toString(znode.czxid());
+      return new Grant(
+          ZnodePath.parent(znode.path()), znode.path(), token, safeForMillis, recalled);
+    }
+  }
+
+  record Holder(String owner, String fencingToken, String sessionId, long sinceMillis) {
+    static Holder of(Znode znode) {
+      LockHolder it = LockHolder.of(znode);
+      return new Holder(
+          it.clientName(),
+          Long.toString(it.fencingToken()),
+          Zxid.format(it.sessionId()),
+          it.sinceMillis());
+    }
+  }
+
+  record Lock(String path, String revision, List<Holder> holders, int waiters)
+      implements View.State {}
+
+  /** Has no waiters, so that followers wake up only for a new leader. */
+  record Election(String path, String revision, @Nullable Holder leader) implements View.State {}
+
+  private Grants(
+      EventLoop loop,
+      LocalClients clients,
+      Leases leases,
+      Function<String, LeasedQueue> queues,
+      Function<Lock, View.State> shown) {
+    this.loop = loop;
+    this.clients = clients;
+    this.leases = leases;
+    this.queues = queues;
+    orders =
+        new Feeds<>(
+            loop,
+            clients,
+            WatchScope.ZNODE,
+            (client, path, after) -> queues.apply(path).read(client));
+    view =
+        new View(
+            loop,
+            clients,
+            WatchScope.ZNODE,
+            false,
+            (client, path, after) -> read(client, path).thenApply(shown));
+  }
+
+  static Grants ofLocks(EventLoop loop, LocalClients clients, Leases leases) {
+    return new Grants(loop, clients, leases, LeasedQueue::ofLock, lock -> lock);
+  }
+
+  static Grants ofElections(EventLoop loop, LocalClients clients, Leases leases) {
+    return new Grants(
+        loop,
+        clients,
+        leases,
+        LeasedQueue::ofElection,
+        lock -> {
+          List<Holder> first = lock.holders().stream().limit(1).toList();
+          return new Election(
+              lock.path(), View.revisionOf(first), first.isEmpty() ? null : first.get(0));
+        });
+  }
+
+  private static CompletableFuture<Lock> read(QuorateClient client, String path) {
+    return RemoteTree.read(client, tree -> LockQueue.inspect(tree, path))
+        .thenCompose(
+            queue -> {
+              List<LockQueue.Request> holding = queue.holders();
+              int waiters = queue.size() - holding.size();
+              CompletableFuture<Lock> lock =
+                  Settled.all(
+                          holding.stream()
+                              .limit(HOLDERS_MAX)
+                              .map(each -> client.getAsync(ZnodePath.child(path, each.name())))
+                              .toList())
+                      .thenApply(znodes -> znodes.stream().map(Holder::of).toList())
+                      .thenApply(
+                          all -> new Lock(path, View.revisionOf(all, waiters), all, waiters));
+              // If the holder has just left, the lock is not free but has the next one.
+              return Settled.recover(NoNodeException.class, lock, () -> read(client, path));
+            });
+  }
+
+  CompletableFuture<Response> get(Request request, Parameters in) {
+    return view.answer(request, in, queues.apply(in.text("path")).path());
+  }
+
+  CompletableFuture<Grant> acquire(Request request, Parameters in) {
+    return new Waiter(loop, clients, leases, orders, queues.apply(in.text("path")), request, in)
+        .begin();
+  }
+
+  CompletableFuture<Grant> renew(Request request, Parameters in) {
+    LeasedQueue queue = queues.apply(in.text("path"));
+    LeaseId lease = LeaseId.in(in);
+    long token = in.fencingToken();
+    // After the renewal, this server has applied every change from before the request.
+    return leases
+        .renew(lease)
+        .thenCompose(
+            open ->
+                queue
+                    .holder(clients.of(request.user()))
+                    .thenApply(
+                        found -> {
+                          LeasedQueue.Holder holder =
+                              found
+                                  .filter(it -> it.znode().czxid() == token)
+                                  .filter(it -> it.znode().sessionId() == lease.sessionId())
+                                  .orElseThrow(() -> lost(queue, token));
+                          long safe =
+                              Leases.safeForMillis(
+                                  request, request.arrivedNanos(), open.timeoutMillis());
+                          return Grant.of(holder.znode(), safe, holder.recalled());
+                        }));
+  }
+
+  private static Problem lost(LeasedQueue queue, long token) {
+    return Problem.Code.GRANT_LOST.because(
+        "This lease does not have the %s with the token %d. It was released, or somebody has"
+            + " deleted its znode. Stop the work.",
+        queue, token);
+  }
+
+  CompletableFuture<Leases.Ended> release(Request request, Parameters in) {
+    LeasedQueue queue = queues.apply(in.text("path"));
+    long token = in.fencingToken();
+    return leases.end(
+        request,
+        LeaseId.in(in),
+        session ->
+            session
+                .requests()
+                .load()
+                .thenCompose(
+                    loaded ->
+                        session
+                            .requests()
+                            .byToken(queue.path(), token)
+                            .map(session.requests()::release)
+                            .orElse(completedFuture(false))));
+  }
+}

@@ -1,0 +1,314 @@
+package io.quorate.server.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
+import io.netty.handler.codec.http.HttpResponseEncoder;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import io.netty.util.ReferenceCountUtil;
+import io.quorate.client.QuorateClientBuilder;
+import io.quorate.data.Identity;
+import io.quorate.server.QuorateServer;
+import io.quorate.server.base.Invariant;
+import io.quorate.server.config.HostPort;
+import io.quorate.server.metrics.ServerMeters;
+import io.quorate.server.transport.EventLoops;
+import io.quorate.server.transport.Unwatched;
+import io.quorate.server.transport.client.Admission;
+import io.quorate.server.transport.client.ClientPort;
+import io.quorate.server.transport.client.HttpProtocol;
+import io.quorate.server.transport.client.PortMeters;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers the HTTP requests at the client port of one server. The public methods are thread-safe.
+ */
+public final class HttpApi implements HttpProtocol {
+  private static final long CLOSE_MILLIS_MAX = 1_000;
+
+  private interface Endpoint {
+    /** Returns a future of a {@link Response}, or of a value for its JSON. */
+    CompletableFuture<?> answer(Request request, Parameters in);
+  }
+
+  private final QuorateServer server;
+  private final EventLoops loops;
+  private final EventLoop loop;
+  private final Description description = new Description();
+  private final LocalClients clients;
+  private final HttpMemory memory;
+  private final ServerMeters meters;
+  private final ChannelGroup channels;
+
+  /** By the {@code operationId} of the description. */
+  private final Map<String, Endpoint> endpoints = new HashMap<>();
+
+  private volatile boolean closed;
+
+  private HttpApi(QuorateServer server) {
+    this.server = server;
+    loops = EventLoops.start("quorate-" + server.id() + "-http", 1);
+    loop = loops.next();
+    channels = new DefaultChannelGroup("HTTP connections", loop, true);
+    clients = new LocalClients(server, loop);
+    memory = new HttpMemory(server.config().client().pendingBytesMax());
+    meters = new ServerMeters(server.options().meters(), server.id());
+
+    Leases leases = new Leases(server, loop, clients);
+    endpoints.put("createLease", leases::create);
+    endpoints.put("renewLease", leases::renew);
+    endpoints.put("revokeLease", leases::revoke);
+    Grants locks = Grants.ofLocks(loop, clients, leases);
+    endpoints.put("getLock", locks::get);
+    endpoints.put("acquireLock", locks::acquire);
+    endpoints.put("renewLock", locks::renew);
+    endpoints.put("releaseLock", locks::release);
+    Grants elections = Grants.ofElections(loop, clients, leases);
+    endpoints.put("getElection", elections::get);
+    endpoints.put("acquireLeadership", elections::acquire);
+    endpoints.put("renewLeadership", elections::renew);
+    endpoints.put("releaseLeadership", elections::release);
+    Configs configs = new Configs(loop, clients);
+    endpoints.put("getConfig", configs::get);
+    endpoints.put("setConfig", configs::set);
+    endpoints.put("getHistory", configs::history);
+    Services services = new Services(loop, clients, leases);
+    endpoints.put("getServices", services::names);
+    endpoints.put("getInstances", services::instances);
+    endpoints.put("getTargets", services::targets);
+    endpoints.put("register", services::register);
+    endpoints.put("drain", services::drain);
+    endpoints.put("deregister", services::deregister);
+    Znodes znodes = new Znodes(loop, clients, leases);
+    endpoints.put("getZnode", znodes::get);
+    endpoints.put("getChildren", znodes::children);
+    endpoints.put("createZnode", znodes::create);
+    endpoints.put("setZnode", znodes::set);
+    endpoints.put("deleteZnode", znodes::delete);
+    endpoints.put("requeue", znodes::requeue);
+    endpoints.put(
+        "getDescription", (request, in) -> completedFuture(Response.ok(description.text())));
+  }
+
+  /** Serves the API on the client port of a server, until the server is closed. */
+  public static HttpApi attachTo(QuorateServer server) {
+    HttpApi api = new HttpApi(server);
+    server.serveHttp(api);
+    return api;
+  }
+
+  /**
+   * Returns a builder for one client inside this server. It needs no socket and no login, but the
+   * server checks and audits it like any client with this identity. Its callbacks must not block.
+   */
+  public QuorateClientBuilder localClient(Identity identity) {
+    List<Identity> identities = List.of(identity);
+    return clients.builder(
+        new User(identities, server.config().auth().roleOf(identities), "local"));
+  }
+
+  /** Answers a POST that has arrived at another port. The caller has checked its origin. */
+  public CompletableFuture<Response> post(String path, byte[] body, User user) {
+    Request request =
+        new Request(
+            "POST", path, Map.of(), body, user, System.nanoTime(), new CompletableFuture<>(), null);
+    return Turns.next(loop).thenCompose(turn -> answer(request, () -> {}));
+  }
+
+  // ---- connections -----------------------------------------------------------------------------
+
+  @Override
+  public ChannelHandler connection(ClientPort port, Admission admission) {
+    if (admission == Admission.UNENCRYPTED) {
+      return new Refusal(
+          port, Problem.Code.INVALID_REQUEST.because("This port requires TLS. Use https://."));
+    }
+    if (!port.config().http()) {
+      return new Refusal(
+          port, Problem.Code.FORBIDDEN.because("This server has client.http = off."));
+    }
+    if (closed) {
+      return new Refusal(port, Problem.Code.UNAVAILABLE.because("This server is shutting down."));
+    }
+    if (admission == Admission.SHED) {
+      port.meters().closed(PortMeters.Cause.TOO_MANY);
+      return new Refusal(
+          port,
+          Problem.Code.LIMIT_REACHED.because(
+              "This server accepts %d connections in all, and %d from one address. Use another"
+                  + " server.",
+              port.config().connectionsMax(), port.config().connectionsPerAddressMax()));
+    }
+    return new HandOver(
+        loop,
+        channel -> {
+          channels.add(channel);
+          channel
+              .pipeline()
+              .addLast(HttpConnection.codec(), new HttpConnection(this, memory, port, channel));
+        });
+  }
+
+  /** Answers a connection without reading its request. Confined to the node's event loop. */
+  private static final class Refusal extends ChannelInboundHandlerAdapter {
+    private final ClientPort port;
+    private final Response response;
+
+    Refusal(ClientPort port, Problem problem) {
+      this.port = port;
+      response = problem.response();
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+      Channel channel = context.channel();
+      context.pipeline().addLast(new HttpResponseEncoder());
+      var unused = channel.write(HttpConnection.headOf(response, false));
+      channel
+          .writeAndFlush(new DefaultLastHttpContent(Unpooled.wrappedBuffer(response.body())))
+          .addListener(sent -> Unwatched.closeOutput((DuplexChannel) channel));
+      Unwatched.after(channel, port.config().lingerTimeout(), () -> Unwatched.close(channel));
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object bytes) {
+      ReferenceCountUtil.release(bytes);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      Unwatched.close(context.channel());
+    }
+  }
+
+  // ---- requests --------------------------------------------------------------------------------
+
+  /** Answers a request from the client port. The future never fails. */
+  CompletableFuture<Response> answer(Request request) {
+    return answer(request, () -> checkOrigin(request));
+  }
+
+  private CompletableFuture<Response> answer(Request request, Runnable check) {
+    Description.Operation operation = description.at(pathOf(request.uri()));
+    return completedFuture(request)
+        .thenRun(check)
+        .thenCompose(checked -> memory.admit(request.body().length, () -> call(operation, request)))
+        .exceptionally(failure -> Problem.of(failure).response())
+        .thenApply(
+            response -> {
+              count(operation == null ? "unknown" : operation.id(), response.status());
+              return response;
+            });
+  }
+
+  private void count(String operation, int status) {
+    meters
+        .counter(
+            "quorate.server.http.requests",
+            "Requests of the HTTP API that have ended, by operation and status.",
+            "operation",
+            operation,
+            "status",
+            String.valueOf(status))
+        .increment();
+  }
+
+  /** A page in a browser must not use the address or the certificate of its visitor. */
+  private void checkOrigin(Request request) {
+    if (User.isCrossSite(request.headers())) {
+      throw Problem.Code.FORBIDDEN.because("This API does not answer the pages of other sites.");
+    }
+    if (HostPort.isLoopback(server.config().client().bind())
+        && request.user().verified().isEmpty()
+        && request.headers().containsKey("host")
+        && !User.hasSafeHost(request.headers())) {
+      throw Problem.Code.FORBIDDEN.because(
+          "This server listens only on loopback, so it expects localhost or an IP address in the"
+              + " header Host, found '%s'. This prevents DNS rebinding. Change the header, or log"
+              + " in.",
+          request.headers().getOrDefault("host", ""));
+    }
+  }
+
+  private CompletableFuture<Response> call(
+      Description.@Nullable Operation operation, Request request) {
+    String path = pathOf(request.uri());
+    if (operation == null) {
+      throw Problem.Code.NO_SUCH_ENDPOINT.because(
+          "There is no endpoint %s. GET /v1/openapi.json lists all. The console, the metrics and"
+              + " the probes are at the admin port.",
+          path);
+    }
+    if (!operation.method().equals(request.method())) {
+      throw Problem.Code.METHOD_NOT_ALLOWED.because(
+          "Expected %s for %s, found %s.", operation.method(), path, request.method());
+    }
+    if (server.config().auth().lacksIdentity(request.user().identities())) {
+      throw Problem.Code.LOGIN_REQUIRED.because(
+          "This server requires an identity. Send a token or a password in the header"
+              + " Authorization, or use a client certificate.");
+    }
+    Endpoint endpoint =
+        Invariant.present(endpoints.get(operation.id()), "an operation has no endpoint");
+    return endpoint
+        .answer(request, parametersOf(operation, request))
+        .thenApply(
+            value -> value instanceof Response whole ? whole : Response.ok(HttpJson.write(value)));
+  }
+
+  private static Parameters parametersOf(Description.Operation operation, Request request) {
+    Map<String, List<String>> query = queryOf(request.uri());
+    if (operation.method().equals("GET") && request.body().length == 0) {
+      return Parameters.ofQuery(operation.schema(), query);
+    }
+    if (operation.method().equals("POST") && query.isEmpty()) {
+      return Parameters.ofBody(operation.schema(), request.body());
+    }
+    throw Problem.Code.INVALID_REQUEST.because(
+        "Expected the parameters of a GET in its query, and those of a POST in its body.");
+  }
+
+  private static Map<String, List<String>> queryOf(String uri) {
+    // curl sends UTF-8 without escapes, and Netty has read each byte as one character.
+    String text = new String(uri.getBytes(StandardCharsets.ISO_8859_1), UTF_8);
+    return QueryStringDecoder.builder().semicolonIsNormalChar(true).build(text).parameters();
+  }
+
+  private static String pathOf(String uri) {
+    int end = uri.indexOf('?');
+    return end < 0 ? uri : uri.substring(0, end);
+  }
+
+  /** Returns the method that the operation at a URI has. */
+  String methodAt(String uri) {
+    return Invariant.present(description.at(pathOf(uri)), "no such operation").method();
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  /** Closes the connections. The leases continue at the other servers. */
+  @Override
+  public void close() {
+    closed = true;
+    channels.close().awaitUninterruptibly(CLOSE_MILLIS_MAX);
+    loop.submit(clients::close).awaitUninterruptibly(CLOSE_MILLIS_MAX);
+    loops.close();
+  }
+}

@@ -1,0 +1,441 @@
+package io.quorate.server.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.codec.TooLongFrameException;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.util.ReferenceCountUtil;
+import io.quorate.data.Identity;
+import io.quorate.recipes.internal.Settled;
+import io.quorate.server.base.Invariant;
+import io.quorate.server.security.Remote;
+import io.quorate.server.threads.Threads;
+import io.quorate.server.transport.Unwatched;
+import io.quorate.server.transport.client.ClientPort;
+import io.quorate.server.transport.client.PortMeters;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads the requests of one connection, and answers them one after the other. */
+final class HttpConnection extends ChannelInboundHandlerAdapter {
+  private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
+
+  private static final int LINE_BYTES_MAX = 16 << 10;
+  private static final int HEADER_BYTES_MAX = 16 << 10;
+
+  /** Holds the largest value in Base64, or as text with many escapes. */
+  private static final int BODY_BYTES_MAX = 3 << 20;
+
+  /** A proxy can use one connection for many users. It gets a new connection after so many. */
+  private static final int LOGINS_MAX = 64;
+
+  private static final byte[] NOTHING = {};
+
+  private final HttpApi api;
+  private final HttpMemory memory;
+  private final ClientPort port;
+  private final Channel channel;
+  private final List<Identity> ofConnection;
+
+  /** By the header Authorization. The server closes the connection if one of them is revoked. */
+  private final Map<String, Identity> logins = new HashMap<>();
+
+  /** The parts of requests that have arrived while another one is running. */
+  private final Queue<HttpObject> later = new ArrayDeque<>();
+
+  private @Nullable HttpRequest head;
+  private byte[] body = NOTHING;
+  private int bodyBytes;
+
+  /** The request that is running or being answered. */
+  private @Nullable Exchange exchange;
+
+  /** Whether the last answer has been sent. */
+  private boolean finished;
+
+  private @Nullable ScheduledFuture<?> deadline;
+
+  HttpConnection(HttpApi api, HttpMemory memory, ClientPort port, Channel channel) {
+    this.api = api;
+    this.memory = memory;
+    this.port = port;
+    this.channel = channel;
+    ofConnection = Remote.identities(channel);
+  }
+
+  static HttpServerCodec codec() {
+    return new HttpServerCodec(
+        new HttpDecoderConfig()
+            .setMaxInitialLineLength(LINE_BYTES_MAX)
+            .setMaxHeaderSize(HEADER_BYTES_MAX));
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext context) {
+    closeAfter(port.config().handshakeTimeout());
+  }
+
+  /** Sets the time in which the client must send a whole request, or read a part of an answer. */
+  private void closeAfter(@Nullable Duration time) {
+    if (deadline != null) {
+      deadline.cancel(false);
+    }
+    deadline =
+        time == null || !channel.isActive()
+            ? null
+            : Threads.after(channel.eventLoop(), time, this::onDeadline);
+  }
+
+  private void onDeadline() {
+    if (head != null && !finished) {
+      refuse(
+          PortMeters.Cause.SILENT,
+          Problem.Code.REQUEST_TIMEOUT.because("The body has not arrived in time."));
+    } else {
+      Unwatched.close(channel);
+    }
+  }
+
+  void cutOff() {
+    port.meters().closed(PortMeters.Cause.TOO_SLOW);
+    finished = true;
+    body = NOTHING;
+    Unwatched.close(channel);
+  }
+
+  // ---- input -----------------------------------------------------------------------------------
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) {
+    if (exchange != null && !finished) {
+      // Reading goes on until now, in order to notice a client that leaves.
+      later.add((HttpObject) message);
+      channel.config().setAutoRead(false);
+    } else {
+      take(message);
+    }
+  }
+
+  private void take(Object message) {
+    try {
+      if (!finished) {
+        take((HttpObject) message);
+      }
+    } finally {
+      ReferenceCountUtil.release(message);
+    }
+  }
+
+  private void take(HttpObject part) {
+    Throwable wrong = part.decoderResult().cause();
+    if (wrong instanceof TooLongFrameException) {
+      refuse(
+          PortMeters.Cause.TOO_LARGE,
+          Problem.Code.TOO_LARGE.because(String.valueOf(wrong.getMessage())));
+    } else if (wrong != null) {
+      refuse(
+          PortMeters.Cause.MALFORMED,
+          Problem.Code.INVALID_REQUEST.because("Expected a request in HTTP/1.1."));
+    } else if (part instanceof HttpRequest request) {
+      head = request;
+      closeAfter(port.config().idleTimeout());
+      if (fits(HttpUtil.getContentLength(request, 0L)) && HttpUtil.is100ContinueExpected(request)) {
+        Unwatched.write(
+            channel,
+            new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+        channel.flush();
+      }
+    } else {
+      append(((HttpContent) part).content());
+      if (part instanceof LastHttpContent && !finished) {
+        begin(Invariant.present(head, "a body without a request"));
+      }
+    }
+  }
+
+  private boolean fits(long bytes) {
+    if (bytes > BODY_BYTES_MAX) {
+      refuse(
+          PortMeters.Cause.TOO_LARGE,
+          Problem.Code.TOO_LARGE.because(
+              "Expected a body of at most %d bytes, found %d.", BODY_BYTES_MAX, bytes));
+    }
+    return !finished;
+  }
+
+  private void append(ByteBuf content) {
+    int size = bodyBytes + content.readableBytes();
+    if (!fits(size)) {
+      return;
+    }
+    if (size > body.length) {
+      body = Arrays.copyOf(body, Math.min(BODY_BYTES_MAX, Math.max(size, 2 * body.length)));
+      memory.hold(this, body);
+    }
+    content.readBytes(body, bodyBytes, content.readableBytes());
+    bodyBytes = size;
+  }
+
+  private void begin(HttpRequest request) {
+    Exchange next = new Exchange(request, Arrays.copyOf(body, bodyBytes));
+    forgetInput();
+    closeAfter(null);
+    exchange = next;
+    String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION);
+    if (authorization == null || logins.containsKey(authorization)) {
+      next.run(logins.get(authorization));
+      return;
+    }
+    memory.hold(this, next.content);
+    closeAfter(port.config().idleTimeout());
+    port.security()
+        .logins()
+        .checkHeader(
+            channel,
+            authorization,
+            identity -> {
+              memory.release(this);
+              closeAfter(null);
+              logins.put(authorization, identity);
+              next.run(identity);
+            },
+            reason ->
+                refuse(
+                    PortMeters.Cause.LOGIN,
+                    Problem.Code.LOGIN_REQUIRED.because("The login has failed: " + reason + ".")));
+  }
+
+  private void forgetInput() {
+    head = null;
+    body = NOTHING;
+    bodyBytes = 0;
+    memory.release(this);
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
+    finished = true;
+    forgetInput();
+    closeAfter(null);
+    later.forEach(ReferenceCountUtil::release);
+    later.clear();
+    if (exchange != null && !api.isClosed()) {
+      // After a shutdown, a waiter keeps its place for its request to another server.
+      exchange.left.complete(null);
+    }
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    if (cause instanceof IOException || cause instanceof io.netty.handler.codec.CodecException) {
+      LOG.debug("HTTP connection of {} lost: {}", channel.remoteAddress(), cause.toString());
+    } else {
+      LOG.error(
+          "Closed the HTTP connection of {} after an unexpected error.",
+          channel.remoteAddress(),
+          cause);
+    }
+    Unwatched.close(channel);
+  }
+
+  // ---- output ----------------------------------------------------------------------------------
+
+  /** Answers with a problem and closes the connection. */
+  private void refuse(PortMeters.Cause cause, Problem problem) {
+    port.meters().closed(cause);
+    forgetInput();
+    finished = true;
+    Response response = problem.response();
+    Unwatched.write(channel, headOf(response, false));
+    send(response.body(), true, this::finish);
+  }
+
+  /** Closing at once would reset a client that still sends, and it would not get the answer. */
+  private void finish() {
+    finished = true;
+    channel.config().setAutoRead(true);
+    closeAfter(port.config().lingerTimeout());
+    Unwatched.closeOutput((DuplexChannel) channel);
+  }
+
+  static HttpResponse headOf(Response response, boolean keepsAlive) {
+    HttpResponse head = headOf(response.status(), response.contentType(), keepsAlive);
+    HttpUtil.setContentLength(head, response.body().length);
+    return head;
+  }
+
+  private static HttpResponse headOf(int status, String contentType, boolean keepsAlive) {
+    HttpResponse head =
+        new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status));
+    HttpHeaders headers =
+        head.headers()
+            .set(HttpHeaderNames.CONTENT_TYPE, contentType)
+            .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
+            .set("x-content-type-options", "nosniff")
+            .set(
+                HttpHeaderNames.CONNECTION,
+                keepsAlive ? HttpHeaderValues.KEEP_ALIVE : HttpHeaderValues.CLOSE);
+    if (head.status().equals(HttpResponseStatus.UNAUTHORIZED)) {
+      headers.set(HttpHeaderNames.WWW_AUTHENTICATE, List.of("Basic realm=\"quorate\"", "Bearer"));
+    } else if (head.status().equals(HttpResponseStatus.SERVICE_UNAVAILABLE)) {
+      headers.set(HttpHeaderNames.RETRY_AFTER, 1);
+    }
+    return head;
+  }
+
+  /** Sends bytes in slices, so that a client that does not read holds little direct memory. */
+  private void send(byte[] bytes, boolean isLast, Runnable sent) {
+    if (channel.isActive()) {
+      memory.hold(this, bytes);
+      send(bytes, 0, isLast, sent);
+    }
+  }
+
+  private void send(byte[] bytes, int from, boolean isLast, Runnable sent) {
+    int to = Math.min(bytes.length, from + HttpMemory.SMALL_BYTES_MAX);
+    ByteBuf slice = Unpooled.wrappedBuffer(bytes, from, to - from);
+    ChannelFuture written =
+        channel.writeAndFlush(
+            isLast && to == bytes.length
+                ? new DefaultLastHttpContent(slice)
+                : new DefaultHttpContent(slice));
+    if (!written.isDone()) {
+      closeAfter(port.config().idleTimeout());
+    }
+    written.addListener(
+        done -> {
+          closeAfter(null);
+          if (!done.isSuccess()) {
+            Unwatched.close(channel);
+          } else if (to < bytes.length) {
+            send(bytes, to, isLast, sent);
+          } else {
+            memory.release(this);
+            sent.run();
+          }
+        });
+  }
+
+  private void next() {
+    exchange = null;
+    closeAfter(port.config().idleTimeout());
+    while (exchange == null && !later.isEmpty()) {
+      take((Object) later.remove());
+    }
+    channel.config().setAutoRead(finished || later.isEmpty());
+  }
+
+  /** One request and its answer. */
+  private final class Exchange implements Request.Events {
+    private final HttpRequest request;
+    private final long arrivedNanos = System.nanoTime();
+    private final CompletableFuture<Void> left = new CompletableFuture<>();
+    private byte[] content;
+    private boolean streams;
+
+    Exchange(HttpRequest request, byte[] content) {
+      this.request = request;
+      this.content = content;
+    }
+
+    void run(@Nullable Identity login) {
+      Map<String, String> headers = new HashMap<>();
+      request
+          .headers()
+          .forEach(it -> headers.put(it.getKey().toLowerCase(Locale.ROOT), it.getValue()));
+      List<Identity> identities =
+          Stream.concat(ofConnection.stream(), Stream.ofNullable(login)).toList();
+      boolean wantsEvents = headers.getOrDefault("accept", "").contains("text/event-stream");
+      Request parsed =
+          new Request(
+              request.method().name(),
+              request.uri(),
+              headers,
+              content,
+              User.of(headers, identities, port.security().config(), "http"),
+              arrivedNanos,
+              left,
+              wantsEvents ? this : null);
+      content = NOTHING;
+      // Not at once, or a long pipeline of requests that fail would overflow the stack.
+      Settled.then(
+          api.answer(parsed), channel.eventLoop(), this::answer, cause -> Unwatched.close(channel));
+    }
+
+    private void answer(Response response) {
+      if (streams) {
+        send(
+            "event: problem\ndata: ",
+            response.body(),
+            () -> HttpConnection.this.send(NOTHING, true, HttpConnection.this::finish));
+        return;
+      }
+      boolean keepsAlive = HttpUtil.isKeepAlive(request) && logins.size() < LOGINS_MAX;
+      HttpResponse start = headOf(response, keepsAlive);
+      if (start.status().equals(HttpResponseStatus.METHOD_NOT_ALLOWED)) {
+        start.headers().set(HttpHeaderNames.ALLOW, api.methodAt(request.uri()));
+      }
+      write(start);
+      HttpConnection.this.send(
+          response.body(),
+          true,
+          keepsAlive ? HttpConnection.this::next : HttpConnection.this::finish);
+    }
+
+    @Override
+    public void send(String text, byte[] data, Runnable sent) {
+      if (!streams) {
+        streams = true;
+        HttpResponse start = headOf(HttpResponseStatus.OK.code(), "text/event-stream", false);
+        // nginx asks with HTTP/1.0 by default, which has no chunks, and it buffers the answer.
+        HttpUtil.setTransferEncodingChunked(
+            start, request.protocolVersion().equals(HttpVersion.HTTP_1_1));
+        start.headers().set("x-accel-buffering", "no");
+        write(start);
+      }
+      write(new DefaultHttpContent(Unpooled.wrappedBuffer(text.getBytes(UTF_8))));
+      HttpConnection.this.send(
+          data, false, () -> HttpConnection.this.send("\n".getBytes(UTF_8), false, sent));
+    }
+
+    private void write(HttpObject part) {
+      var unused = channel.write(part); // the next slice notices a failure
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package io.quorate.server.http;
+
+import io.quorate.data.Zxid;
+import java.util.HexFormat;
+
+/** The id and the secret of a lease's session, as 48 hexadecimal digits. */
+record LeaseId(String text) {
+  private static final int ID_DIGITS = 16;
+
+  static LeaseId of(long sessionId, byte[] secret) {
+    return new LeaseId(HexFormat.of().toHexDigits(sessionId) + HexFormat.of().formatHex(secret));
+  }
+
+  static LeaseId in(Parameters parameters) {
+    return new LeaseId(parameters.text("lease"));
+  }
+
+  long sessionId() {
+    return HexFormat.fromHexDigitsToLong(text, 0, ID_DIGITS);
+  }
+
+  byte[] secret() {
+    return HexFormat.of().parseHex(text, ID_DIGITS, text.length());
+  }
+
+  Problem ended() {
+    return Problem.Code.LEASE_ENDED.because(
+        "The %s has ended, and its locks and instances with it. Create a new lease.", this);
+  }
+
+  /** Omits the secret. */
+  @Override
+  public String toString() {
+    return "lease with the session " + Zxid.format(sessionId());
+  }
+}

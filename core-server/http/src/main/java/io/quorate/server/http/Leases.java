@@ -1,0 +1,246 @@
+package io.quorate.server.http;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.netty.channel.EventLoop;
+import io.quorate.client.OutcomeUnknownException;
+import io.quorate.client.session.SessionMachine;
+import io.quorate.data.ErrorCode;
+import io.quorate.data.Zxid;
+import io.quorate.protocol.message.ServerMessage;
+import io.quorate.recipes.internal.Settled;
+import io.quorate.server.QuorateServer;
+import io.quorate.server.request.Renewals;
+import io.quorate.server.threads.Threads;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * The endpoints for leases, and the changes that need a lease's session.
+ *
+ * <p>A change attaches the session to this server unless it is here already. A renewal does not, so
+ * a client can renew at one server while its request waits at another.
+ */
+final class Leases {
+  /** Two servers can take a session from each other in turn. */
+  private static final int ATTEMPTS_MAX = 10;
+
+  private static final int PAUSE_MILLIS_PER_ATTEMPT = 20;
+
+  /** The clocks of two machines differ in speed by less than one part in so many. */
+  private static final int CLOCK_DRIFT_PART = 1_000;
+
+  private final QuorateServer server;
+  private final EventLoop loop;
+  private final LocalClients clients;
+
+  /** The least recently used one comes first. */
+  private final Map<LeaseId, LeaseSession> attached = new LinkedHashMap<>();
+
+  /** The end of the last change of each lease that has one under way. */
+  private final Map<LeaseId, CompletableFuture<?>> busy = new HashMap<>();
+
+  record Lease(
+      String lease, String sessionId, long ttlMillis, long safeForMillis, List<String> znodes) {}
+
+  record Ended(boolean ended) {}
+
+  Leases(QuorateServer server, EventLoop loop, LocalClients clients) {
+    this.server = server;
+    this.loop = loop;
+    this.clients = clients;
+  }
+
+  /**
+   * Returns how long a lease lasts at least, from the moment at which the client sent a request.
+   * The time in transit is thus part of it, and no two clocks are compared.
+   *
+   * @param renewedNanos when this server sent a write or a renewal that the ensemble has confirmed
+   */
+  static long safeForMillis(Request request, long renewedNanos, long ttlMillis) {
+    long waited = renewedNanos - request.arrivedNanos();
+    long safe = SessionMachine.safeSpan(TimeUnit.MILLISECONDS.toNanos(ttlMillis));
+    return TimeUnit.NANOSECONDS.toMillis(waited - waited / CLOCK_DRIFT_PART + safe);
+  }
+
+  CompletableFuture<Lease> create(Request request, Parameters in) {
+    LeaseSession session =
+        LeaseSession.open(clients, request.user(), in.number("ttlMillis"), in.text("name"));
+    return inTime(session, session.ready())
+        .handle(
+            (ready, failure) -> {
+              if (failure != null) {
+                throw refusal(session.over().join());
+              }
+              keep(session.id(), session);
+              return lease(request, session.id(), session.timeoutMillis(), List.of());
+            });
+  }
+
+  CompletableFuture<Lease> renew(Request request, Parameters in) {
+    LeaseId id = LeaseId.in(in);
+    return renew(id).thenApply(open -> lease(request, id, open.timeoutMillis(), open.ephemerals()));
+  }
+
+  private static Lease lease(Request request, LeaseId id, long ttlMillis, List<String> znodes) {
+    long safe = safeForMillis(request, request.arrivedNanos(), ttlMillis);
+    return new Lease(id.text(), Zxid.format(id.sessionId()), ttlMillis, safe, znodes);
+  }
+
+  CompletableFuture<Ended> revoke(Request request, Parameters in) {
+    return end(request, LeaseId.in(in), session -> session.revoke().thenApply(done -> true));
+  }
+
+  /** Runs a change that removes something. It has nothing to do if the lease has ended. */
+  CompletableFuture<Ended> end(
+      Request request, LeaseId id, Function<LeaseSession, CompletableFuture<Boolean>> removal) {
+    return change(request, id, true, removal)
+        .exceptionallyCompose(
+            failure ->
+                Problem.is(Problem.Code.LEASE_ENDED, failure)
+                    ? completedFuture(false)
+                    : failedFuture(failure))
+        .thenApply(Ended::new);
+  }
+
+  CompletableFuture<Renewals.Open> renew(LeaseId id) {
+    return renew(id, Integer.MAX_VALUE);
+  }
+
+  /** Renews a lease unless it owns more than {@code znodesMax} znodes. */
+  CompletableFuture<Renewals.Open> renew(LeaseId id, int znodesMax) {
+    CompletableFuture<Renewals.Outcome> outcome = new CompletableFuture<>();
+    ScheduledFuture<?> timer =
+        Threads.after(
+            loop,
+            LocalClients.TIMEOUT,
+            () -> outcome.complete(new Renewals.Unavailable(noAnswer())));
+    server.post(
+        node ->
+            node.betweenCommands(
+                () -> node.renewals().renew(id.sessionId(), id.secret(), znodesMax, outcome)));
+    return outcome
+        .thenCompose(answer -> Turns.next(loop).thenApply(turn -> answer))
+        .thenApply(
+            answer -> {
+              timer.cancel(false);
+              if (answer instanceof Renewals.Unavailable why) {
+                throw refusal(new ServerMessage.Refused(ErrorCode.NOT_SERVING, why.reason()));
+              }
+              if (answer instanceof Renewals.Open open) {
+                return open;
+              }
+              throw id.ended();
+            });
+  }
+
+  /**
+   * Runs a change in the session of a lease, after the earlier changes of this lease.
+   *
+   * @param idempotent whether it may run again if another server takes the session meanwhile
+   */
+  <T> CompletableFuture<T> change(
+      Request request,
+      LeaseId id,
+      boolean idempotent,
+      Function<LeaseSession, CompletableFuture<T>> action) {
+    CompletableFuture<?> before = busy.getOrDefault(id, completedFuture(null));
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    busy.put(id, done);
+    return before
+        .thenCompose(turn -> attempt(request, id, idempotent, action, 1))
+        .whenComplete(
+            (result, failure) -> {
+              busy.remove(id, done);
+              loop.execute(() -> done.complete(null)); // a long line would overflow the stack
+            });
+  }
+
+  private <T> CompletableFuture<T> attempt(
+      Request request,
+      LeaseId id,
+      boolean idempotent,
+      Function<LeaseSession, CompletableFuture<T>> action,
+      int number) {
+    LeaseSession session = sessionOf(id, request.user());
+    return inTime(session, session.ready().thenCompose(ready -> action.apply(session)))
+        .exceptionallyCompose(
+            wrapped -> {
+              Throwable failure = Settled.unwrap(wrapped);
+              if (!session.over().isDone() || !Settled.isSessionEnd(failure)) {
+                return failedFuture(failure);
+              }
+              ServerMessage.Refused why = session.over().join();
+              if (why.code() == ErrorCode.SESSION_EXPIRED
+                  || why.code() == ErrorCode.SESSION_SECRET_MISMATCH) {
+                return failedFuture(id.ended());
+              }
+              boolean isUnknown = failure instanceof OutcomeUnknownException;
+              if (why.code() == ErrorCode.SESSION_MOVED
+                  && number < ATTEMPTS_MAX
+                  && (idempotent || !isUnknown)) {
+                return pause(number)
+                    .thenCompose(over -> attempt(request, id, idempotent, action, number + 1));
+              }
+              return failedFuture(isUnknown ? failure : refusal(why));
+            });
+  }
+
+  private CompletableFuture<Void> pause(int attempt) {
+    long millis = ThreadLocalRandom.current().nextInt(attempt * PAUSE_MILLIS_PER_ATTEMPT);
+    return Turns.after(loop, Duration.ofMillis(millis));
+  }
+
+  private LeaseSession sessionOf(LeaseId id, User user) {
+    LeaseSession present = attached.remove(id);
+    if (present != null && present.user().equals(user)) {
+      attached.put(id, present);
+      return present;
+    }
+    // The permissions belong to the connection, so another user needs another one.
+    LeaseSession session = LeaseSession.attach(clients, user, id);
+    if (present != null) {
+      present.detach("another client uses the lease");
+    }
+    keep(id, session);
+    return session;
+  }
+
+  /** The state machine limits the sessions. Their connections count like sockets. */
+  private void keep(LeaseId id, LeaseSession session) {
+    attached.put(id, session);
+    var unused = session.over().thenRun(() -> attached.remove(id, session));
+    if (attached.size() > server.config().client().connectionsMax()) {
+      attached.values().iterator().next().detach("too many leases are attached");
+    }
+  }
+
+  private <T> CompletableFuture<T> inTime(LeaseSession session, CompletableFuture<T> work) {
+    ScheduledFuture<?> timer =
+        Threads.after(loop, LocalClients.TIMEOUT, () -> session.detach(noAnswer()));
+    return work.whenComplete((result, failure) -> timer.cancel(false));
+  }
+
+  private static String noAnswer() {
+    return "the ensemble has not answered within " + LocalClients.TIMEOUT.toMillis() + " ms";
+  }
+
+  private Problem refusal(ServerMessage.Refused why) {
+    Problem.Code code =
+        switch (why.code()) {
+          case OVERLOADED, QUOTA_EXCEEDED, SHARE_EXCEEDED -> Problem.Code.LIMIT_REACHED;
+          case INSUFFICIENT_SPACE -> Problem.Code.INSUFFICIENT_SPACE;
+          default -> Problem.Code.UNAVAILABLE;
+        };
+    return code.because("Server %d cannot serve the lease: %s.", server.id(), why.reason());
+  }
+}

@@ -1,0 +1,108 @@
+package io.quorate.server.http;
+
+import io.netty.channel.EventLoop;
+import io.quorate.client.ClientSpi;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateClientBuilder;
+import io.quorate.client.connection.ClientPlatform;
+import io.quorate.client.connection.SessionDriver;
+import io.quorate.client.connection.SessionRunner;
+import io.quorate.client.session.SessionConfig;
+import io.quorate.server.QuorateServer;
+import io.quorate.server.threads.Threads;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/**
+ * The clients through which requests reach the node. All requests of a user share one client, whose
+ * session owns no znodes. Those belong to {@link Leases}.
+ */
+final class LocalClients {
+  /** The longest time that a request waits for the ensemble. */
+  static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /** Longer than the pause between two reads of a {@link Feed}, so followers keep their client. */
+  private static final Duration IDLE_MAX = Duration.ofMinutes(1);
+
+  private final QuorateServer server;
+  private final EventLoop loop;
+
+  /** Negative, so that no id equals that of a socket. */
+  private final AtomicLong lastConnectionId = new AtomicLong();
+
+  /** The least recently used one comes first. */
+  private final Map<User, Used> clients = new LinkedHashMap<>();
+
+  private record Used(QuorateClient client, long nanos) {}
+
+  LocalClients(QuorateServer server, EventLoop loop) {
+    this.server = server;
+    this.loop = loop;
+    var unused = Threads.every(loop, TIMEOUT, this::closeIdle);
+  }
+
+  /** Returns the client of a user. Its futures and listeners run on the event loop. */
+  QuorateClient of(User user) {
+    Used before = clients.remove(user);
+    QuorateClient client =
+        before != null
+            ? before.client()
+            : builder(user)
+                .clientName(user.via() + " of server " + server.id())
+                .build()
+                .spi()
+                .onIoThread();
+    clients.put(user, new Used(client, System.nanoTime()));
+    closeIdle();
+    return client;
+  }
+
+  private void closeIdle() {
+    long now = System.nanoTime();
+    for (Iterator<Used> all = clients.values().iterator(); all.hasNext(); ) {
+      Used oldest = all.next();
+      if (now - oldest.nanos() < IDLE_MAX.toNanos()
+          && clients.size() <= server.config().client().connectionsMax()) {
+        return;
+      }
+      all.remove();
+      oldest.client().close();
+    }
+  }
+
+  /** Returns a builder for a client with a session of its own. Thread-safe. */
+  QuorateClientBuilder builder(User user) {
+    return builder(new LocalIo(server, loop, user, lastConnectionId::decrementAndGet));
+  }
+
+  /** Returns a client whose requests run in the session of a lease. */
+  QuorateClient inSession(User user, LeaseSession session) {
+    LocalIo io =
+        new LocalIo(server, loop, user, lastConnectionId::decrementAndGet) {
+          @Override
+          public SessionRunner runner(
+              SessionConfig config,
+              LongSupplier clock,
+              LongSupplier random,
+              SessionDriver.Sink sink) {
+            return session.runner(this, sink);
+          }
+        };
+    return builder(io).build().spi().onIoThread();
+  }
+
+  private QuorateClientBuilder builder(LocalIo io) {
+    ClientPlatform jvm = ClientPlatform.ofJvm(io);
+    ClientPlatform platform = new ClientPlatform(jvm.clock(), jvm.random(), io, loop);
+    return ClientSpi.builder("localhost", security -> platform).requestTimeout(TIMEOUT);
+  }
+
+  void close() {
+    clients.values().forEach(used -> used.client().close());
+    clients.clear();
+  }
+}

@@ -1,0 +1,212 @@
+package io.quorate.server.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.data.DataLimits;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.server.base.Invariant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The query or the body of a request, checked against its schema in the {@link Description}. An
+ * unknown name or a null is an error: an ignored condition would make a write unconditional.
+ */
+final class Parameters {
+  private static final int SHOWN_CHARS_MAX = 80;
+
+  private final JsonNode schema;
+  private final JsonNode values;
+
+  private Parameters(JsonNode schema, JsonNode values) {
+    check("the request", schema, values);
+    this.schema = schema;
+    this.values = values;
+  }
+
+  static Parameters ofBody(JsonNode schema, byte[] body) {
+    return new Parameters(schema, HttpJson.read(body));
+  }
+
+  static Parameters ofQuery(JsonNode schema, Map<String, List<String>> query) {
+    ObjectNode values = JsonNodeFactory.instance.objectNode();
+    query.forEach(
+        (name, texts) -> {
+          if (texts.size() > 1) {
+            throw invalid("Expected %s once, found it %d times.", name, texts.size());
+          }
+          String text = texts.get(0);
+          String type = schema.path("properties").path(name).path("type").asText();
+          if (type.equals("integer") && text.matches("-?[0-9]{1,18}")) {
+            values.put(name, Long.parseLong(text));
+          } else {
+            values.put(name, text);
+          }
+        });
+    return new Parameters(schema, values);
+  }
+
+  private static void check(String name, JsonNode schema, JsonNode value) {
+    String expected =
+        switch (schema.path("type").asText()) {
+          case "string" -> value.isTextual() ? expectedText(schema, value.asText()) : "a string";
+          case "integer" -> expectedNumber(schema, value);
+          case "boolean" -> value.isBoolean() ? null : "true or false";
+          default -> value.isObject() ? null : "an object";
+        };
+    if (expected != null) {
+      // A lease is a secret, even with a typing error.
+      throw invalid(
+          "Expected %s in %s, found %s.",
+          expected, name, name.equals("lease") ? "something else" : shown(value));
+    }
+    for (Map.Entry<String, JsonNode> field : value.properties()) {
+      JsonNode known = schema.path("properties").path(field.getKey());
+      JsonNode type = known.isObject() ? known : schema.path("additionalProperties");
+      if (!type.isObject()) {
+        List<String> names = new ArrayList<>();
+        schema.path("properties").fieldNames().forEachRemaining(names::add);
+        throw invalid("Expected one of %s in %s, found '%s'.", names, name, field.getKey());
+      }
+      check(field.getKey(), type, field.getValue());
+    }
+    for (JsonNode required : schema.path("required")) {
+      if (!value.has(required.asText())) {
+        throw invalid("Expected '%s' in %s, but it is missing.", required.asText(), name);
+      }
+    }
+  }
+
+  private static @Nullable String expectedText(JsonNode schema, String text) {
+    int min = schema.path("minLength").asInt(0);
+    int max = schema.path("maxLength").asInt(Integer.MAX_VALUE);
+    if (text.length() < min || text.length() > max) {
+      return min + " to " + max + " characters";
+    }
+    // Unlike in JavaScript, $ also matches before a final line break in Java.
+    String pattern = schema.path("pattern").asText("");
+    if (!pattern.isEmpty() && !Pattern.compile(pattern.replace("$", "\\z")).matcher(text).find()) {
+      return "a string that matches " + pattern;
+    }
+    JsonNode choices = schema.path("enum");
+    return choices.isEmpty() || choices.valueStream().anyMatch(each -> each.asText().equals(text))
+        ? null
+        : "one of " + choices;
+  }
+
+  private static @Nullable String expectedNumber(JsonNode schema, JsonNode value) {
+    int min = schema.path("minimum").asInt();
+    int max = schema.path("maximum").asInt();
+    boolean isInt = value.canConvertToExactIntegral() && value.canConvertToInt();
+    return isInt && value.asInt() >= min && value.asInt() <= max
+        ? null
+        : "an integer from " + min + " to " + max;
+  }
+
+  private static String shown(JsonNode value) {
+    String text = value.toString();
+    return text.length() > SHOWN_CHARS_MAX ? text.substring(0, SHOWN_CHARS_MAX) + "..." : text;
+  }
+
+  private static Problem invalid(String format, Object first, Object... more) {
+    return Problem.Code.INVALID_REQUEST.because(format, first, more);
+  }
+
+  boolean has(String name) {
+    return values.has(name);
+  }
+
+  private JsonNode get(String name) {
+    JsonNode value =
+        has(name) ? values.path(name) : schema.path("properties").path(name).path("default");
+    Invariant.check(!value.isMissingNode(), "a parameter has neither a value nor a default");
+    return value;
+  }
+
+  String text(String name) {
+    return get(name).asText();
+  }
+
+  int number(String name) {
+    return get(name).asInt();
+  }
+
+  boolean flag(String name) {
+    return get(name).asBoolean();
+  }
+
+  Parameters object(String name) {
+    return new Parameters(schema.path("properties").path(name), get(name));
+  }
+
+  /** Returns an object of strings; empty if it is missing. */
+  Map<String, String> texts(String name) {
+    Map<String, String> texts = new HashMap<>();
+    values.path(name).properties().forEach(it -> texts.put(it.getKey(), it.getValue().asText()));
+    return texts;
+  }
+
+  /** Returns a valid path of a znode. */
+  String path(String name) {
+    return RecipePaths.validOrRoot(text(name), "a znode");
+  }
+
+  long fencingToken() {
+    try {
+      return Long.parseLong(text("fencingToken"));
+    } catch (NumberFormatException e) {
+      throw invalid("Expected a fencingToken below 2^63, found %s.", text("fencingToken"));
+    }
+  }
+
+  /** Returns the data in {@code value} or {@code valueBase64}; null if both are missing. */
+  byte @Nullable [] data() {
+    if (has("value") && has("valueBase64")) {
+      throw Problem.Code.INVALID_REQUEST.because("Expected value or valueBase64, found both.");
+    }
+    byte[] data = null;
+    if (has("value")) {
+      data = Codec.TEXT.encode(text("value"));
+    } else if (has("valueBase64")) {
+      try {
+        data = Base64.getDecoder().decode(text("valueBase64"));
+      } catch (IllegalArgumentException e) {
+        throw invalid("Expected Base64 in valueBase64, found %s.", shown(get("valueBase64")));
+      }
+    }
+    if (data != null && data.length > DataLimits.DATA_BYTES_MAX) {
+      throw Problem.Code.TOO_LARGE.because(
+          "Expected a value of at most %d bytes, found %d.",
+          DataLimits.DATA_BYTES_MAX, data.length);
+    }
+    return data;
+  }
+
+  /** Like {@link #data}, for a write that must not empty a znode by mistake. */
+  byte[] requiredData() {
+    byte[] data = data();
+    if (data == null) {
+      throw Problem.Code.INVALID_REQUEST.because("Expected value or valueBase64, found neither.");
+    }
+    return data;
+  }
+
+  /** Returns a text that is the same for requests with the same values in any order. */
+  String canonical() {
+    return sorted(values).toString();
+  }
+
+  private static Object sorted(JsonNode value) {
+    Map<String, Object> fields = new TreeMap<>();
+    value.properties().forEach(field -> fields.put(field.getKey(), sorted(field.getValue())));
+    return value.isObject() ? fields : value;
+  }
+}

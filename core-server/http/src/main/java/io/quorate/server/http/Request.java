@@ -1,0 +1,35 @@
+package io.quorate.server.http;
+
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A complete request.
+ *
+ * @param uri the path and the query, still encoded
+ * @param headers by their names in lower case
+ * @param arrivedNanos when this server had read it, which is after the client has sent it
+ * @param left completes when the client no longer waits for the answer
+ * @param events sends a stream in place of an answer; null unless the client accepts one
+ */
+record Request(
+    String method,
+    String uri,
+    Map<String, String> headers,
+    byte[] body,
+    User user,
+    long arrivedNanos,
+    CompletableFuture<Void> left,
+    @Nullable Events events) {
+
+  /** A stream of server-sent events. The answer of the request ends it. */
+  interface Events {
+    /**
+     * Sends {@code head}, {@code data} and an empty line. The first two must end a line.
+     *
+     * @param sent runs when the next event may follow; never if the client has left
+     */
+    void send(String head, byte[] data, Runnable sent);
+  }
+}

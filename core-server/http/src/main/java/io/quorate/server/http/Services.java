@@ -1,0 +1,292 @@
+package io.quorate.server.http;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.netty.channel.EventLoop;
+import io.quorate.client.Consistency;
+import io.quorate.client.NoAuthException;
+import io.quorate.client.Op;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.WatchScope;
+import io.quorate.client.Znode;
+import io.quorate.data.CreateMode;
+import io.quorate.data.ZnodePath;
+import io.quorate.data.ZnodeStat;
+import io.quorate.data.Zxid;
+import io.quorate.recipes.CodecException;
+import io.quorate.recipes.discovery.Discovery;
+import io.quorate.recipes.discovery.Health;
+import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.discovery.ServiceZnodes;
+import io.quorate.recipes.internal.Ephemeral;
+import io.quorate.recipes.internal.LeasedQueue;
+import io.quorate.recipes.internal.Parents;
+import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.Settled;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The endpoints for the registration and the discovery of services. */
+final class Services {
+  private static final String LABEL = "__meta_quorate_";
+
+  private final LocalClients clients;
+  private final Leases leases;
+  private final View view;
+
+  record Shown(
+      String id,
+      String host,
+      int port,
+      String scheme,
+      String uri,
+      String zone,
+      int weight,
+      Health health,
+      boolean draining,
+      boolean available,
+      Map<String, String> attributes) {
+    static Shown of(Instance it) {
+      return new Shown(
+          it.id(),
+          it.host(),
+          it.port(),
+          it.scheme(),
+          it.uriText(),
+          it.zone(),
+          it.weight(),
+          it.health(),
+          it.draining(),
+          it.isAvailable(),
+          it.attributes());
+    }
+  }
+
+  record State(String service, String revision, List<Shown> instances, List<String> invalid)
+      implements View.State {}
+
+  record Names(List<String> services) {}
+
+  /** A group of targets, in the format of Prometheus. */
+  record Targets(List<String> targets, Map<String, String> labels) {}
+
+  Services(EventLoop loop, LocalClients clients, Leases leases) {
+    this.clients = clients;
+    this.leases = leases;
+    view =
+        new View(
+            loop,
+            clients,
+            WatchScope.RECURSIVE,
+            false,
+            (client, path, after) -> read(client, path));
+  }
+
+  private static String rootIn(Parameters in) {
+    return RecipePaths.valid(in.text("root"), "the services");
+  }
+
+  private static String pathIn(Parameters in) {
+    return ZnodePath.child(
+        rootIn(in), RecipePaths.validName(in.text("service"), "name of a service"));
+  }
+
+  private static String pathIn(Parameters in, String id) {
+    return ZnodePath.child(pathIn(in), RecipePaths.validName(id, "id of an instance"));
+  }
+
+  private static CompletableFuture<State> read(QuorateClient client, String path) {
+    Map<String, Shown> valid = new TreeMap<>();
+    Set<String> invalid = new TreeSet<>();
+    Function<String, CompletableFuture<Boolean>> readOne =
+        id -> {
+          CompletableFuture<Boolean> added =
+              client
+                  .getAsync(ZnodePath.child(path, id))
+                  .thenApply(znode -> valid.put(id, Shown.of(parse(id, znode))) == null);
+          return Settled.orIfGone(added, false)
+              .exceptionallyCompose(
+                  failure ->
+                      Settled.unwrap(failure) instanceof CodecException
+                              || Settled.unwrap(failure) instanceof NoAuthException
+                          ? completedFuture(invalid.add(id))
+                          : failedFuture(failure));
+        };
+    return Settled.names(client.childrenAsync(path))
+        .thenCompose(
+            ids ->
+                Settled.all(
+                    ids.stream().filter(id -> !RecipePaths.isInternal(id)).map(readOne).toList()))
+        .thenApply(
+            done ->
+                new State(
+                    ZnodePath.name(path),
+                    View.revisionOf(valid, invalid),
+                    List.copyOf(valid.values()),
+                    List.copyOf(invalid)));
+  }
+
+  private static Instance parse(String id, Znode znode) {
+    return Instance.parse(id, Objects.requireNonNullElse(znode.data(), new byte[0]));
+  }
+
+  CompletableFuture<Response> instances(Request request, Parameters in) {
+    return view.answer(request, in, pathIn(in));
+  }
+
+  CompletableFuture<Names> names(Request request, Parameters in) {
+    String root = rootIn(in);
+    QuorateClient client = clients.of(request.user());
+    return client
+        .syncAsync()
+        .thenCompose(done -> Discovery.services(client, root))
+        .thenApply(Names::new);
+  }
+
+  /** Includes instances that drain or are down, because their metrics matter most. */
+  CompletableFuture<List<Targets>> targets(Request request, Parameters in) {
+    String root = rootIn(in);
+    QuorateClient client = clients.of(request.user());
+    Function<String, CompletableFuture<List<Targets>>> targetsAt =
+        path -> read(client, path).thenApply(Services::targetsOf);
+    if (in.has("service")) {
+      String path = pathIn(in);
+      return client.syncAsync().thenCompose(done -> targetsAt.apply(path));
+    }
+    return names(request, in)
+        .thenCompose(
+            names ->
+                Settled.all(
+                    names.services().stream()
+                        .map(name -> targetsAt.apply(ZnodePath.child(root, name)))
+                        .map(
+                            found -> Settled.orIf(NoAuthException.class, found, List.<Targets>of()))
+                        .toList()))
+        .thenApply(all -> all.stream().flatMap(List::stream).toList());
+  }
+
+  private static List<Targets> targetsOf(State service) {
+    List<Targets> all = new ArrayList<>();
+    for (Shown it : service.instances()) {
+      Map<String, String> labels = new TreeMap<>();
+      // Prometheus refuses the whole list if one name is invalid.
+      it.attributes()
+          .forEach(
+              (name, value) ->
+                  labels.put(LABEL + "attribute_" + name.replaceAll("\\W", "_"), value));
+      labels.put(LABEL + "service", service.service());
+      labels.put(LABEL + "id", it.id());
+      labels.put(LABEL + "scheme", it.scheme());
+      labels.put(LABEL + "zone", it.zone());
+      labels.put(LABEL + "health", it.health().name());
+      labels.put(LABEL + "draining", String.valueOf(it.draining()));
+      if (!it.host().isBlank() && it.port() > 0) {
+        String host = it.host().contains(":") ? "[" + it.host() + "]" : it.host();
+        all.add(new Targets(List.of(host + ":" + it.port()), labels));
+      }
+    }
+    return all;
+  }
+
+  CompletableFuture<Shown> register(Request request, Parameters in) {
+    Instance at = Instance.at(in.text("host"), in.number("port"));
+    Instance wanted =
+        new Instance(
+                in.has("id") ? in.text("id") : at.id(),
+                at.host(),
+                at.port(),
+                in.text("scheme"),
+                in.text("zone"),
+                in.number("weight"),
+                Health.valueOf(in.text("health")),
+                false,
+                in.texts("attributes"))
+            .path(in.text("basePath"));
+    return store(request, in, wanted.id(), was -> wanted.draining(was != null && was.draining()));
+  }
+
+  CompletableFuture<Shown> drain(Request request, Parameters in) {
+    String id = in.text("id");
+    return store(
+        request,
+        in,
+        id,
+        was -> {
+          if (was == null) {
+            throw Problem.Code.NOT_FOUND.because(
+                "The instance %s is not registered. Register it again.", pathIn(in, id));
+          }
+          return was.draining(in.flag("draining"));
+        });
+  }
+
+  /**
+   * @param change gets the instance that the lease has registered, if any
+   */
+  private CompletableFuture<Shown> store(
+      Request request, Parameters in, String id, Function<@Nullable Instance, Instance> change) {
+    String path = pathIn(in, id);
+    LeaseId lease = LeaseId.in(in);
+    return leases.change(
+        request,
+        lease,
+        true,
+        session -> {
+          QuorateClient client = session.client();
+          return Znodes.find(client, path, Consistency.LINEARIZABLE)
+              .thenCompose(
+                  found -> {
+                    found.ifPresent(znode -> requireOwn(lease, path, znode.stat()));
+                    Instance next = change.apply(found.map(it -> parse(id, it)).orElse(null));
+                    byte[] data =
+                        ServiceZnodes.data(
+                            in.text("service"), next, Zxid.format(lease.sessionId()));
+                    List<Op> ops =
+                        found.isEmpty()
+                            ? List.of(Parents.child(path, data, CreateMode.EPHEMERAL))
+                            : List.of(
+                                Op.checkCzxid(path, found.get().stat().czxid()),
+                                Op.set(path, data));
+                    return Parents.write(client, path, () -> client.multiAsync(ops))
+                        .thenApply(done -> Shown.of(next));
+                  });
+        });
+  }
+
+  private static void requireOwn(LeaseId lease, String path, ZnodeStat stat) {
+    if (stat.ephemeralOwner() != lease.sessionId()) {
+      throw Problem.Code.ALREADY_EXISTS.because(
+          "The instance %s belongs to the session %s. If that is an earlier run of this process,"
+              + " try again until its lease has ended. Otherwise use another id.",
+          path, Zxid.format(stat.ephemeralOwner()));
+    }
+  }
+
+  CompletableFuture<Leases.Ended> deregister(Request request, Parameters in) {
+    String path = pathIn(in, in.text("id"));
+    LeaseId lease = LeaseId.in(in);
+    return leases.end(
+        request,
+        lease,
+        session ->
+            session
+                .client()
+                .existsAsync(path)
+                .thenCompose(
+                    stat ->
+                        stat.isPresent() && stat.get().ephemeralOwner() == lease.sessionId()
+                            ? LeasedQueue.remove(
+                                session.client(),
+                                new Ephemeral(path, stat.get().czxid(), lease.sessionId()))
+                            : completedFuture(false)));
+  }
+}

@@ -1,0 +1,170 @@
+package io.quorate.server.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.channel.EventLoop;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.Subscription;
+import io.quorate.client.WatchScope;
+import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.Settled;
+import io.quorate.server.threads.Threads;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledFuture;
+
+/**
+ * A state that a client can read once, poll for, or follow as server-sent events. All three begin
+ * with a sync, so a client that changes its server never gets an older state.
+ */
+final class View {
+  /** A state as the client gets it. */
+  interface State {
+    String revision();
+  }
+
+  /** A state whose JSON many followers share. */
+  record Encoded(String revision, byte[] json) {}
+
+  private final EventLoop loop;
+  private final LocalClients clients;
+  private final Feeds.Reader<Encoded> reader;
+  private final Feeds<Encoded> feeds;
+
+  /** Whether the reader needs the client's revision. If not, all followers share each read. */
+  private final boolean readsHistory;
+
+  View(
+      EventLoop loop,
+      LocalClients clients,
+      WatchScope scope,
+      boolean readsHistory,
+      Feeds.Reader<State> states) {
+    this.loop = loop;
+    this.clients = clients;
+    this.readsHistory = readsHistory;
+    reader =
+        (client, path, revision) ->
+            states
+                .read(client, path, revision)
+                .thenApply(state -> new Encoded(state.revision(), HttpJson.write(state)));
+    feeds = new Feeds<>(loop, clients, scope, reader);
+  }
+
+  /** Returns the revision of a state that has no version: it changes only with the content. */
+  static String revisionOf(Object... content) {
+    return RecipePaths.sha256(new String(HttpJson.write(content), UTF_8)).substring(0, 16);
+  }
+
+  static boolean isFollowed(Request request, Parameters in) {
+    return request.events() != null || in.has("after");
+  }
+
+  CompletableFuture<Response> answer(Request request, Parameters in, String path) {
+    if (in.has("waitMillis") && !in.has("after")) {
+      throw Problem.Code.INVALID_REQUEST.because(
+          "Expected after with waitMillis. Send the revision of the last answer in it.");
+    }
+    QuorateClient client = clients.of(request.user());
+    CompletableFuture<Void> synced = client.syncAsync();
+    if (isFollowed(request, in)) {
+      String after = in.has("after") ? in.text("after") : "";
+      String revision =
+          request.events() == null ? after : request.headers().getOrDefault("last-event-id", after);
+      Duration wait = Duration.ofMillis(in.number("waitMillis"));
+      return synced.thenCompose(done -> new Follower(request, path, revision).begin(wait));
+    }
+    return synced
+        .thenCompose(done -> reader.read(client, path, ""))
+        .thenApply(
+            state -> {
+              if (state.revision().equals(ZnodeRevision.MISSING)) {
+                throw Problem.Code.NOT_FOUND.because("The znode %s does not exist.", path);
+              }
+              return Response.ok(state.json());
+            });
+  }
+
+  /** A long poll, which ends with the first new state, or a stream, which sends each of them. */
+  private final class Follower {
+    /** A stream without events sends a comment after this time, or after the next read. */
+    private static final Duration SILENCE = Duration.ofSeconds(10);
+
+    private final Request request;
+    private final Feed<Encoded> feed;
+    private final CompletableFuture<Response> result = new CompletableFuture<>();
+    private String revision;
+    private long sentNanos = System.nanoTime() - SILENCE.toNanos();
+    private boolean busy;
+    private boolean again;
+    private boolean timeIsOver;
+
+    Follower(Request request, String path, String revision) {
+      this.request = request;
+      this.revision = revision;
+      feed = feeds.of(request.user(), path);
+    }
+
+    CompletableFuture<Response> begin(Duration wait) {
+      Subscription changes = feed.listen(this::look);
+      ScheduledFuture<?> timer =
+          Threads.after(
+              loop,
+              wait,
+              () -> {
+                timeIsOver = true;
+                look();
+              });
+      look();
+      var unused = request.left().thenRun(() -> result.completeExceptionally(Problem.clientLeft()));
+      return result.whenComplete(
+          (response, failure) -> {
+            timer.cancel(false);
+            changes.close();
+          });
+    }
+
+    private void look() {
+      again = busy;
+      if (!busy && !result.isDone()) {
+        busy = true;
+        Settled.then(
+            feed.read(readsHistory ? revision : ""),
+            Runnable::run,
+            this::onState,
+            result::completeExceptionally);
+      }
+    }
+
+    private void onState(Encoded state) {
+      boolean isNew = !state.revision().equals(revision);
+      Request.Events events = request.events();
+      if (result.isDone()) {
+        return;
+      }
+      if (events == null && (isNew || timeIsOver)) {
+        result.complete(Response.ok(state.json()));
+      } else if (events != null && isNew) {
+        revision = state.revision();
+        again |= readsHistory; // the history can have a further version
+        send(events, "id: " + revision + "\ndata: ", state.json());
+      } else if (events != null && System.nanoTime() - sentNanos >= SILENCE.toNanos()) {
+        send(events, ": unchanged\n", new byte[0]);
+      } else {
+        next();
+      }
+    }
+
+    private void send(Request.Events events, String head, byte[] data) {
+      sentNanos = System.nanoTime();
+      events.send(head, data, this::next);
+    }
+
+    private void next() {
+      busy = false;
+      if (again) {
+        look();
+      }
+    }
+  }
+}

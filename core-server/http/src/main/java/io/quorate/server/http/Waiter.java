@@ -1,0 +1,249 @@
+package io.quorate.server.http;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.netty.channel.EventLoop;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.Subscription;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.internal.Ephemeral;
+import io.quorate.recipes.internal.LeasedQueue;
+import io.quorate.recipes.internal.Settled;
+import io.quorate.server.threads.Threads;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request to acquire a lock or a leadership.
+ *
+ * <ol>
+ *   <li>{@link #enter} finds the znode of an earlier copy of the request, or creates one.
+ *   <li>{@link #decide} runs after each change of the queue.
+ *   <li>{@link #grant} or {@link #withdraw} ends the request.
+ * </ol>
+ *
+ * <p>A copy of the request can wait at another server, and may have told the client of the grant
+ * already. So a waiter never deletes a znode that is first in its queue.
+ */
+final class Waiter {
+  /** A waiter renews its lease so many times in one time to live, like the pings of a client. */
+  private static final int RENEWALS_PER_TTL = 4;
+
+  private final EventLoop loop;
+  private final LocalClients clients;
+  private final Leases leases;
+  private final Feeds<LeasedQueue.Order> orders;
+  private final LeasedQueue queue;
+  private final Request request;
+  private final LeaseId lease;
+  private final String owner;
+  private final Duration wait;
+  private final CompletableFuture<Grants.Grant> result = new CompletableFuture<>();
+  private final List<Subscription> untilOver = new ArrayList<>();
+  private @Nullable Feed<LeasedQueue.Order> feed;
+  private Duration ttl = Duration.ZERO;
+
+  /** A time at or before the last confirmed write or renewal; null if there was none. */
+  private @Nullable Long renewedNanos;
+
+  /** The place in the queue. Null while a step is under way, because steps must not overlap. */
+  private @Nullable Ephemeral waiting;
+
+  /** Whether something has happened during the present step. */
+  private boolean again;
+
+  private @Nullable ScheduledFuture<?> timer;
+  private boolean timeIsOver;
+
+  Waiter(
+      EventLoop loop,
+      LocalClients clients,
+      Leases leases,
+      Feeds<LeasedQueue.Order> orders,
+      LeasedQueue queue,
+      Request request,
+      Parameters in) {
+    this.loop = loop;
+    this.clients = clients;
+    this.leases = leases;
+    this.orders = orders;
+    this.queue = queue;
+    this.request = request;
+    lease = LeaseId.in(in);
+    owner = in.text("owner");
+    wait = Duration.ofMillis(in.number("waitMillis"));
+  }
+
+  CompletableFuture<Grants.Grant> begin() {
+    enter();
+    return result.whenComplete((grant, failure) -> untilOver.forEach(Subscription::close));
+  }
+
+  private void enter() {
+    then(
+        leases.change(request, lease, true, this::findOrEnqueue),
+        place -> {
+          if (place.order() != null) {
+            decide(place.znode(), place.order());
+          } else {
+            read(place.znode());
+          }
+        });
+  }
+
+  private CompletableFuture<LeasedQueue.Place> findOrEnqueue(LeaseSession session) {
+    ttl = Duration.ofMillis(session.timeoutMillis());
+    LeaseRequests requests = session.requests();
+    return requests
+        .load()
+        .thenCompose(loaded -> requests.find(queue.path(), owner))
+        .thenCompose(
+            found -> {
+              if (found.isPresent()) {
+                return completedFuture(new LeasedQueue.Place(found.get(), null));
+              }
+              if (request.left().isDone()) {
+                // A server that was frozen finds requests that their clients gave up long ago.
+                throw Problem.clientLeft();
+              }
+              return queue
+                  .enqueue(session.client(), Codec.TEXT.encode(owner))
+                  .thenApply(
+                      place -> {
+                        renewedNanos = request.arrivedNanos(); // each write renews the lease
+                        requests.add(owner, place.znode());
+                        return place;
+                      });
+            });
+  }
+
+  private void look() {
+    Ephemeral znode = waiting;
+    waiting = null;
+    again = znode == null;
+    if (znode != null) {
+      read(znode);
+    }
+  }
+
+  private void read(Ephemeral znode) {
+    again = false;
+    then(follow().read(""), order -> decide(znode, order));
+  }
+
+  /** Starts the watch and the timers. A free lock needs none of them. */
+  private Feed<LeasedQueue.Order> follow() {
+    if (feed != null) {
+      return feed;
+    }
+    Feed<LeasedQueue.Order> shared = orders.of(request.user(), queue.path());
+    feed = shared;
+    untilOver.add(shared.listen(this::look));
+    ScheduledFuture<?> renewals =
+        Threads.every(loop, ttl.dividedBy(RENEWALS_PER_TTL), this::keepAlive);
+    untilOver.add(() -> renewals.cancel(false));
+    var unused = request.left().thenRun(this::giveUp);
+    return shared;
+  }
+
+  private void decide(Ephemeral znode, LeasedQueue.Order order) {
+    if (!order.contains(znode)) {
+      onGone(znode);
+    } else if (order.grants(znode)) {
+      grant(znode);
+    } else if (timeIsOver || timeLeft(order.patience(znode, wait)).isZero()) {
+      withdraw(znode, order);
+    } else if (timer == null) {
+      ScheduledFuture<?> started =
+          Threads.after(loop, timeLeft(order.patience(znode, wait)), this::giveUp);
+      timer = started;
+      untilOver.add(() -> started.cancel(false));
+      read(znode); // finds what changed before the watch was there
+    } else if (again) {
+      read(znode);
+    } else {
+      waiting = znode;
+    }
+  }
+
+  private Duration timeLeft(Duration patience) {
+    return Duration.ofNanos(
+        Math.max(0, patience.toNanos() - (System.nanoTime() - request.arrivedNanos())));
+  }
+
+  private void giveUp() {
+    timeIsOver = true;
+    if (!result.isDone()) {
+      look();
+    }
+  }
+
+  /** A frozen client must lose its other locks, so this renews only a lease without any. */
+  private void keepAlive() {
+    long sentNanos = System.nanoTime();
+    Settled.then(
+        leases.renew(lease, queue.znodesPerRequest()),
+        Runnable::run,
+        open -> renewedNanos = open.renewed() ? Long.valueOf(sentNanos) : renewedNanos,
+        failure -> {}); // the feed shows the end of the lease, and the loss of the quorum
+  }
+
+  private void grant(Ephemeral znode) {
+    long now = System.nanoTime();
+    Long renewed = renewedNanos;
+    if (renewed != null && now - renewed <= ttl.toNanos() / RENEWALS_PER_TTL) {
+      complete(znode, renewed);
+    } else {
+      then(leases.renew(lease), open -> complete(znode, now));
+    }
+  }
+
+  private void complete(Ephemeral znode, long renewed) {
+    long safe = Leases.safeForMillis(request, renewed, ttl.toMillis());
+    result.complete(Grants.Grant.of(znode, safe, false));
+  }
+
+  /** The lease has ended, or an operator or another copy of the request has deleted the znode. */
+  private void onGone(Ephemeral znode) {
+    then(LeasedQueue.removeAliases(clients.of(request.user()), znode), removed -> requeue(znode));
+  }
+
+  private void requeue(Ephemeral znode) {
+    if (timeIsOver) {
+      then(leases.renew(lease, 0), open -> refuse("Its znode " + znode.path() + " was deleted."));
+    } else {
+      enter();
+    }
+  }
+
+  private void withdraw(Ephemeral znode, LeasedQueue.Order order) {
+    timeIsOver = true;
+    QuorateClient client = clients.of(request.user());
+    CompletableFuture<String> holder = order.describeHolder(client);
+    then(
+        order.withdraw(client, znode),
+        withdrawn -> {
+          if (withdrawn) {
+            then(holder, this::refuse);
+          } else {
+            read(znode);
+          }
+        });
+  }
+
+  private void refuse(String reason) {
+    result.completeExceptionally(
+        Problem.Code.NOT_GRANTED.because(
+            "The %s was not granted to '%s' within %d ms. %s",
+            queue, owner, wait.toMillis(), reason));
+  }
+
+  private <T> void then(CompletableFuture<T> step, Consumer<T> next) {
+    Settled.then(step.thenAccept(next), Runnable::run, done -> {}, result::completeExceptionally);
+  }
+}

@@ -1,0 +1,219 @@
+package io.quorate.server.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.quorate.client.Consistency;
+import io.quorate.client.CreateOptions;
+import io.quorate.client.Op;
+import io.quorate.client.OperationException;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.Znode;
+import io.quorate.data.Acl;
+import io.quorate.data.ZnodePath;
+import io.quorate.data.ZnodeStat;
+import io.quorate.recipes.internal.Attempts;
+import io.quorate.recipes.internal.QueueView;
+import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.Settled;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The conditions of a write to a znode or a configuration: its revision, its guard and its
+ * idempotency key.
+ *
+ * <p>With a key, the transaction also creates a receipt, which expires. A repeated transaction then
+ * fails at any server, and the receipt supplies the first answer. The receipt is in the highest
+ * ancestor in which the user may create znodes. So it counts for the quota of a tenant, and stays
+ * out of the way of the application's znodes.
+ */
+final class Write {
+  private static final String FOLDER = RecipePaths.RECEIPT + "http";
+  private static final Duration RECEIPT_TIME = Duration.ofMinutes(10);
+  private static final int KEY_CHARS_MAX = 255;
+  private static final int ANCESTORS_MAX = 16;
+
+  record Written(String path, String revision, int version) {
+    static Written of(String path, ZnodeRevision revision) {
+      return new Written(path, revision.toString(), revision.version());
+    }
+  }
+
+  /** One transaction that includes the operations of {@link #also}. */
+  interface Attempt {
+    CompletableFuture<Written> run(QuorateClient client);
+  }
+
+  private final String path;
+  private final Request request;
+  private final Parameters in;
+  private final @Nullable String key;
+  private final List<Op> guard;
+  private @Nullable String receipt;
+
+  Write(Request request, Parameters in, String path) {
+    this.request = request;
+    this.in = in;
+    this.path = path;
+    key = request.headers().get("idempotency-key");
+    if (key != null && (key.isEmpty() || key.length() > KEY_CHARS_MAX)) {
+      throw Problem.Code.INVALID_REQUEST.because(
+          "Expected an Idempotency-Key of 1 to %d characters, found %d.",
+          KEY_CHARS_MAX, key.length());
+    }
+    Parameters grant = in.has("guard") ? in.object("guard") : null;
+    guard =
+        grant == null ? List.of() : List.of(Op.guard(grant.path("znode"), grant.fencingToken()));
+  }
+
+  boolean hasKey() {
+    return key != null;
+  }
+
+  /** Fails unless a znode has the revision that the request names, if it names one. */
+  void checkRevision(@Nullable ZnodeStat found) {
+    String revision = ZnodeRevision.textOf(found);
+    if (in.has("ifRevision") && !in.text("ifRevision").equals(revision)) {
+      throw Problem.Code.REVISION_MISMATCH.because(
+          "Expected the revision %s of %s, found %s. Read it again.",
+          in.text("ifRevision"), path, revision);
+    }
+  }
+
+  /**
+   * Returns the guard and the creation of the receipt.
+   *
+   * @param before the znode that the transaction replaces; null if it creates one
+   */
+  List<Op> also(@Nullable ZnodeStat before) {
+    List<Op> ops = new ArrayList<>(guard);
+    if (receipt != null) {
+      String revision = before == null ? "" : ZnodeRevision.of(before).next().toString();
+      CreateOptions options = CreateOptions.DEFAULT.withExpiry(RECEIPT_TIME).withParents();
+      ops.add(Op.create(receipt, (fingerprint() + revision).getBytes(UTF_8), options));
+    }
+    return ops;
+  }
+
+  /** Runs an attempt until no other client has changed the znode between its read and its write. */
+  CompletableFuture<Written> repeat(QuorateClient client, Attempt attempt) {
+    return new Attempts(client, path).repeat(inTime -> run(inTime, attempt));
+  }
+
+  /** Runs an attempt once. If it fails because it is a repetition, returns the first answer. */
+  CompletableFuture<Written> run(QuorateClient client, Attempt attempt) {
+    if (key == null) {
+      return attempt.run(client);
+    }
+    return placeReceipt(client)
+        .thenCompose(
+            at -> {
+              receipt = at;
+              return completedFuture(client)
+                  .thenCompose(attempt::run)
+                  .exceptionallyCompose(failure -> firstAnswerOr(client, at, failure));
+            });
+  }
+
+  private String fingerprint() {
+    return RecipePaths.sha256(request.uri() + " " + in.canonical()) + " ";
+  }
+
+  private CompletableFuture<String> placeReceipt(QuorateClient client) {
+    List<String> ancestors = new ArrayList<>(List.of(ZnodePath.ROOT));
+    for (int end = path.indexOf('/', 1);
+        end > 0 && ancestors.size() < ANCESTORS_MAX;
+        end = path.indexOf('/', end + 1)) {
+      ancestors.add(path.substring(0, end));
+    }
+    List<CompletableFuture<Boolean>> allowed = new ArrayList<>();
+    // The following reads wait for this one, so each server finds the same place.
+    var unused = client.existsAsync(ZnodePath.ROOT, Consistency.LINEARIZABLE);
+    for (String ancestor : ancestors) {
+      CompletableFuture<Boolean> mayCreate =
+          client
+              .getAclAsync(ancestor)
+              .thenApply(found -> request.user().may(Acl.CREATE, found.acl()));
+      allowed.add(Settled.orIf(OperationException.class, mayCreate, false));
+    }
+    return Settled.all(allowed)
+        .thenApply(
+            all -> {
+              if (!all.contains(true)) {
+                throw Problem.Code.FORBIDDEN.because(
+                    "An Idempotency-Key needs the permissions to read and to create in an ancestor"
+                        + " of %s. Use ifRevision instead.",
+                    path);
+              }
+              String folder = ZnodePath.child(ancestors.get(all.indexOf(true)), FOLDER);
+              return ZnodePath.child(folder, RecipePaths.sha256(request.user().verified() + key));
+            });
+  }
+
+  private CompletableFuture<Written> firstAnswerOr(
+      QuorateClient client, String at, Throwable wrapped) {
+    Throwable failure = Settled.unwrap(wrapped);
+    if (!(failure instanceof OperationException || failure instanceof Problem)) {
+      return failedFuture(failure);
+    }
+    return Znodes.find(client, at, Consistency.LINEARIZABLE)
+        .thenCompose(
+            found -> found.isEmpty() ? failedFuture(failure) : firstAnswer(client, found.get()));
+  }
+
+  private CompletableFuture<Written> firstAnswer(QuorateClient client, Znode found) {
+    String text = found.data() == null ? "" : new String(found.data(), UTF_8);
+    String fingerprint = fingerprint();
+    if (!text.startsWith(fingerprint)) {
+      throw Problem.Code.KEY_REUSED.because(
+          "Another request has used this Idempotency-Key. Use a new key for each change.");
+    }
+    ZnodeRevision replaced = ZnodeRevision.parse(text.substring(fingerprint.length()));
+    // The receipt and a new znode are from the same transaction.
+    ZnodeRevision revision =
+        replaced != null ? replaced : new ZnodeRevision(found.stat().czxid(), 0);
+    boolean isSequential = in.has("sequential") && in.flag("sequential");
+    return (isSequential ? sequentialPath(client, revision.czxid()) : completedFuture(path))
+        .thenApply(created -> Written.of(created, revision));
+  }
+
+  /** Finds the znode that a transaction has created, starting with the newest one. */
+  private CompletableFuture<String> sequentialPath(QuorateClient client, long czxid) {
+    int slash = path.lastIndexOf('/');
+    String parent = slash == 0 ? ZnodePath.ROOT : path.substring(0, slash);
+    String prefix = path.substring(slash + 1);
+    return Settled.names(client.childrenAsync(parent))
+        .thenCompose(
+            names ->
+                search(
+                    client,
+                    czxid,
+                    QueueView.of(names, "", QueueView.labels(prefix)).contenders().stream()
+                        .map(each -> ZnodePath.child(parent, each.name()))
+                        .toList()));
+  }
+
+  private CompletableFuture<String> search(QuorateClient client, long czxid, List<String> paths) {
+    if (paths.isEmpty()) {
+      throw Problem.Code.NOT_FOUND.because(
+          "An earlier request with this Idempotency-Key has created its znode at %s, which has been"
+              + " deleted since.",
+          path);
+    }
+    String last = paths.get(paths.size() - 1);
+    return client
+        .existsAsync(last)
+        .thenCompose(
+            stat -> {
+              long created = stat.map(ZnodeStat::czxid).orElse(Long.MAX_VALUE);
+              return created == czxid
+                  ? completedFuture(last)
+                  : search(client, czxid, paths.subList(0, created < czxid ? 0 : paths.size() - 1));
+            });
+  }
+}

@@ -1,0 +1,210 @@
+package io.quorate.server.http;
+
+import io.netty.channel.EventLoop;
+import io.quorate.client.Consistency;
+import io.quorate.client.CreateOptions;
+import io.quorate.client.MultiResult;
+import io.quorate.client.Op;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.WatchScope;
+import io.quorate.client.Znode;
+import io.quorate.data.CreateMode;
+import io.quorate.data.WriteOp;
+import io.quorate.data.ZnodePath;
+import io.quorate.data.ZnodeStat;
+import io.quorate.data.Zxid;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.internal.Settled;
+import io.quorate.recipes.queue.QueueZnodes;
+import io.quorate.recipes.queue.WorkQueue;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The endpoints for plain znodes, and for dead letters. */
+final class Znodes {
+  private final LocalClients clients;
+  private final Leases leases;
+  private final View view;
+
+  record Stat(
+      String czxid,
+      String mzxid,
+      String pzxid,
+      long ctimeMillis,
+      long mtimeMillis,
+      int version,
+      int cversion,
+      int aversion,
+      @Nullable String ephemeralOwner,
+      int dataLength,
+      int numChildren,
+      @Nullable Long expiresAtMillis) {
+    static Stat of(ZnodeStat stat) {
+      return new Stat(
+          Long.toString(stat.czxid()),
+          Long.toString(stat.mzxid()),
+          Long.toString(stat.pzxid()),
+          stat.ctimeMillis(),
+          stat.mtimeMillis(),
+          stat.version(),
+          stat.cversion(),
+          stat.aversion(),
+          stat.ephemeralOwner() == 0 ? null : Zxid.format(stat.ephemeralOwner()),
+          stat.dataLength(),
+          stat.numChildren(),
+          stat.expiresAtMillis() == 0 ? null : stat.expiresAtMillis());
+    }
+  }
+
+  record State(
+      String path,
+      String revision,
+      boolean exists,
+      @Nullable String value,
+      @Nullable String valueBase64,
+      @Nullable Stat stat)
+      implements View.State {}
+
+  record Page(String path, List<String> children, boolean more) {}
+
+  record Done(String path) {}
+
+  Znodes(EventLoop loop, LocalClients clients, Leases leases) {
+    this.clients = clients;
+    this.leases = leases;
+    view = new View(loop, clients, WatchScope.ZNODE, false, Znodes::read);
+  }
+
+  /** Reads a znode that may be missing. */
+  static CompletableFuture<Optional<Znode>> find(
+      QuorateClient client, String path, Consistency consistency) {
+    return Settled.orIfGone(
+        client.getAsync(path, consistency).thenApply(Optional::of), Optional.empty());
+  }
+
+  private static CompletableFuture<State> read(QuorateClient client, String path, String after) {
+    return find(client, path, Consistency.SESSION)
+        .thenApply(
+            found -> {
+              if (found.isEmpty()) {
+                return new State(path, ZnodeRevision.MISSING, false, null, null, null);
+              }
+              ZnodeStat stat = found.get().stat();
+              Value data = Value.of(found.get().data());
+              String revision = ZnodeRevision.textOf(stat);
+              return new State(
+                  path, revision, true, data.value(), data.valueBase64(), Stat.of(stat));
+            });
+  }
+
+  CompletableFuture<Response> get(Request request, Parameters in) {
+    return view.answer(request, in, in.path("path"));
+  }
+
+  CompletableFuture<Page> children(Request request, Parameters in) {
+    String path = in.path("path");
+    QuorateClient client = clients.of(request.user());
+    return client
+        .syncAsync()
+        .thenCompose(
+            done -> client.childrenPageAsync(path, in.text("afterName"), in.number("limit")))
+        .thenApply(page -> new Page(path, page.names(), page.more()));
+  }
+
+  CompletableFuture<Write.Written> create(Request request, Parameters in) {
+    String path = in.text("path"); // the name of a sequential znode can be empty
+    boolean isSequential = in.flag("sequential");
+    CreateMode mode =
+        in.has("lease")
+            ? (isSequential ? CreateMode.EPHEMERAL_SEQUENTIAL : CreateMode.EPHEMERAL)
+            : (isSequential ? CreateMode.PERSISTENT_SEQUENTIAL : CreateMode.PERSISTENT);
+    CreateOptions options = CreateOptions.of(mode);
+    Op create = Op.create(path, in.data(), in.flag("parents") ? options.withParents() : options);
+    Write write = new Write(request, in, path);
+    Write.Attempt attempt =
+        client ->
+            multi(client, List.of(create), write.also(null))
+                .thenApply(done -> done.created(0))
+                .thenApply(it -> Write.Written.of(it.path(), ZnodeRevision.of(it.stat())));
+    if (!in.has("lease")) {
+      return write.run(clients.of(request.user()), attempt);
+    }
+    return leases.change(
+        request, LeaseId.in(in), write.hasKey(), session -> write.run(session.client(), attempt));
+  }
+
+  CompletableFuture<Write.Written> set(Request request, Parameters in) {
+    String path = in.path("path");
+    byte[] data = in.requiredData();
+    return replace(request, in, version -> Op.set(path, data, version));
+  }
+
+  CompletableFuture<Done> delete(Request request, Parameters in) {
+    String path = in.path("path");
+    return replace(request, in, version -> Op.delete(path, version))
+        .thenApply(written -> new Done(path));
+  }
+
+  /**
+   * @param change returns the operation for an expected version
+   */
+  private CompletableFuture<Write.Written> replace(
+      Request request, Parameters in, IntFunction<Op> change) {
+    String path = in.path("path");
+    Write write = new Write(request, in, path);
+    QuorateClient client = clients.of(request.user());
+    if (!write.hasKey() && !in.has("ifRevision")) {
+      // This needs no read, and so no permission to read.
+      return multi(client, List.of(change.apply(WriteOp.ANY_VERSION)), write.also(null))
+          .thenApply(done -> written(path, done.results().get(0).stat()));
+    }
+    return write.repeat(
+        client,
+        inTime ->
+            inTime
+                .existsAsync(path, Consistency.LINEARIZABLE)
+                .thenCompose(
+                    found -> {
+                      ZnodeStat stat = found.orElse(null);
+                      write.checkRevision(stat);
+                      if (stat == null) {
+                        throw Problem.Code.NOT_FOUND.because("The znode %s does not exist.", path);
+                      }
+                      List<Op> ops =
+                          List.of(Op.checkCzxid(path, stat.czxid()), change.apply(stat.version()));
+                      return multi(inTime, ops, write.also(stat))
+                          .thenApply(done -> written(path, done.results().get(1).stat()));
+                    }));
+  }
+
+  /**
+   * @param stat null after a deletion
+   */
+  private static Write.Written written(String path, @Nullable ZnodeStat stat) {
+    return new Write.Written(path, ZnodeRevision.textOf(stat), stat == null ? 0 : stat.version());
+  }
+
+  private static CompletableFuture<MultiResult> multi(
+      QuorateClient client, List<Op> ops, List<Op> also) {
+    return client.multiAsync(Stream.concat(ops.stream(), also.stream()).toList());
+  }
+
+  CompletableFuture<Done> requeue(Request request, Parameters in) {
+    String path = in.path("path");
+    String queue = QueueZnodes.queueOfDeadLetter(path);
+    if (queue == null) {
+      throw Problem.Code.INVALID_REQUEST.because(
+          "Expected the path of a dead letter, found %s.", path);
+    }
+    QuorateClient client = clients.of(request.user());
+    WorkQueue<byte[]> items = new WorkQueue<>(client, queue, Codec.BYTES);
+    return client
+        .syncAsync()
+        .thenCompose(done -> items.requeueAsync(ZnodePath.name(path)))
+        .thenApply(done -> new Done(path));
+  }
+}

@@ -1,0 +1,191 @@
+package io.quorate.server.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** An HTTP client of one server. It checks every request and response against the description. */
+final class Caller {
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  final int port;
+  private final Map<String, String> headers;
+
+  record Reply(int status, JsonNode json) {
+    /** Returns the answer, and fails if it is a problem. */
+    JsonNode ok() {
+      assertThat(status).as("%s", json).isEqualTo(200);
+      return json;
+    }
+
+    String text(String field) {
+      return ok().path(field).asText();
+    }
+
+    /** Returns the code of the problem; empty after a success. */
+    String code() {
+      return json.path("code").asText();
+    }
+
+    String detail() {
+      return json.path("detail").asText();
+    }
+  }
+
+  Caller(int port, Map<String, String> headers) {
+    this.port = port;
+    this.headers = headers;
+  }
+
+  Caller with(String header, String value) {
+    Map<String, String> more = new HashMap<>(headers);
+    more.put(header, value);
+    return new Caller(port, more);
+  }
+
+  /** Returns the JSON of an object with these names and values. */
+  static String json(Object... fields) {
+    Map<Object, Object> object = new LinkedHashMap<>();
+    for (int i = 0; i < fields.length; i += 2) {
+      object.put(fields[i], fields[i + 1]);
+    }
+    return new String(HttpJson.write(object), UTF_8);
+  }
+
+  Reply get(String target) {
+    return getAsync(target).join();
+  }
+
+  CompletableFuture<Reply> getAsync(String target) {
+    return send("GET", target, "");
+  }
+
+  Reply post(String target, Object... fields) {
+    return postAsync(target, fields).join();
+  }
+
+  CompletableFuture<Reply> postAsync(String target, Object... fields) {
+    return send("POST", target, json(fields));
+  }
+
+  /** The server must refuse every request that the description forbids. */
+  CompletableFuture<Reply> send(String method, String target, String body) {
+    String uri = "/v1/" + target;
+    List<String> wrong = Contract.ofRequest(method, uri, body);
+    return HTTP.sendAsync(
+            request(uri).method(method, HttpRequest.BodyPublishers.ofString(body)).build(),
+            HttpResponse.BodyHandlers.ofString())
+        .thenApply(
+            response -> {
+              int status = response.statusCode();
+              String type = response.headers().firstValue("Content-Type").orElse("");
+              assertThat(Contract.ofResponse(method, uri, status, type, response.body()))
+                  .as(response.body())
+                  .isEmpty();
+              if (!wrong.isEmpty()) {
+                assertThat(status).as("%s", wrong).isBetween(400, 499);
+              }
+              return new Reply(status, Contract.parse(response.body()));
+            });
+  }
+
+  private HttpRequest.Builder request(String uri) {
+    HttpRequest.Builder builder =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + uri)).timeout(PATIENCE);
+    headers.forEach(builder::header);
+    return builder;
+  }
+
+  String lease() {
+    return post("leases/create", "ttlMillis", 60_000).text("lease");
+  }
+
+  Reply acquire(String path, String lease, String owner, int waitMillis) {
+    return acquireAsync(path, lease, owner, waitMillis).join();
+  }
+
+  CompletableFuture<Reply> acquireAsync(String path, String lease, String owner, int waitMillis) {
+    return postAsync(
+        "locks/acquire", "path", path, "lease", lease, "owner", owner, "waitMillis", waitMillis);
+  }
+
+  /** Sends {@code locks/renew} or the like for a grant. */
+  Reply about(String target, String lease, Reply grant) {
+    return post(
+        target,
+        "path",
+        grant.text("path"),
+        "lease",
+        lease,
+        "fencingToken",
+        grant.text("fencingToken"));
+  }
+
+  /** Opens a stream of server-sent events. */
+  Events follow(String target) {
+    String uri = "/v1/" + target;
+    HttpResponse<Stream<String>> response =
+        HTTP.sendAsync(
+                request(uri).header("Accept", "text/event-stream").build(),
+                HttpResponse.BodyHandlers.ofLines())
+            .join();
+    assertThat(response.headers().firstValue("Content-Type")).hasValue("text/event-stream");
+    return new Events(uri, response.body());
+  }
+
+  static final class Events implements AutoCloseable {
+    private final String uri;
+    private final Stream<String> stream;
+    private final Iterator<String> lines;
+    private String lastId = "";
+
+    Events(String uri, Stream<String> stream) {
+      this.uri = uri;
+      this.stream = stream;
+      lines = stream.iterator();
+    }
+
+    /** Waits for the data of the next event. */
+    JsonNode next() {
+      boolean isProblem = false;
+      while (true) {
+        String line = lines.next();
+        isProblem |= line.equals("event: problem");
+        if (line.startsWith("id: ")) {
+          lastId = line.substring("id: ".length());
+        } else if (line.startsWith("data: ")) {
+          String data = line.substring("data: ".length());
+          JsonNode json = Contract.parse(data);
+          int status = isProblem ? json.path("status").asInt() : 200;
+          String type = isProblem ? "application/problem+json" : "application/json";
+          assertThat(Contract.ofResponse("GET", uri, status, type, data)).isEmpty();
+          return json;
+        }
+      }
+    }
+
+    String lastId() {
+      return lastId;
+    }
+
+    @Override
+    public void close() {
+      stream.close();
+    }
+  }
+}

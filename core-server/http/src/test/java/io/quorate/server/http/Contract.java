@@ -1,0 +1,116 @@
+package io.quorate.server.http;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.networknt.schema.JsonSchemaFactory;
+import com.networknt.schema.SchemaLocation;
+import com.networknt.schema.SpecVersion;
+import com.networknt.schema.ValidationMessage;
+import com.networknt.schema.oas.OpenApi30;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** Checks requests and responses against the OpenAPI description, with an independent validator. */
+public final class Contract {
+  private static final String RESOURCE = "io/quorate/server/http/openapi.json";
+  private static final JsonSchemaFactory SCHEMAS =
+      JsonSchemaFactory.getInstance(
+          SpecVersion.VersionFlag.V4,
+          factory ->
+              factory
+                  .metaSchema(OpenApi30.getInstance())
+                  .defaultMetaSchemaIri(OpenApi30.getInstance().getIri()));
+  private static final JsonNode DOCUMENT = HttpJson.read(new Description().text());
+
+  private Contract() {}
+
+  /** Returns the description. */
+  public static JsonNode document() {
+    return DOCUMENT.deepCopy();
+  }
+
+  /** Returns what is wrong with a request; empty if it is valid. */
+  public static List<String> ofRequest(String method, String target, String body) {
+    QueryStringDecoder uri = new QueryStringDecoder(target);
+    String operation = pointerOf(method, uri.rawPath());
+    if (DOCUMENT.at(operation).isMissingNode()) {
+      return List.of("no such operation: " + method + " " + uri.rawPath());
+    }
+    if (method.equals("POST")) {
+      return check(operation + "/requestBody/content/application~1json/schema", parse(body));
+    }
+    List<String> wrong = new ArrayList<>();
+    Map<String, List<String>> query = new HashMap<>(uri.parameters());
+    for (int i = 0; i < DOCUMENT.at(operation + "/parameters").size(); i++) {
+      String parameter = resolve(operation + "/parameters/" + i);
+      String name = DOCUMENT.at(parameter + "/name").asText();
+      List<String> values = query.remove(name);
+      if (values != null) {
+        boolean isNumber =
+            DOCUMENT.at(resolve(parameter + "/schema") + "/type").asText().equals("integer");
+        String text = values.get(0);
+        JsonNode value =
+            isNumber && text.matches("-?[0-9]+")
+                ? parse(text)
+                : JsonNodeFactory.instance.textNode(text);
+        wrong.addAll(check(parameter + "/schema", value));
+      } else if (DOCUMENT.at(parameter + "/required").asBoolean()) {
+        wrong.add("missing parameter " + name);
+      }
+    }
+    query.keySet().forEach(name -> wrong.add("unknown parameter " + name));
+    return wrong;
+  }
+
+  /** Returns what is wrong with a response or with the data of an event; empty if it is valid. */
+  public static List<String> ofResponse(
+      String method, String target, int status, String contentType, String body) {
+    String response =
+        status == 200
+            ? pointerOf(method, new QueryStringDecoder(target).rawPath()) + "/responses/200"
+            : "/components/responses/Problem";
+    String schema = response + "/content/" + contentType.replace("/", "~1") + "/schema";
+    if (DOCUMENT.at(schema).isMissingNode()) {
+      return List.of("unexpected content type " + contentType);
+    }
+    JsonNode json = parse(body);
+    return status != 200 && json.path("status").asInt() != status
+        ? List.of("the status of the problem is not " + status)
+        : check(schema, json);
+  }
+
+  static JsonNode parse(String json) {
+    try {
+      return new ObjectMapper().readTree(json.isEmpty() ? "{}" : json);
+    } catch (JsonProcessingException e) {
+      return JsonNodeFactory.instance.textNode(json);
+    }
+  }
+
+  private static String pointerOf(String method, String path) {
+    return "/paths/"
+        + path.replace("~", "~0").replace("/", "~1")
+        + "/"
+        + method.toLowerCase(Locale.ROOT);
+  }
+
+  private static String resolve(String pointer) {
+    JsonNode reference = DOCUMENT.at(pointer).path("$ref");
+    return reference.isTextual() ? reference.asText().substring(1) : pointer;
+  }
+
+  private static List<String> check(String pointer, JsonNode value) {
+    return SCHEMAS
+        .getSchema(SchemaLocation.of("classpath:" + RESOURCE + "#" + pointer))
+        .validate(value)
+        .stream()
+        .map(ValidationMessage::toString)
+        .toList();
+  }
+}

@@ -1,0 +1,262 @@
+package io.quorate.server.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.Quorate;
+import io.quorate.client.QuorateClient;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.config.Config;
+import io.quorate.recipes.discovery.Discovery;
+import io.quorate.recipes.discovery.Instance;
+import io.quorate.server.http.Caller.Reply;
+import io.quorate.server.transport.Await;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Configurations, services and plain znodes. */
+@Tag("slow")
+class DataTest extends HttpFixture {
+  @Test
+  void config_hasCompareAndSet_andSharesItsHistoryWithJava() throws Exception {
+    Caller http = start(1);
+    assertThat(http.get("config?path=/app/limit").code()).isEqualTo("not-found");
+    String first =
+        http.post("config/set", "path", "/app/limit", "value", "1", "ifRevision", "0")
+            .text("revision");
+    assertThat(
+            http.post("config/set", "path", "/app/limit", "value", "x", "ifRevision", "0").code())
+        .isEqualTo("revision-mismatch");
+    Config<String> config = java("app").config("/app/limit", Codec.TEXT).history(20);
+    for (int i = 2; i <= 15; i++) {
+      config.set(String.valueOf(i));
+    }
+
+    assertThat(
+            http.post("config/set", "path", "/app/limit", "value", "x", "ifRevision", first).code())
+        .isEqualTo("revision-mismatch");
+    String now = http.get("config?path=/app/limit").text("revision");
+    assertThat(
+            http.post("config/set", "path", "/app/limit", "value", "größer", "ifRevision", now)
+                .text("version"))
+        .isEqualTo("15");
+
+    assertThat(config.valueAt(15)).isEqualTo("größer");
+    assertThat(http.get("config/history?path=/app/limit").ok().path("versions")).hasSize(15);
+    assertThat(http.get("config?path=/app/limit&version=1").text("value")).isEqualTo("2");
+    assertThat(http.get("config?path=/app/limit&version=99").code()).isEqualTo("not-found");
+  }
+
+  @Test
+  void revision_doesNotRepeatForANewZnode() {
+    Caller http = start(1);
+    String old = http.post("znodes/create", "path", "/a", "value", "old").text("revision");
+    http.post("znodes/delete", "path", "/a", "ifRevision", old).ok();
+    http.post("znodes/create", "path", "/a", "value", "new").ok();
+
+    for (String write : List.of("znodes/set", "config/set")) {
+      assertThat(http.post(write, "path", "/a", "value", "", "ifRevision", old).code())
+          .isEqualTo("revision-mismatch");
+    }
+    assertThat(http.post("znodes/delete", "path", "/a", "ifRevision", old).code())
+        .isEqualTo("revision-mismatch");
+    assertThat(http.get("config?path=/a&after=" + old).text("value")).isEqualTo("new");
+  }
+
+  @Test
+  void followers_resumeWithoutAGap_atAnotherServer() {
+    Caller http = start(3);
+    Caller.Events events = closing(at(2).follow("config?path=/a"));
+    assertThat(events.next().path("exists").asBoolean()).isFalse();
+    http.post("config/set", "path", "/a", "value", "0").ok();
+    assertThat(events.next().path("value").asText()).isEqualTo("0");
+    events.close();
+    IntStream.rangeClosed(1, 5)
+        .forEach(i -> http.post("config/set", "path", "/a", "value", "" + i).ok());
+
+    Caller.Events resumed =
+        closing(at(3).with("Last-Event-ID", events.lastId()).follow("config?path=/a"));
+    String revision = events.lastId();
+    for (int i = 1; i <= 5; i++) {
+      Reply polled = at(1 + i % 3).get("config?path=/a&after=" + revision);
+      assertThat(polled.text("value")).isEqualTo("" + i);
+      assertThat(polled.text("missed")).isEqualTo("0");
+      assertThat(resumed.next()).isEqualTo(polled.json());
+      revision = polled.text("revision");
+    }
+    http.post("znodes/delete", "path", "/a").ok();
+    assertThat(resumed.next().path("exists").asBoolean()).isFalse();
+  }
+
+  @Test
+  void follower_learnsOfVersionsThatNobodyHasKept() {
+    Caller http = start(1);
+    String seen = http.post("znodes/create", "path", "/a", "value", "0").text("revision");
+    IntStream.rangeClosed(1, 3)
+        .forEach(i -> http.post("znodes/set", "path", "/a", "value", "" + i).ok());
+
+    Reply next = http.get("config?path=/a&after=" + seen);
+
+    assertThat(next.text("value")).isEqualTo("3");
+    assertThat(next.text("missed")).isEqualTo("2");
+  }
+
+  /** hashicorp/consul#5358: polls spin on a missing key, and hang when the index goes back. */
+  @Test
+  void longPoll_waitsForAChangeOfItsOwnState() {
+    Caller http = start(1);
+    CompletableFuture<Reply> created = http.getAsync("config?path=/a&after=0&waitMillis=600000");
+    assertThat(http.get("config?path=/a&after=0&waitMillis=50").text("exists")).isEqualTo("false");
+    http.post("config/set", "path", "/b", "value", "other").ok();
+    http.post("config/set", "path", "/a", "value", "mine").ok();
+    assertThat(created.join().text("value")).isEqualTo("mine");
+
+    assertThat(http.get("config?path=/a&after=7fffffffffffffff-9&waitMillis=600000").text("value"))
+        .isEqualTo("mine");
+  }
+
+  @Test
+  void idempotencyKey_makesEveryWriteHappenOnce_atAnyServer() {
+    Caller http = start(3);
+    String lease = http.lease();
+    List<List<Object>> writes =
+        List.of(
+            List.of("znodes/create", "path", "/a/b", "parents", true),
+            List.of("znodes/create", "path", "/a/item-", "sequential", true),
+            List.of("znodes/create", "path", "/a/", "sequential", true, "lease", lease),
+            List.of("znodes/set", "path", "/a/b", "value", "1"),
+            List.of("config/set", "path", "/c", "value", "1", "ifRevision", "0"),
+            List.of("config/set", "path", "/c", "value", "2"),
+            List.of("znodes/delete", "path", "/a/b"));
+    List<JsonNode> answers = new ArrayList<>();
+    for (int round = 0; round < 2; round++) {
+      for (int i = 0; i < writes.size(); i++) {
+        List<Object> write = writes.get(i);
+        String key = "key-" + i;
+        Stream.of(1, 2, 3)
+            .map(
+                id ->
+                    at(id)
+                        .with("Idempotency-Key", key)
+                        .postAsync((String) write.get(0), write.subList(1, write.size()).toArray()))
+            .toList()
+            .forEach(reply -> answers.add(reply.join().ok()));
+        assertThat(answers.subList(answers.size() - 3, answers.size()))
+            .containsOnly(answers.get(3 * i));
+      }
+    }
+
+    assertThat(http.get("znodes/children?path=/a").ok().path("children")).hasSize(2);
+    assertThat(http.get("config?path=/c").text("version")).isEqualTo("1");
+    assertThat(
+            http.with("Idempotency-Key", "key-5")
+                .post("config/set", "path", "/c", "value", "3")
+                .code())
+        .isEqualTo("key-reused");
+  }
+
+  @Test
+  void znodes_keepTheirBytes_andSend64BitNumbersAsStrings() throws Exception {
+    Caller http = start(1);
+    QuorateClient client = java("app").client();
+    byte[] large = new byte[1 << 20];
+    new Random(1).nextBytes(large);
+    String base64 = Base64.getEncoder().encodeToString(large);
+    http.post("znodes/create", "path", "/ä b+c", "valueBase64", base64).ok();
+
+    assertThat(client.get("/ä b+c").data()).isEqualTo(large);
+    Reply read = http.get("znodes?path=/%C3%A4%20b%2Bc");
+    assertThat(read.text("valueBase64")).isEqualTo(base64);
+    assertThat(read.json().at("/stat/czxid").textValue())
+        .isEqualTo(Long.toString(client.get("/ä b+c").stat().czxid()));
+    assertThat(exchange("GET /v1/znodes/children?path=/ä+b%2Bc HTTP/1.0\r\n\r\n"))
+        .startsWith("HTTP/1.1 200");
+    assertThat(http.post("znodes/set", "path", "/a", "value", "x".repeat(large.length + 1)).code())
+        .isEqualTo("too-large");
+    assertThat(http.post("znodes/set", "path", "/missing", "value", "").code())
+        .isEqualTo("not-found");
+    assertThat(http.post("znodes/create", "path", "/ä b+c").code()).isEqualTo("already-exists");
+    assertThat(http.get("znodes/children?path=/&limit=1").text("more")).isEqualTo("true");
+  }
+
+  @Test
+  void instances_ofHttpAndJava_seeEachOther() throws Exception {
+    Caller http = start(1);
+    Quorate java = java("app");
+    Discovery discovery = closing(java.discover("web").start());
+    discovery.await(Duration.ofSeconds(50));
+    Caller.Events events = closing(http.follow("services/instances?service=web"));
+    assertThat(events.next().path("instances")).isEmpty();
+    String lease = http.lease();
+    Object[] instance = {
+      "service",
+      "web",
+      "lease",
+      lease,
+      "id",
+      "a",
+      "host",
+      "::1",
+      "port",
+      80,
+      "attributes",
+      Map.of("git.commit", "abc")
+    };
+
+    http.post("services/register", instance).ok();
+    assertThat(events.next().at("/instances/0/uri").asText()).isEqualTo("http://[::1]:80");
+    Await.until("Java to see it", () -> discovery.instances().available().size() == 1);
+    assertThat(
+            http.post(
+                    "services/register",
+                    "service",
+                    "web",
+                    "lease",
+                    http.lease(),
+                    "id",
+                    "a",
+                    "host",
+                    "h",
+                    "port",
+                    1)
+                .code())
+        .isEqualTo("already-exists");
+
+    http.post("services/drain", "service", "web", "lease", lease, "id", "a").ok();
+    assertThat(events.next().at("/instances/0/available").asBoolean()).isFalse();
+    assertThat(http.post("services/register", instance).text("draining")).isEqualTo("true");
+    JsonNode targets = http.get("services/prometheus").ok();
+    assertThat(targets.at("/0/targets/0").asText()).isEqualTo("[::1]:80");
+    assertThat(targets.at("/0/labels/__meta_quorate_attribute_git_commit").asText())
+        .isEqualTo("abc");
+
+    closing(java.register("web", Instance.at("10.0.0.2", 80).id("b")).start());
+    assertThat(events.next().path("instances")).hasSize(2);
+    assertThat(http.get("services").ok().at("/services/0").asText()).isEqualTo("web");
+    assertThat(
+            http.post("services/deregister", "service", "web", "lease", lease, "id", "b")
+                .text("ended"))
+        .isEqualTo("false");
+    java.client().create("/services/web/junk", bytes("junk"));
+    assertThat(events.next().at("/invalid/0").asText()).isEqualTo("junk");
+
+    assertThat(
+            http.post("services/deregister", "service", "web", "lease", lease, "id", "a")
+                .text("ended"))
+        .isEqualTo("true");
+    assertThat(events.next().path("instances")).hasSize(1);
+    http.post("services/register", instance).ok();
+    assertThat(events.next().path("instances")).hasSize(2);
+    expire(lease);
+    assertThat(events.next().at("/instances/0/id").asText()).isEqualTo("b");
+  }
+}
