@@ -51,11 +51,13 @@ final class Grants {
     }
   }
 
-  record Lock(String path, String revision, List<Holder> holders, int waiters)
+  record Lock(
+      String path, String revision, List<Holder> holders, int waiters, List<String> warnings)
       implements View.State {}
 
   /** Has no waiters, so that followers wake up only for a new leader. */
-  record Election(String path, String revision, @Nullable Holder leader) implements View.State {}
+  record Election(String path, String revision, @Nullable Holder leader, List<String> warnings)
+      implements View.State {}
 
   private Grants(
       EventLoop loop,
@@ -95,7 +97,10 @@ final class Grants {
         lock -> {
           List<Holder> first = lock.holders().stream().limit(1).toList();
           return new Election(
-              lock.path(), View.revisionOf(first), first.isEmpty() ? null : first.get(0));
+              lock.path(),
+              View.revisionOf(first, lock.warnings()),
+              first.isEmpty() ? null : first.get(0),
+              lock.warnings());
         });
   }
 
@@ -105,6 +110,7 @@ final class Grants {
             queue -> {
               List<LockQueue.Request> holding = queue.holders();
               int waiters = queue.size() - holding.size();
+              List<String> warnings = queue.warnings();
               CompletableFuture<Lock> lock =
                   Settled.all(
                           holding.stream()
@@ -113,7 +119,13 @@ final class Grants {
                               .toList())
                       .thenApply(znodes -> znodes.stream().map(Holder::of).toList())
                       .thenApply(
-                          all -> new Lock(path, View.revisionOf(all, waiters), all, waiters));
+                          all ->
+                              new Lock(
+                                  path,
+                                  View.revisionOf(all, waiters, warnings),
+                                  all,
+                                  waiters,
+                                  warnings));
               // If the holder has just left, the lock is not free but has the next one.
               return Settled.recover(NoNodeException.class, lock, () -> read(client, path));
             });

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
+import io.quorate.data.CreateMode;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.internal.Ephemeral;
@@ -56,6 +57,21 @@ class LocksTest extends HttpFixture {
     assertThat(http.about("locks/release", lease, grant).text("ended")).isEqualTo("true");
     assertThat(http.post("leases/renew", "lease", lease).ok().path("znodes")).isEmpty();
     assertThat(lock.acquire(PATIENCE).fencingToken()).isGreaterThan(token);
+  }
+
+  @Test
+  void request_ofAnUnknownLibrary_isAwaitedAndReported() throws Exception {
+    Caller http = start(1);
+    QuorateClient other = java("other").client();
+    other.create("/a", null);
+    other.create("/a/mine-", null, CreateMode.EPHEMERAL_SEQUENTIAL);
+    var unused = http.acquireAsync("/a", http.lease(), "script", LONG_WAIT);
+    awaitWaiters(http, "/a", 1);
+
+    for (String view : List.of("locks", "elections")) {
+      assertThat(http.get(view + "?path=/a").ok().at("/warnings/0").asText())
+          .contains("unknown library");
+    }
   }
 
   @Test
