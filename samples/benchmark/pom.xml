@@ -19,7 +19,6 @@
     <!-- All code here is test code. -->
     <quorate.nullaway.flags>-Xep:NullAway:OFF</quorate.nullaway.flags>
     <maven.install.skip>true</maven.install.skip>
-    <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
   </properties>
 
@@ -61,7 +60,6 @@
     <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
-      <version>${hdrhistogram.version}</version>
     </dependency>
     <dependency>
       <groupId>com.google.errorprone</groupId>
