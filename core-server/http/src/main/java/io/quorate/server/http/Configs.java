@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.netty.channel.EventLoop;
 import io.quorate.client.Consistency;
+import io.quorate.client.Op;
 import io.quorate.client.OperationException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.WatchScope;
@@ -152,16 +153,28 @@ final class Configs {
                       write.checkRevision(stat);
                       return versionsToKeep(client, path, in, found.isPresent())
                           .thenCompose(
-                              kept ->
-                                  ConfigZnodes.replace(
-                                      client,
-                                      path,
-                                      found.orElse(null),
-                                      data,
-                                      kept,
-                                      write.also(stat)));
+                              kept -> replace(client, path, found.orElse(null), data, kept, write));
                     })
                 .thenApply(now -> Write.Written.of(path, ZnodeRevision.of(now.stat()))));
+  }
+
+  private static CompletableFuture<Znode> replace(
+      QuorateClient client,
+      String path,
+      @Nullable Znode current,
+      byte[] data,
+      int kept,
+      Write write) {
+    List<Op> also = write.also(current == null ? null : current.stat());
+    return Settled.recover(
+        IllegalArgumentException.class, // the client refuses a transaction that is too large
+        ConfigZnodes.replace(client, path, current, data, kept, also),
+        () ->
+            failedFuture(
+                Problem.Code.TOO_LARGE.because(
+                    "The value of %d bytes is too large for the history, whose transaction can"
+                        + " contain it twice and the old value once. Send \"history\": 0.",
+                    data.length)));
   }
 
   /** By default, a write does not shorten the history that another writer keeps. */

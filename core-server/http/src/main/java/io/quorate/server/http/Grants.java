@@ -146,7 +146,7 @@ final class Grants {
     long token = in.fencingToken();
     // After the renewal, this server has applied every change from before the request.
     return leases
-        .renew(lease)
+        .renew(request, lease)
         .thenCompose(
             open ->
                 queue

@@ -52,6 +52,7 @@ public final class HttpApi implements HttpProtocol {
   private final Description description = new Description();
   private final LocalClients clients;
   private final HttpMemory memory;
+  private final Pauses pauses;
   private final ServerMeters meters;
   private final ChannelGroup channels;
 
@@ -67,6 +68,7 @@ public final class HttpApi implements HttpProtocol {
     channels = new DefaultChannelGroup("HTTP connections", loop, true);
     clients = new LocalClients(server, loop);
     memory = new HttpMemory(server.config().client().pendingBytesMax());
+    pauses = new Pauses(loop, server.options().clock());
     meters = new ServerMeters(server.options().meters(), server.id());
 
     Leases leases = new Leases(server, loop, clients);
@@ -124,9 +126,10 @@ public final class HttpApi implements HttpProtocol {
 
   /** Answers a POST that has arrived at another port. The caller has checked its origin. */
   public CompletableFuture<Response> post(String path, byte[] body, User user) {
+    long now = System.nanoTime();
     Request request =
         new Request(
-            "POST", path, Map.of(), body, user, System.nanoTime(), new CompletableFuture<>(), null);
+            "POST", path, Map.of(), body, user, now, new CompletableFuture<>(), () -> false, null);
     return Turns.next(loop).thenCompose(turn -> answer(request, () -> {}));
   }
 
@@ -160,7 +163,8 @@ public final class HttpApi implements HttpProtocol {
           channels.add(channel);
           channel
               .pipeline()
-              .addLast(HttpConnection.codec(), new HttpConnection(this, memory, port, channel));
+              .addLast(
+                  HttpConnection.codec(), new HttpConnection(this, memory, pauses, port, channel));
         });
   }
 
@@ -291,7 +295,9 @@ public final class HttpApi implements HttpProtocol {
 
   private static String pathOf(String uri) {
     int end = uri.indexOf('?');
-    return end < 0 ? uri : uri.substring(0, end);
+    String target = end < 0 ? uri : uri.substring(0, end);
+    // RFC 9112, section 3.2.2: a request can name the whole URL.
+    return target.startsWith("/") ? target : target.replaceFirst("(?i)^https?://[^/]*", "");
   }
 
   /** Returns the method that the operation at a URI has. */

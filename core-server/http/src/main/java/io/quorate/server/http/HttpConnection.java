@@ -47,6 +47,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -69,6 +70,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
   private final HttpApi api;
   private final HttpMemory memory;
+  private final Pauses pauses;
   private final ClientPort port;
   private final Channel channel;
   private final List<Identity> ofConnection;
@@ -91,9 +93,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
   private @Nullable ScheduledFuture<?> deadline;
 
-  HttpConnection(HttpApi api, HttpMemory memory, ClientPort port, Channel channel) {
+  HttpConnection(HttpApi api, HttpMemory memory, Pauses pauses, ClientPort port, Channel channel) {
     this.api = api;
     this.memory = memory;
+    this.pauses = pauses;
     this.port = port;
     this.channel = channel;
     ofConnection = Remote.identities(channel);
@@ -366,6 +369,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private final HttpRequest request;
     private final long arrivedNanos = System.nanoTime();
     private final CompletableFuture<Void> left = new CompletableFuture<>();
+    private final BooleanSupplier paused = pauses.sinceNow();
     private byte[] content;
     private boolean streams;
 
@@ -391,6 +395,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
               User.of(headers, identities, port.security().config(), "http"),
               arrivedNanos,
               left,
+              paused,
               wantsEvents ? this : null);
       content = NOTHING;
       // Not at once, or a long pipeline of requests that fail would overflow the stack.

@@ -9,6 +9,7 @@ import io.quorate.client.session.SessionMachine;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Zxid;
 import io.quorate.protocol.message.ServerMessage;
+import io.quorate.recipes.internal.LeasedQueue;
 import io.quorate.recipes.internal.Settled;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.request.Renewals;
@@ -88,7 +89,8 @@ final class Leases {
 
   CompletableFuture<Lease> renew(Request request, Parameters in) {
     LeaseId id = LeaseId.in(in);
-    return renew(id).thenApply(open -> lease(request, id, open.timeoutMillis(), open.ephemerals()));
+    return renew(request, id)
+        .thenApply(open -> lease(request, id, open.timeoutMillis(), open.ephemerals()));
   }
 
   private static Lease lease(Request request, LeaseId id, long ttlMillis, List<String> znodes) {
@@ -112,8 +114,18 @@ final class Leases {
         .thenApply(Ended::new);
   }
 
-  CompletableFuture<Renewals.Open> renew(LeaseId id) {
-    return renew(id, Integer.MAX_VALUE);
+  /** Renews a lease, and deletes the remains of requests that an operator has deleted. */
+  CompletableFuture<Renewals.Open> renew(Request request, LeaseId id) {
+    return renew(id, Integer.MAX_VALUE)
+        .thenApply(
+            open -> {
+              for (String alias : LeasedQueue.orphansAmong(open.ephemerals())) {
+                // After a failure, the next renewal tries again.
+                var unused =
+                    LeasedQueue.removeOrphan(clients.of(request.user()), alias, id.sessionId());
+              }
+              return open;
+            });
   }
 
   /** Renews a lease unless it owns more than {@code znodesMax} znodes. */
@@ -183,6 +195,11 @@ final class Leases {
               if (why.code() == ErrorCode.SESSION_EXPIRED
                   || why.code() == ErrorCode.SESSION_SECRET_MISMATCH) {
                 return failedFuture(id.ended());
+              }
+              if (why.code() == ErrorCode.TOO_MANY_IN_FLIGHT) {
+                return failedFuture(
+                    Problem.Code.TOO_LARGE.because(
+                        "The path has too many missing parents: %s.", why.reason()));
               }
               boolean isUnknown = failure instanceof OutcomeUnknownException;
               if (why.code() == ErrorCode.SESSION_MOVED

@@ -98,7 +98,8 @@ final class LocalClients {
   private QuorateClientBuilder builder(LocalIo io) {
     ClientPlatform jvm = ClientPlatform.ofJvm(io);
     ClientPlatform platform = new ClientPlatform(jvm.clock(), jvm.random(), io, loop);
-    return ClientSpi.builder("localhost", security -> platform).requestTimeout(TIMEOUT);
+    return ClientSpi.builder("localhost:" + server.clientAddress().getPort(), security -> platform)
+        .requestTimeout(TIMEOUT);
   }
 
   void close() {

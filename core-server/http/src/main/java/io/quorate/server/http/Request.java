@@ -2,6 +2,7 @@ package io.quorate.server.http;
 
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param headers by their names in lower case
  * @param arrivedNanos when this server had read it, which is after the client has sent it
  * @param left completes when the client no longer waits for the answer
+ * @param paused whether a {@linkplain Pauses pause} of this server has delayed the request
  * @param events sends a stream in place of an answer; null unless the client accepts one
  */
 record Request(
@@ -21,7 +23,19 @@ record Request(
     User user,
     long arrivedNanos,
     CompletableFuture<Void> left,
+    BooleanSupplier paused,
     @Nullable Events events) {
+
+  /** Fails if the client may have repeated this request elsewhere, and may have gone on since. */
+  void requireCurrent() {
+    if (left.isDone()) {
+      throw Problem.clientLeft();
+    }
+    if (paused.getAsBoolean()) {
+      throw Problem.Code.UNAVAILABLE.because(
+          "This server has been paused, so the request may be outdated. Repeat it.");
+    }
+  }
 
   /** A stream of server-sent events. The answer of the request ends it. */
   interface Events {

@@ -96,12 +96,19 @@ final class Services {
   }
 
   private static String pathIn(Parameters in) {
-    return ZnodePath.child(
-        rootIn(in), RecipePaths.validName(in.text("service"), "name of a service"));
+    return ZnodePath.child(rootIn(in), listedName(in.text("service"), "name of a service"));
   }
 
   private static String pathIn(Parameters in, String id) {
-    return ZnodePath.child(pathIn(in), RecipePaths.validName(id, "id of an instance"));
+    return ZnodePath.child(pathIn(in), listedName(id, "id of an instance"));
+  }
+
+  private static String listedName(String name, String what) {
+    if (RecipePaths.isInternal(name)) {
+      throw Problem.Code.INVALID_REQUEST.because(
+          "The %s is reserved for the znodes of recipes: '%s'.", what, name);
+    }
+    return RecipePaths.validName(name, what);
   }
 
   private static CompletableFuture<State> read(QuorateClient client, String path) {
@@ -245,6 +252,7 @@ final class Services {
           return Znodes.find(client, path, Consistency.LINEARIZABLE)
               .thenCompose(
                   found -> {
+                    request.requireCurrent();
                     found.ifPresent(znode -> requireOwn(lease, path, znode.stat()));
                     Instance next = change.apply(found.map(it -> parse(id, it)).orElse(null));
                     byte[] data =
@@ -282,11 +290,13 @@ final class Services {
                 .client()
                 .existsAsync(path)
                 .thenCompose(
-                    stat ->
-                        stat.isPresent() && stat.get().ephemeralOwner() == lease.sessionId()
-                            ? LeasedQueue.remove(
-                                session.client(),
-                                new Ephemeral(path, stat.get().czxid(), lease.sessionId()))
-                            : completedFuture(false)));
+                    stat -> {
+                      request.requireCurrent();
+                      return stat.isPresent() && stat.get().ephemeralOwner() == lease.sessionId()
+                          ? LeasedQueue.remove(
+                              session.client(),
+                              new Ephemeral(path, stat.get().czxid(), lease.sessionId()))
+                          : completedFuture(false);
+                    }));
   }
 }

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.netty.channel.EventLoop;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
+import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.Ephemeral;
 import io.quorate.recipes.internal.LeasedQueue;
@@ -88,10 +89,12 @@ final class Waiter {
     then(
         leases.change(request, lease, true, this::findOrEnqueue),
         place -> {
-          if (place.order() != null) {
-            decide(place.znode(), place.order());
-          } else {
+          if (place.order() == null) {
             read(place.znode());
+          } else if (place.order().grants(place.znode())) {
+            grant(place.znode(), false);
+          } else {
+            decide(place.znode(), place.order());
           }
         });
   }
@@ -107,10 +110,7 @@ final class Waiter {
               if (found.isPresent()) {
                 return completedFuture(new LeasedQueue.Place(found.get(), null));
               }
-              if (request.left().isDone()) {
-                // A server that was frozen finds requests that their clients gave up long ago.
-                throw Problem.clientLeft();
-              }
+              request.requireCurrent();
               return queue
                   .enqueue(session.client(), Codec.TEXT.encode(owner))
                   .thenApply(
@@ -155,7 +155,7 @@ final class Waiter {
     if (!order.contains(znode)) {
       onGone(znode);
     } else if (order.grants(znode)) {
-      grant(znode);
+      ifStillOwn(znode, stat -> grant(znode, stat.version() > 0));
     } else if (timeIsOver || timeLeft(order.patience(znode, wait)).isZero()) {
       withdraw(znode, order);
     } else if (timer == null) {
@@ -193,32 +193,46 @@ final class Waiter {
         failure -> {}); // the feed shows the end of the lease, and the loss of the quorum
   }
 
-  private void grant(Ephemeral znode) {
+  private void grant(Ephemeral znode, boolean recalled) {
     long now = System.nanoTime();
     Long renewed = renewedNanos;
     if (renewed != null && now - renewed <= ttl.toNanos() / RENEWALS_PER_TTL) {
-      complete(znode, renewed);
+      complete(znode, renewed, recalled);
     } else {
-      then(leases.renew(lease), open -> complete(znode, now));
+      then(leases.renew(request, lease), open -> complete(znode, now, recalled));
     }
   }
 
-  private void complete(Ephemeral znode, long renewed) {
+  private void complete(Ephemeral znode, long renewed, boolean recalled) {
     long safe = Leases.safeForMillis(request, renewed, ttl.toMillis());
-    result.complete(Grants.Grant.of(znode, safe, false));
+    result.complete(Grants.Grant.of(znode, safe, recalled));
   }
 
-  /** The lease has ended, or an operator or another copy of the request has deleted the znode. */
+  /** The queue has only names, and they repeat if somebody deletes its directory. */
+  private void ifStillOwn(Ephemeral znode, Consumer<ZnodeStat> next) {
+    then(
+        clients.of(request.user()).existsAsync(znode.path()),
+        found ->
+            found
+                .filter(stat -> stat.czxid() == znode.czxid())
+                .ifPresentOrElse(next, () -> onGone(znode)));
+  }
+
+  /**
+   * The lease has ended, or an operator or another copy of the request has deleted the znode. Only
+   * the client may queue again, because it may have given this copy up.
+   */
   private void onGone(Ephemeral znode) {
-    then(LeasedQueue.removeAliases(clients.of(request.user()), znode), removed -> requeue(znode));
-  }
-
-  private void requeue(Ephemeral znode) {
-    if (timeIsOver) {
-      then(leases.renew(lease, 0), open -> refuse("Its znode " + znode.path() + " was deleted."));
-    } else {
-      enter();
-    }
+    String reason =
+        "Another copy of the request, or an operator, has deleted " + znode.path() + ".";
+    then(
+        leases.renew(lease, 0),
+        open -> {
+          if (!timeIsOver) {
+            throw Problem.Code.UNAVAILABLE.because(reason + " Repeat the request to queue again.");
+          }
+          refuse(reason);
+        });
   }
 
   private void withdraw(Ephemeral znode, LeasedQueue.Order order) {
@@ -231,7 +245,7 @@ final class Waiter {
           if (withdrawn) {
             then(holder, this::refuse);
           } else {
-            read(znode);
+            ifStillOwn(znode, stat -> read(znode));
           }
         });
   }

@@ -107,6 +107,7 @@ final class Write {
 
   /** Runs an attempt once. If it fails because it is a repetition, returns the first answer. */
   CompletableFuture<Written> run(QuorateClient client, Attempt attempt) {
+    request.requireCurrent();
     if (key == null) {
       return attempt.run(client);
     }
@@ -121,7 +122,8 @@ final class Write {
   }
 
   private String fingerprint() {
-    return RecipePaths.sha256(request.uri() + " " + in.canonical()) + " ";
+    return RecipePaths.sha256(request.uri().replaceFirst("^.*?/v1/", "") + " " + in.canonical())
+        + " ";
   }
 
   private CompletableFuture<String> placeReceipt(QuorateClient client) {

@@ -159,8 +159,11 @@ final class Znodes {
     QuorateClient client = clients.of(request.user());
     if (!write.hasKey() && !in.has("ifRevision")) {
       // This needs no read, and so no permission to read.
-      return multi(client, List.of(change.apply(WriteOp.ANY_VERSION)), write.also(null))
-          .thenApply(done -> written(path, done.results().get(0).stat()));
+      return write.run(
+          client,
+          once ->
+              multi(once, List.of(change.apply(WriteOp.ANY_VERSION)), write.also(null))
+                  .thenApply(done -> written(path, done.results().get(0).stat())));
     }
     return write.repeat(
         client,

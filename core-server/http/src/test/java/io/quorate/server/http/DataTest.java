@@ -57,6 +57,35 @@ class DataTest extends HttpFixture {
   }
 
   @Test
+  void requests_thatCannotWork_sayWhy() {
+    Caller http = start(1);
+    String lease = http.lease();
+    String large = "x".repeat(600_000);
+    http.post("config/set", "path", "/a", "value", "small").ok();
+    Reply refused = http.post("config/set", "path", "/a", "value", large);
+    assertThat(refused.code()).isEqualTo("too-large");
+    assertThat(refused.detail()).contains("\"history\": 0");
+    http.post("config/set", "path", "/a", "value", large, "history", 0).ok();
+
+    assertThat(
+            http.post(
+                    "services/register",
+                    "service",
+                    "s",
+                    "lease",
+                    lease,
+                    "id",
+                    ".history",
+                    "host",
+                    "h",
+                    "port",
+                    1)
+                .detail())
+        .contains("reserved");
+    assertThat(http.acquire("/d".repeat(1_100), lease, "me", 0).code()).isEqualTo("too-large");
+  }
+
+  @Test
   void revision_doesNotRepeatForANewZnode() {
     Caller http = start(1);
     String old = http.post("znodes/create", "path", "/a", "value", "old").text("revision");

@@ -8,8 +8,10 @@ import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerOptions;
+import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.embedded.FreePorts;
+import io.quorate.server.status.NodeObserver;
 import io.quorate.server.transport.Await;
 import io.quorate.server.zookeeper.ZooKeeperProtocol;
 import java.io.IOException;
@@ -20,6 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -33,6 +37,22 @@ abstract class HttpFixture {
   final List<QuorateServer> servers = new ArrayList<>();
   private final List<AutoCloseable> opened = new ArrayList<>();
   private final List<String> faults = new CopyOnWriteArrayList<>();
+
+  /** Added to the monotonic clock of the servers, for which it looks like a pause. */
+  final AtomicLong skippedNanos = new AtomicLong();
+
+  private final NodeClock clock =
+      new NodeClock() {
+        @Override
+        public long monotonicNanos() {
+          return System.nanoTime() + skippedNanos.get();
+        }
+
+        @Override
+        public long wallMillis() {
+          return System.currentTimeMillis();
+        }
+      };
 
   /** Starts servers, and returns a client of the first one. */
   Caller start(int count, Object... settings) {
@@ -57,10 +77,14 @@ abstract class HttpFixture {
       QuorateServer server =
           QuorateServer.start(
               config,
-              ServerOptions.of(
+              new ServerOptions(
                   ZooKeeperProtocol::new,
                   (where, cause) -> faults.add(where + ": " + cause),
-                  new SimpleMeterRegistry()));
+                  new SimpleMeterRegistry(),
+                  new NodeObserver() {},
+                  UnaryOperator.identity(),
+                  clock,
+                  true));
       servers.add(server);
       HttpApi.attachTo(server);
     }

@@ -3,6 +3,7 @@ package io.quorate.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
+import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
 import io.quorate.recipes.Grant;
@@ -16,13 +17,17 @@ import io.quorate.server.transport.Await;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Leases, locks and elections. The comments name the reports that the cases come from. */
 @Tag("slow")
@@ -199,19 +204,69 @@ class LocksTest extends HttpFixture {
   }
 
   @Test
-  void copyOfARequest_thatGivesUp_doesNotEndTheOtherCopy() {
+  void abandonedCopy_doesNotQueueAgain_afterAnotherCopyWasRefused() {
     Caller http = start(3);
-    String holder = http.lease();
     String lease = http.lease();
-    Reply held = http.acquire("/a", holder, "holder", 0);
-    CompletableFuture<Reply> patient = at(2).acquireAsync("/a", lease, "me", LONG_WAIT);
+    http.acquire("/a", http.lease(), "holder", 0).ok();
+    CompletableFuture<Reply> abandoned = at(2).acquireAsync("/a", lease, "me", LONG_WAIT);
     awaitWaiters(http, "/a", 1);
 
     assertThat(at(3).acquire("/a", lease, "me", 0).code()).isEqualTo("not-granted");
-    awaitWaiters(http, "/a", 1);
-    http.about("locks/release", holder, held).ok();
 
-    http.about("locks/renew", lease, patient.join()).ok();
+    assertThat(abandoned.join().detail()).contains("Repeat the request");
+    assertThat(http.get("locks?path=/a").text("waiters")).isEqualTo("0");
+  }
+
+  /** The names in a queue repeat after its directory was deleted. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void waiter_doesNotTakeAnotherZnodeWithItsNameForItsOwn(boolean holderStays) throws Exception {
+    Caller http = start(1);
+    QuorateClient operator = java("operator").client();
+    Reply held = http.acquire("/a", http.lease(), "holder", 0);
+    CompletableFuture<Reply> waiter =
+        http.acquireAsync("/a", http.lease(), "waiter", holderStays ? 2_000 : LONG_WAIT);
+    awaitWaiters(http, "/a", 1);
+    String name = operator.children("/a").names().get(1);
+
+    List<Op> swap =
+        new ArrayList<>(List.of(Op.delete("/a/" + name), Op.create("/a/" + name, null)));
+    if (!holderStays) {
+      swap.add(Op.delete(held.text("znode")));
+    }
+    operator.multi(swap);
+
+    assertThat(waiter.join().detail()).contains("has deleted /a/" + name);
+  }
+
+  @Test
+  void changes_thatAPauseOfTheServerHasDelayed_areRefused() {
+    Caller http = start(1);
+    String lease = http.lease();
+    Reply grant = http.acquire("/held", lease, "me", 0);
+    http.post(
+            "services/register", "service", "s", "lease", lease, "id", "a", "host", "h", "port", 1)
+        .ok();
+    List<Supplier<Reply>> changes =
+        List.of(
+            () -> http.acquire("/a", lease, "me", 0),
+            () -> http.post("elections/acquire", "path", "/a", "lease", lease, "owner", "me"),
+            () ->
+                http.post(
+                    "services/register", "service", "s", "lease", lease, "host", "h", "port", 2),
+            () -> http.post("services/drain", "service", "s", "lease", lease, "id", "a"),
+            () -> http.post("services/deregister", "service", "s", "lease", lease, "id", "a"),
+            () -> http.post("config/set", "path", "/a", "value", ""),
+            () -> http.post("znodes/create", "path", "/a"),
+            () -> http.post("znodes/set", "path", "/held", "value", ""),
+            () -> http.post("znodes/delete", "path", grant.text("znode")));
+    for (Supplier<Reply> change : changes) {
+      skippedNanos.addAndGet(TimeUnit.SECONDS.toNanos(2));
+      assertThat(change.get().detail()).contains("has been paused");
+    }
+
+    http.about("locks/renew", lease, grant).ok();
+    Await.until("changes to work again", () -> changes.get(0).get().status() == 200);
   }
 
   /** A frozen server wakes up with an old queue, after its client got the lock elsewhere. */
@@ -242,9 +297,13 @@ class LocksTest extends HttpFixture {
 
     operator.lock("/a").recall();
     assertThat(http.about("locks/renew", lease, grant).text("recalled")).isEqualTo("true");
+    assertThat(http.acquire("/a", lease, "me", 0).text("recalled")).isEqualTo("true");
     operator.client().delete(grant.text("znode"));
 
     assertThat(http.about("locks/renew", lease, grant).code()).isEqualTo("grant-lost");
+    Await.until(
+        "the aliases to go",
+        () -> http.get("znodes/children?path=/a").json().path("children").isEmpty());
     for (String write : List.of("znodes/set", "config/set")) {
       assertThat(http.post(write, "path", "/data", "value", "late", "guard", guard).code())
           .isEqualTo("grant-lost");

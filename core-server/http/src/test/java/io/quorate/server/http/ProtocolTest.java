@@ -121,6 +121,13 @@ class ProtocolTest extends HttpFixture {
   }
 
   @Test
+  void target_canBeAWholeUrl() throws IOException {
+    start(1);
+    assertThat(exchange("GET http://localhost/v1/znodes?path=/ HTTP/1.0\r\n\r\n"))
+        .startsWith("HTTP/1.1 200");
+  }
+
+  @Test
   void pagesOfOtherSites_areRefused() throws IOException {
     Caller http = start(1);
     assertThat(http.with("Origin", "http://evil.example").post("leases/create").status())

@@ -14,9 +14,11 @@ import io.quorate.recipes.LockHolder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -141,8 +143,37 @@ public final class LeasedQueue {
     return Settled.orIfGone(removed, false);
   }
 
-  /** Deletes what is left of a request whose znode is gone. Other libraries would wait for it. */
-  public static CompletableFuture<?> removeAliases(QuorateClient client, Ephemeral znode) {
+  /**
+   * Returns the aliases without a request among the znodes of a session. Other libraries wait for
+   * them.
+   */
+  public static List<String> orphansAmong(List<String> paths) {
+    Set<String> used = new HashSet<>();
+    for (String path : paths) {
+      RequestNames.aliasesOf(ZnodePath.name(path))
+          .forEach(alias -> used.add(ZnodePath.child(ZnodePath.parent(path), alias)));
+    }
+    return paths.stream()
+        .filter(path -> RequestNames.isAlias(ZnodePath.name(path)) && !used.contains(path))
+        .toList();
+  }
+
+  /** Deletes one of the {@link #orphansAmong} the znodes of a session. */
+  public static CompletableFuture<Boolean> removeOrphan(
+      QuorateClient client, String path, long sessionId) {
+    return client
+        .existsAsync(path)
+        .thenCompose(
+            found ->
+                found
+                    .filter(stat -> stat.ephemeralOwner() == sessionId)
+                    .map(
+                        stat ->
+                            remove(client, new Ephemeral(path, stat.czxid(), sessionId), List.of()))
+                    .orElse(completedFuture(false)));
+  }
+
+  private static CompletableFuture<?> removeAliases(QuorateClient client, Ephemeral znode) {
     return Settled.all(
         znode.aliases().stream().map(alias -> remove(client, alias, List.of())).toList());
   }
