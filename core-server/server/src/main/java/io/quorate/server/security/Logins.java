@@ -160,6 +160,45 @@ public final class Logins {
     }
   }
 
+  /** Returns whether a client can log in with a password or a token. */
+  public boolean acceptsCredentials() {
+    return users != null || signedTokens != null;
+  }
+
+  /**
+   * Checks {@code NAME:SECRET} of ZooKeeper's scheme {@code digest}, which is the only scheme that
+   * many tools offer. The secret is a password or a token of that user. Works like {@link
+   * #check(Channel, String, byte[], Consumer, Consumer)}.
+   *
+   * @param noUser called instead if the users file lacks the name; null to refuse such a name
+   */
+  public void checkDigest(
+      Channel channel,
+      byte[] credential,
+      @Nullable Runnable noUser,
+      Consumer<Identity> accepted,
+      Consumer<String> refused) {
+    Users known = users;
+    if (known == null && noUser != null) {
+      noUser.run();
+      return;
+    }
+    String[] parts = new String(credential, UTF_8).split(":", 2);
+    queues.add(
+        channel,
+        () -> {
+          Proof token = known == null || parts.length < 2 ? null : known.byToken(parts[1]);
+          if (token != null && token.identity().id().equals(parts[0])) {
+            check(channel, Credential.TOKEN, parts[1].getBytes(UTF_8), accepted, refused);
+          } else if (noUser == null || (known != null && known.knows(parts[0]))) {
+            check(channel, Credential.PASSWORD, credential, accepted, refused);
+          } else {
+            reply(channel, noUser);
+          }
+          return Duration.ZERO;
+        });
+  }
+
   /** Runs a check. Returns null if it passes; otherwise records and reports the failure. */
   private <T> @Nullable Refusal attempt(Channel channel, Check<T> check, Consumer<T> accepted) {
     try {
@@ -232,6 +271,15 @@ public final class Logins {
   private void report(String address, @Nullable Identity claimed, String reason) {
     Identity from = new Identity(Identity.IP, address);
     audit.accept(claimed == null ? List.of(from) : List.of(from, claimed), reason);
+    log(address, reason);
+  }
+
+  /** Logs why a client is refused, because ZooKeeper's protocol cannot tell the client. */
+  public void logRefusal(Channel channel, String reason) {
+    log(Remote.address(channel), reason);
+  }
+
+  private void log(String address, String reason) {
     if (logLimit.permits(System.nanoTime())) {
       LOG.warn("A login from {} failed: {}.{}", address, reason, logLimit.suppressed());
     }

@@ -188,6 +188,12 @@ public final class Users {
     return name == null ? null : proof(name, now -> name.equals(now.namesByTokenHash.get(hash)));
   }
 
+  /** Returns whether the present contents of the file have a password or a token for a name. */
+  boolean knows(String name) {
+    Lines lines = file.refresh();
+    return lines.passwords.containsKey(name) || lines.namesByTokenHash.containsValue(name);
+  }
+
   private Proof proof(String name, Predicate<Lines> isListed) {
     return new Proof(
         new Identity(Identity.USER, name),

@@ -11,6 +11,7 @@ import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
 import io.quorate.recipes.lock.DistributedLock;
 import io.quorate.server.embedded.EmbeddedEnsemble;
+import io.quorate.server.security.Users;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,6 +117,36 @@ class OtherClientsTest {
       program.tell("go on");
       program.awaitLine("DONE");
     }
+  }
+
+  @Test
+  @Tag("programs")
+  void kazoo_logsInWithTheUsersFile(@TempDir Path directory) throws Exception {
+    List<String> lines =
+        List.of(Users.passwordLine("ann", "right", 10), Users.tokenLine("job", "t0ken"));
+    String script = Path.of("src", "test", "resources", "clients", "kazoo_login.py").toString();
+    try (EmbeddedEnsemble secure =
+            EmbeddedEnsemble.builder()
+                .servers(1)
+                .setting(
+                    "auth.users.file", Files.write(directory.resolve("users"), lines).toString())
+                .setting("auth.required", "on")
+                .setting("auth.open.root", "on")
+                .start();
+        Program python = new Program(List.of("/usr/bin/python3", script, secure.connectString()))) {
+      assertLogin(python, "digest ann:right", "['ann']");
+      assertLogin(python, "digest job:t0ken", "['job']");
+      assertLogin(python, "password ann:right", "['ann']");
+      assertLogin(python, "token t0ken", "['job']");
+      assertLogin(python, "digest ann:wrong", "AUTH_FAILED");
+      assertLogin(python, "token wrong", "AUTH_FAILED");
+      assertLogin(python, "sasl ann:right", "AUTH_FAILED");
+    }
+  }
+
+  private static void assertLogin(Program python, String login, String result) throws Exception {
+    python.tell(login);
+    assertThat(python.awaitLine("RESULT")).as(login).endsWith("RESULT " + result);
   }
 
   @Test

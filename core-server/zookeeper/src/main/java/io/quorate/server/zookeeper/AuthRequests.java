@@ -1,5 +1,6 @@
 package io.quorate.server.zookeeper;
 
+import io.quorate.data.Credential;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Identity;
 import io.quorate.protocol.message.ClientMessage;
@@ -7,6 +8,7 @@ import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.zookeeper.protocol.ReplyCodec;
 import io.quorate.server.zookeeper.protocol.ZooKeeperReply;
 import io.quorate.server.zookeeper.protocol.ZooKeeperRequest;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +24,21 @@ final class AuthRequests {
   record SaslStep(byte @Nullable [] token, @Nullable Identity identity, int error) {
     /** The answer of a ZooKeeper server without SASL. */
     static final SaslStep IGNORED = new SaslStep(null, null, 0);
+
+    static final SaslStep FAILED = new SaslStep(null, null, ErrorCode.AUTH_FAILED.wireNumber());
   }
+
+  /** The result of checking a password or a token. */
+  enum Login {
+    /** The connection now has the identity of the user. */
+    ACCEPTED,
+    REFUSED,
+    /** The name in a digest belongs to no user, so it is only a digest. */
+    NO_USER
+  }
+
+  private static final Set<String> LOGIN_SCHEMES =
+      Set.of(Credential.PASSWORD, Credential.TOKEN, Identity.DIGEST);
 
   private final ZooKeeperSession session;
   private final ZooKeeperSession.Connection connection;
@@ -32,6 +48,7 @@ final class AuthRequests {
     this.connection = connection;
   }
 
+  /** Checks a credential. The next request waits for the result. */
   void authenticate(Request request, ZooKeeperRequest.Auth auth) {
     if (auth.scheme().equals(Identity.IP)) {
       // The session has the identity of its address from the beginning.
@@ -45,10 +62,43 @@ final class AuthRequests {
           request, response -> authenticated(request, ErrorCode.AUTH_FAILED.wireNumber()));
       return;
     }
+    session.setBusy(true);
+    if (LOGIN_SCHEMES.contains(auth.scheme())) {
+      connection.logIn(
+          auth.scheme(),
+          credential,
+          login -> answerLogin(request, auth.scheme(), credential, login));
+    } else {
+      prove(request, auth.scheme(), credential);
+    }
+  }
+
+  private void answerLogin(Request request, String scheme, byte[] credential, Login login) {
+    if (login == Login.REFUSED) {
+      session.takePlace(
+          request, response -> authenticated(request, ErrorCode.AUTH_FAILED.wireNumber()));
+      return;
+    }
+    // An empty credential lets the node take the user's identity from the connection. A digest
+    // also gives its usual identity, which existing access control lists may contain.
+    boolean isDigest = scheme.equals(Identity.DIGEST);
+    if (isDigest && login == Login.ACCEPTED) {
+      session.ask(
+          request,
+          new ClientMessage.Auth(session.nextXid(), Identity.USER, new byte[0]),
+          response -> {});
+    }
+    prove(request, isDigest ? scheme : Identity.USER, isDigest ? credential : new byte[0]);
+  }
+
+  private void prove(Request request, String scheme, byte[] credential) {
     session.ask(
         request,
-        new ClientMessage.Auth(session.nextXid(), auth.scheme(), credential),
-        response -> authenticated(request, Results.error(response.result())));
+        new ClientMessage.Auth(session.nextXid(), scheme, credential),
+        response -> {
+          session.setBusy(false);
+          authenticated(request, Results.error(response.result()));
+        });
   }
 
   /** Evaluates a SASL token. The next request waits for the result. */

@@ -17,10 +17,14 @@ import io.quorate.server.transport.Unwatched;
 import io.quorate.server.transport.client.Admission;
 import io.quorate.server.transport.client.ClientPort;
 import io.quorate.server.transport.client.ClientSocket;
+import io.quorate.server.zookeeper.AuthRequests.Login;
 import io.quorate.server.zookeeper.AuthRequests.SaslStep;
 import io.quorate.tls.Reloadable;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ScheduledFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -41,6 +45,9 @@ public final class ZooKeeperConnection extends ClientSocket {
   private final ZooKeeperSession session;
   private @Nullable ByteBuf out;
   private @Nullable ScheduledFuture<?> keepAlive;
+
+  /** Hashes of the accepted credentials. Repeating a login must not use more memory. */
+  private final Set<List<?>> accepted = new HashSet<>();
 
   /** Null before the first step. Only the steps use it, one after the other. */
   private volatile Jaas.@Nullable Login login;
@@ -102,11 +109,21 @@ public final class ZooKeeperConnection extends ClientSocket {
     @Override
     public void sasl(byte[] token, Consumer<SaslStep> done) {
       Reloadable<Jaas> file = jaas;
+      if (file == null && needsLogin()) {
+        security
+            .logins()
+            .check(
+                channel,
+                ZooKeeperConnection::refuseSasl,
+                done,
+                reason -> done.accept(SaslStep.FAILED));
+        return;
+      }
       if (file == null) {
         done.accept(SaslStep.IGNORED);
         return;
       }
-      Consumer<SaslStep> accepted =
+      Consumer<SaslStep> passed =
           step -> {
             if (step.identity() != null) {
               loggedIn(step.identity());
@@ -115,14 +132,58 @@ public final class ZooKeeperConnection extends ClientSocket {
           };
       security
           .logins()
-          .check(
-              channel, () -> evaluate(file, token), accepted, reason -> done.accept(failedSasl()));
+          .check(channel, () -> evaluate(file, token), passed, reason -> done.accept(failedSasl()));
+    }
+
+    @Override
+    public void logIn(String scheme, byte[] credential, Consumer<Login> done) {
+      List<?> hash = List.of(scheme, Identity.digest(credential));
+      Consumer<Identity> passed =
+          identity -> {
+            accepted.add(hash);
+            loggedIn(identity);
+            done.accept(Login.ACCEPTED);
+          };
+      Consumer<String> refused = reason -> done.accept(Login.REFUSED);
+      if (accepted.contains(hash)) {
+        done.accept(Login.ACCEPTED);
+      } else if (scheme.equals(Identity.DIGEST)) {
+        Runnable noUser = needsLogin() ? null : () -> done.accept(Login.NO_USER);
+        security.logins().checkDigest(channel, credential, noUser, passed, refused);
+      } else {
+        security.logins().check(channel, scheme, credential, passed, refused);
+      }
     }
 
     @Override
     public void end() {
       channel.eventLoop().execute(ZooKeeperConnection.this::close); // after what is being sent
     }
+  }
+
+  /** Whether a password or a token can give the client the identity that the server requires. */
+  private boolean takesLogins() {
+    return security.logins().acceptsCredentials()
+        && security.config().auth().requiredSchemes().contains(Identity.USER);
+  }
+
+  /**
+   * Whether only a password or a token admits the client. An earlier login must not change the
+   * answer, because clients send their credentials in another order when they reconnect.
+   */
+  private boolean needsLogin() {
+    AuthConfig auth = security.config().auth();
+    List<Identity> others =
+        verifiedIdentities().stream().filter(each -> !each.scheme().equals(Identity.USER)).toList();
+    return takesLogins()
+        && auth.lacksIdentity(others)
+        && !auth.requiredSchemes().contains(Identity.DIGEST);
+  }
+
+  private static SaslStep refuseSasl() throws LoginRefusedException {
+    throw new LoginRefusedException(
+        "the client uses SASL, which needs zookeeper.sasl.jaas. For a user of auth.users.file, it"
+            + " must use the scheme digest, password or token");
   }
 
   private SaslStep evaluate(Reloadable<Jaas> file, byte[] token) throws LoginRefusedException {
@@ -141,9 +202,7 @@ public final class ZooKeeperConnection extends ClientSocket {
     if (auth.required() && auth.requiredSchemes().contains(Identity.SASL)) {
       return new SaslStep(null, null, ZooKeeperSession.IDENTITY_REQUIRED);
     }
-    return security.config().zooKeeper().allowsFailedSasl()
-        ? SaslStep.IGNORED
-        : new SaslStep(null, null, ErrorCode.AUTH_FAILED.wireNumber());
+    return security.config().zooKeeper().allowsFailedSasl() ? SaslStep.IGNORED : SaslStep.FAILED;
   }
 
   @Override
@@ -163,11 +222,15 @@ public final class ZooKeeperConnection extends ClientSocket {
 
   @Override
   public boolean logsInLate() {
-    return jaas != null;
+    return jaas != null || takesLogins();
   }
 
   @Override
   protected void write(ServerMessage message, ByteBuf to) {
+    if (message instanceof ServerMessage.Refused refused
+        && refused.code() == ErrorCode.AUTH_FAILED) {
+      security.logins().logRefusal(channel, refused.reason());
+    }
     boolean wanted = session.wantsMore();
     out = to;
     try {

@@ -55,6 +55,12 @@ final class ZooKeeperSession {
     /** Evaluates a SASL token. The result comes on the event loop, now or later. */
     void sasl(byte[] token, Consumer<SaslStep> done);
 
+    /**
+     * Checks a credential of the scheme {@code password}, {@code token} or {@code digest}. The
+     * result comes on the event loop, now or later.
+     */
+    void logIn(String scheme, byte[] credential, Consumer<AuthRequests.Login> done);
+
     /** Closes the connection after everything was sent. */
     void end();
   }

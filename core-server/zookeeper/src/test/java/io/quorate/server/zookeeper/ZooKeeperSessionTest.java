@@ -48,6 +48,10 @@ class ZooKeeperSessionTest {
             public void sasl(byte[] token, Consumer<AuthRequests.SaslStep> done) {}
 
             @Override
+            public void logIn(
+                String scheme, byte[] credential, Consumer<AuthRequests.Login> done) {}
+
+            @Override
             public void end() {}
           },
           false);
