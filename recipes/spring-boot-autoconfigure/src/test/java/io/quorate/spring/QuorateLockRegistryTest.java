@@ -51,7 +51,7 @@ class QuorateLockRegistryTest {
     assertThat(registry.obtain("a").tryLock()).isTrue();
 
     registry.obtain("a").unlock();
-    assertThat(elsewhere(() -> registry.obtain("a").tryLock())).isFalse();
+    assertThat(elsewhere(() -> registry.obtain("a").tryLock(10, TimeUnit.MILLISECONDS))).isFalse();
 
     registry.obtain("a").unlock();
     assertThat(elsewhere(() -> registry.obtain("a").tryLock(20, TimeUnit.SECONDS))).isTrue();

@@ -65,11 +65,21 @@ public final class Acquisition<G> {
   private final List<Subscription> untilOver = new ArrayList<>();
   private boolean over;
 
+  /**
+   * How long a request with a timeout of zero would go on, from the beginning. Null until the
+   * policy has made the request wait; so far, it only waits for answers.
+   */
+  private @Nullable Duration leastPatience;
+
+  /** Whether the timeout has passed, and the request goes on like one with a timeout of zero. */
+  private boolean isOverdue;
+
   /** The own place in the queue; null while there is none. */
   private @Nullable Entry entry;
 
   /**
-   * @param timeout with zero or less, the request is decided at once and never waits
+   * @param timeout with zero or less, the request is decided at once and never waits. A short
+   *     timeout never ends the request earlier than that
    */
   public Acquisition(
       QuorateClient client,
@@ -148,7 +158,7 @@ public final class Acquisition<G> {
         client.onSessionLost(loss -> executor.execute(() -> onSessionEnd(loss.sessionId()))));
     if (!timeout.equals(ENDLESS)) {
       Duration patience = mayWait() ? timeout : client.requestTimeout();
-      untilOver.add(client.spi().schedule(patience, () -> executor.execute(this::onTimeout)));
+      untilOver.add(client.spi().schedule(patience, () -> executor.execute(this::onTimer)));
     }
     if (entry != null && client.sessionId() != entry.znode.sessionId()) {
       // It ended before this listened.
@@ -157,7 +167,26 @@ public final class Acquisition<G> {
   }
 
   private boolean mayWait() {
+    return hasTimeout() && !isOverdue;
+  }
+
+  private boolean hasTimeout() {
     return !timeout.isZero() && !timeout.isNegative();
+  }
+
+  private Duration elapsed() {
+    return Duration.ofNanos(client.spi().nanoTime() - begunNanos);
+  }
+
+  private void onTimer() {
+    Duration rest =
+        (leastPatience == null ? client.requestTimeout() : leastPatience).minus(elapsed());
+    if (!over && mayWait() && rest.compareTo(Duration.ZERO) > 0) {
+      isOverdue = true;
+      untilOver.add(client.spi().schedule(rest, () -> executor.execute(this::onTimeout)));
+    } else {
+      onTimeout();
+    }
   }
 
   private void enqueue() {
@@ -309,6 +338,9 @@ public final class Acquisition<G> {
     mine.waitsFor = wait;
     // A cached holder may be idle, and releases the lock only when it sees this request.
     boolean mayYield = mine.index == 1 && wait.name().startsWith(RequestNames.CACHED_LOCK);
+    if (leastPatience == null) {
+      leastPatience = mayYield ? elapsed().plus(CachedRequests.TIME_TO_YIELD) : Duration.ZERO;
+    }
     if (!mayWait() && !mayYield) {
       onTimeout();
     } else if (!watched) {
@@ -458,7 +490,7 @@ public final class Acquisition<G> {
     return "%s was not granted%s to client '%s': "
         .formatted(
             request.what,
-            mayWait() ? " within " + timeout.toMillis() + " ms" : "",
+            hasTimeout() ? " within " + timeout.toMillis() + " ms" : "",
             client.clientName());
   }
 

@@ -45,6 +45,9 @@ public abstract class Acquirable<G extends AutoCloseable> {
   /**
    * Waits until this is acquired.
    *
+   * <p>The timeout limits the wait for other owners. However short it is, the call waits for the
+   * first answer of the servers, up to the request timeout of the client.
+   *
    * @param timeout the longest time to wait; with zero or less, the request does not queue
    * @return the grant; close it to release it
    * @throws WaitTimeoutException if it was not acquired in time; the message names the holder

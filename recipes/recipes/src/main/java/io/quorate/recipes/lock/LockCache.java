@@ -209,7 +209,10 @@ final class LockCache {
 
     private void timeOut(Request request) {
       synchronized (LockCache.this) {
-        if (request.queued != null) {
+        // The first request waits only for an answer about the kept znode, which a request with a
+        // timeout of zero does too.
+        boolean isNext = requests.peek() == request && (znode == null || !znode.isInUse());
+        if (request.queued != null || isNext) {
           return;
         }
         String text =
