@@ -31,6 +31,19 @@ public interface ClientSpi {
   }
 
   /**
+   * {@return a view for one task that must not collect too much data} When the results of its reads
+   * together exceed the limit, further reads fail with {@link ResultTooLargeException}. Views from
+   * {@link QuorateClient#spi} have no limit.
+   *
+   * @param client the client whose session the view shares
+   * @param bytesMax the limit, in which each read also counts a few hundred bytes
+   */
+  static QuorateClient withReadLimit(QuorateClient client, long bytesMax) {
+    DefaultQuorateClient view = (DefaultQuorateClient) client;
+    return view.with(view.requestTimeout(), new ReadLimit(bytesMax));
+  }
+
+  /**
    * {@return a view whose futures and listeners run on threads of the client itself} They must not
    * block. A recipe with this view keeps working while all threads of {@link
    * QuorateClientBuilder#executor} are busy.

@@ -48,12 +48,23 @@ final class DefaultQuorateClient extends QuorateClient {
   /** See {@link Call#awaited}. */
   private final boolean awaited;
 
+  private final @Nullable ReadLimit readLimit;
+
   DefaultQuorateClient(ClientCore core, Duration requestTimeout) {
     this(core, requestTimeout, core.callbacks, core.callbacks);
   }
 
   DefaultQuorateClient(
       ClientCore core, Duration requestTimeout, SerialExecutor futures, SerialExecutor listeners) {
+    this(core, requestTimeout, futures, listeners, null);
+  }
+
+  private DefaultQuorateClient(
+      ClientCore core,
+      Duration requestTimeout,
+      SerialExecutor futures,
+      SerialExecutor listeners,
+      @Nullable ReadLimit readLimit) {
     this.core = core;
     this.paths = core.paths;
     this.requestTimeout = requestTimeout;
@@ -61,6 +72,7 @@ final class DefaultQuorateClient extends QuorateClient {
     this.listeners = listeners;
     this.spi = new DefaultClientSpi(core, requestTimeout, futures, listeners);
     this.awaited = false;
+    this.readLimit = readLimit;
   }
 
   /** Creates the view that {@link #forWaiting} returns. */
@@ -72,12 +84,16 @@ final class DefaultQuorateClient extends QuorateClient {
     this.listeners = client.listeners;
     this.spi = client.spi;
     this.awaited = true;
+    this.readLimit = client.readLimit;
   }
 
   @Override
   public QuorateClient withRequestTimeout(Duration timeout) {
-    return new DefaultQuorateClient(
-        core, QuorateClientBuilder.positive(timeout, "request timeout"), futures, listeners);
+    return with(QuorateClientBuilder.positive(timeout, "request timeout"), readLimit);
+  }
+
+  QuorateClient with(Duration timeout, @Nullable ReadLimit limit) {
+    return new DefaultQuorateClient(core, timeout, futures, listeners, limit);
   }
 
   @Override
@@ -326,7 +342,13 @@ final class DefaultQuorateClient extends QuorateClient {
             ? SessionRequest.Read.plain(op, linearizable)
             : new SessionRequest.Read(
                 op, linearizable, core.watchIds.incrementAndGet(), oneShot(path, listener));
-    return core.submit(call(op.title(), path, List.of(), converter), request, deadline);
+    if (readLimit == null) {
+      return core.submit(call(op.title(), path, List.of(), converter), request, deadline);
+    }
+    return readLimit.read(
+        path,
+        converter,
+        counting -> core.submit(call(op.title(), path, List.of(), counting), request, deadline));
   }
 
   private WatchTarget oneShot(String path, WatchListener listener) {
