@@ -118,10 +118,15 @@ final class Configs {
       throw Problem.Code.INVALID_REQUEST.because(
           "A version never changes, so it cannot be followed.");
     }
-    QuorateClient client = clients.of(request.user());
-    return client
-        .getAsync(path, Consistency.LINEARIZABLE)
-        .thenCompose(now -> version(client, path, now.stat().czxid(), in.number("version"), null))
+    return clients
+        .readLatest(
+            request.user(),
+            client ->
+                client
+                    .getAsync(path)
+                    .thenCompose(
+                        now ->
+                            version(client, path, now.stat().czxid(), in.number("version"), null)))
         .exceptionallyCompose(
             failure ->
                 failedFuture(
@@ -132,30 +137,42 @@ final class Configs {
 
   CompletableFuture<History> history(Request request, Parameters in) {
     String path = pathIn(in);
-    QuorateClient client = clients.of(request.user());
-    return client
-        .syncAsync()
-        .thenCompose(done -> recipe(client, path).revisionsAsync())
+    return clients
+        .readLatest(request.user(), client -> recipe(client, path).revisionsAsync())
         .thenApply(versions -> new History(path, versions));
   }
 
   CompletableFuture<Write.Written> set(Request request, Parameters in) {
     String path = pathIn(in);
     byte[] data = in.requiredData();
-    Write write = new Write(request, in, path);
+    Write write = new Write(clients, request, in, path);
     return write.repeat(
         clients.of(request.user()),
-        client ->
-            Znodes.find(client, path, Consistency.LINEARIZABLE)
-                .thenCompose(
-                    found -> {
-                      ZnodeStat stat = found.map(Znode::stat).orElse(null);
-                      write.checkRevision(stat);
-                      return versionsToKeep(client, path, in, found.isPresent())
-                          .thenCompose(
-                              kept -> replace(client, path, found.orElse(null), data, kept, write));
-                    })
-                .thenApply(now -> Write.Written.of(path, ZnodeRevision.of(now.stat()))));
+        inTime ->
+            clients.read(
+                request.user(),
+                limited ->
+                    setOnce(
+                        limited.withRequestTimeout(inTime.requestTimeout()),
+                        path,
+                        data,
+                        in,
+                        write)));
+  }
+
+  /** Copies the present value into the history, so even a short value can need much memory. */
+  private static CompletableFuture<Write.Written> setOnce(
+      QuorateClient client, String path, byte[] data, Parameters in, Write write) {
+    return Znodes.find(client, path, Consistency.LINEARIZABLE)
+        .thenCompose(
+            found -> {
+              ZnodeStat stat = found.map(Znode::stat).orElse(null);
+              write.checkRevision(stat);
+              return versionsToKeep(client, path, in, found.isPresent())
+                  .thenCompose(
+                      kept -> replace(client, path, found.orElse(null), data, kept, write));
+            })
+        .thenApply(now -> Write.Written.of(path, ZnodeRevision.of(now.stat())));
   }
 
   private static CompletableFuture<Znode> replace(

@@ -22,7 +22,11 @@ final class Description {
    * @param id the {@code operationId}
    * @param schema of the body, or of the query as an object
    */
-  record Operation(String id, String method, JsonNode schema) {}
+  record Operation(String id, String method, JsonNode schema) {
+    boolean canWait() {
+      return schema.path("properties").has("waitMillis");
+    }
+  }
 
   private final byte[] text;
   private final JsonNode document;

@@ -53,7 +53,8 @@ final class Feeds<S> {
                 if (!clients.of(user).equals(watching)) {
                   throw Problem.Code.LIMIT_REACHED.because("This server has too many clients.");
                 }
-                return reader.read(watching, path, revision).thenApply(state -> state);
+                return clients.read(
+                    user, client -> reader.read(client, path, revision).thenApply(state -> state));
               },
               unused -> feeds.remove(key, unused));
       feeds.put(key, feed);

@@ -149,8 +149,8 @@ final class Grants {
         .renew(request, lease)
         .thenCompose(
             open ->
-                queue
-                    .holder(clients.of(request.user()))
+                clients
+                    .read(request.user(), queue::holder)
                     .thenApply(
                         found -> {
                           LeasedQueue.Holder holder =

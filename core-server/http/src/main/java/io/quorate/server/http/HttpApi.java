@@ -161,10 +161,7 @@ public final class HttpApi implements HttpProtocol {
         loop,
         channel -> {
           channels.add(channel);
-          channel
-              .pipeline()
-              .addLast(
-                  HttpConnection.codec(), new HttpConnection(this, memory, pauses, port, channel));
+          new HttpConnection(this, memory, pauses, port, channel).install();
         });
   }
 
@@ -211,7 +208,12 @@ public final class HttpApi implements HttpProtocol {
     Description.Operation operation = description.at(pathOf(request.uri()));
     return completedFuture(request)
         .thenRun(check)
-        .thenCompose(checked -> memory.admit(request.body().length, () -> call(operation, request)))
+        .thenCompose(
+            checked ->
+                // A long wait must not block large writes. Its connection counts its memory.
+                operation != null && operation.canWait()
+                    ? call(operation, request)
+                    : memory.admit(request.body(), () -> call(operation, request)))
         .exceptionally(failure -> Problem.of(failure).response())
         .thenApply(
             response -> {
@@ -270,7 +272,7 @@ public final class HttpApi implements HttpProtocol {
     Endpoint endpoint =
         Invariant.present(endpoints.get(operation.id()), "an operation has no endpoint");
     return endpoint
-        .answer(request, parametersOf(operation, request))
+        .answer(request.withoutBody(), parametersOf(operation, request))
         .thenApply(
             value -> value instanceof Response whole ? whole : Response.ok(HttpJson.write(value)));
   }

@@ -15,7 +15,6 @@ import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpContent;
-import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -29,6 +28,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
 import io.quorate.data.Identity;
+import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.Settled;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.security.Remote;
@@ -57,14 +57,14 @@ import org.slf4j.LoggerFactory;
 final class HttpConnection extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
-  private static final int LINE_BYTES_MAX = 16 << 10;
-  private static final int HEADER_BYTES_MAX = 16 << 10;
-
   /** Holds the largest value in Base64, or as text with many escapes. */
   private static final int BODY_BYTES_MAX = 3 << 20;
 
   /** A proxy can use one connection for many users. It gets a new connection after so many. */
   private static final int LOGINS_MAX = 64;
+
+  /** The most that a request keeps of its body while it waits: a few copies of a long path. */
+  private static final int KEPT_BYTES_MAX = 256 << 10;
 
   private static final byte[] NOTHING = {};
 
@@ -75,11 +75,21 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   private final Channel channel;
   private final List<Identity> ofConnection;
 
-  /** By the header Authorization. The server closes the connection if one of them is revoked. */
+  private final InputScale scale = new InputScale(this::weigh);
+
+  /**
+   * By the hash of the header Authorization, which can be long. The server closes the connection if
+   * one of them is revoked.
+   */
   private final Map<String, Identity> logins = new HashMap<>();
 
   /** The parts of requests that have arrived while another one is running. */
-  private final Queue<HttpObject> later = new ArrayDeque<>();
+  private final Queue<Part> later = new ArrayDeque<>();
+
+  private long laterBytes;
+
+  /** The heap for the present request, without {@link #body}. */
+  private long requestBytes;
 
   private @Nullable HttpRequest head;
   private byte[] body = NOTHING;
@@ -93,6 +103,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
   private @Nullable ScheduledFuture<?> deadline;
 
+  /** A part of a request, and the heap that it takes. */
+  private record Part(HttpObject message, long bytes) {}
+
   HttpConnection(HttpApi api, HttpMemory memory, Pauses pauses, ClientPort port, Channel channel) {
     this.api = api;
     this.memory = memory;
@@ -102,11 +115,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     ofConnection = Remote.identities(channel);
   }
 
-  static HttpServerCodec codec() {
-    return new HttpServerCodec(
-        new HttpDecoderConfig()
-            .setMaxInitialLineLength(LINE_BYTES_MAX)
-            .setMaxHeaderSize(HEADER_BYTES_MAX));
+  /** Adds this handler to the pipeline, behind those that it needs. */
+  void install() {
+    channel.pipeline().addLast(scale, scale.codec(), this);
   }
 
   @Override
@@ -137,31 +148,49 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
   void cutOff() {
     port.meters().closed(PortMeters.Cause.TOO_SLOW);
-    finished = true;
-    body = NOTHING;
     Unwatched.close(channel);
+    // Netty reports the end in a later turn. Until then, thousands of others can send more.
+    dropInput();
+    if (channel.pipeline().get(HttpServerCodec.class) != null) {
+      channel.pipeline().remove(HttpServerCodec.class);
+    }
+  }
+
+  /** Reports the heap that the input takes now. */
+  private void weigh() {
+    if (channel.isActive()) {
+      memory.holdInput(this, scale.heldBytes() + requestBytes + body.length + laterBytes);
+    }
   }
 
   // ---- input -----------------------------------------------------------------------------------
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
-    if (exchange != null && !finished) {
+    if (finished) {
+      scale.take();
+      ReferenceCountUtil.release(message);
+      return;
+    }
+    Part part = new Part((HttpObject) message, scale.take());
+    if (exchange != null) {
       // Reading goes on until now, in order to notice a client that leaves.
-      later.add((HttpObject) message);
+      later.add(part);
+      laterBytes += part.bytes();
       channel.config().setAutoRead(false);
     } else {
-      take(message);
+      take(part);
     }
   }
 
-  private void take(Object message) {
+  private void take(Part part) {
     try {
       if (!finished) {
-        take((HttpObject) message);
+        requestBytes += part.message() instanceof HttpRequest ? part.bytes() : 0;
+        take(part.message());
       }
     } finally {
-      ReferenceCountUtil.release(message);
+      ReferenceCountUtil.release(part.message());
     }
   }
 
@@ -209,23 +238,28 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
     if (size > body.length) {
       body = Arrays.copyOf(body, Math.min(BODY_BYTES_MAX, Math.max(size, 2 * body.length)));
-      memory.hold(this, body);
     }
     content.readBytes(body, bodyBytes, content.readableBytes());
     bodyBytes = size;
   }
 
   private void begin(HttpRequest request) {
+    requestBytes += Math.min(KEPT_BYTES_MAX, 4L * bodyBytes);
+    if (!memory.hasRoomFor(requestBytes)) {
+      refuse(PortMeters.Cause.TOO_MANY, HttpMemory.tooManyLarge());
+      return;
+    }
     Exchange next = new Exchange(request, Arrays.copyOf(body, bodyBytes));
     forgetInput();
     closeAfter(null);
     exchange = next;
     String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION);
-    if (authorization == null || logins.containsKey(authorization)) {
-      next.run(logins.get(authorization));
+    String hash = authorization == null ? "" : RecipePaths.sha256(authorization);
+    if (authorization == null || logins.containsKey(hash)) {
+      next.run(logins.get(hash));
       return;
     }
-    memory.hold(this, next.content);
+    requestBytes += next.content.length;
     closeAfter(port.config().idleTimeout());
     port.security()
         .logins()
@@ -233,9 +267,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             channel,
             authorization,
             identity -> {
-              memory.release(this);
+              requestBytes -= next.content.length;
+              weigh();
               closeAfter(null);
-              logins.put(authorization, identity);
+              logins.put(hash, identity);
               next.run(identity);
             },
             reason ->
@@ -248,16 +283,24 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     head = null;
     body = NOTHING;
     bodyBytes = 0;
+  }
+
+  private void dropInput() {
+    finished = true;
+    forgetInput();
     memory.release(this);
+    if (exchange != null && exchange.started) {
+      memory.abandon(requestBytes, exchange.ended);
+      requestBytes = 0;
+    }
+    later.forEach(part -> ReferenceCountUtil.release(part.message()));
+    later.clear();
   }
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    finished = true;
-    forgetInput();
+    dropInput();
     closeAfter(null);
-    later.forEach(ReferenceCountUtil::release);
-    later.clear();
     if (exchange != null && !api.isClosed()) {
       // After a shutdown, a waiter keeps its place for its request to another server.
       exchange.left.complete(null);
@@ -283,6 +326,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   private void refuse(PortMeters.Cause cause, Problem problem) {
     port.meters().closed(cause);
     forgetInput();
+    weigh();
     finished = true;
     Response response = problem.response();
     Unwatched.write(channel, headOf(response, false));
@@ -325,7 +369,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   /** Sends bytes in slices, so that a client that does not read holds little direct memory. */
   private void send(byte[] bytes, boolean isLast, Runnable sent) {
     if (channel.isActive()) {
-      memory.hold(this, bytes);
+      memory.holdAnswer(this, bytes);
       send(bytes, 0, isLast, sent);
     }
   }
@@ -349,7 +393,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
           } else if (to < bytes.length) {
             send(bytes, to, isLast, sent);
           } else {
-            memory.release(this);
+            memory.holdAnswer(this, NOTHING);
             sent.run();
           }
         });
@@ -357,10 +401,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
   private void next() {
     exchange = null;
+    requestBytes = 0;
     closeAfter(port.config().idleTimeout());
     while (exchange == null && !later.isEmpty()) {
-      take((Object) later.remove());
+      Part part = later.remove();
+      laterBytes -= part.bytes();
+      take(part);
     }
+    weigh();
     channel.config().setAutoRead(finished || later.isEmpty());
   }
 
@@ -370,7 +418,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private final long arrivedNanos = System.nanoTime();
     private final CompletableFuture<Void> left = new CompletableFuture<>();
     private final BooleanSupplier paused = pauses.sinceNow();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private byte[] content;
+    private boolean started;
     private boolean streams;
 
     Exchange(HttpRequest request, byte[] content) {
@@ -398,12 +448,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
               paused,
               wantsEvents ? this : null);
       content = NOTHING;
+      started = true;
       // Not at once, or a long pipeline of requests that fail would overflow the stack.
       Settled.then(
           api.answer(parsed), channel.eventLoop(), this::answer, cause -> Unwatched.close(channel));
     }
 
     private void answer(Response response) {
+      ended.complete(null);
       if (streams) {
         send(
             "event: problem\ndata: ",

@@ -25,6 +25,9 @@ final class LeaseRequests {
   /** Ended requests are dropped when the number of all has doubled, and is at least this one. */
   private static final int RELOAD_MIN = 64;
 
+  /** A znode with more data is no request of this API. Keeping it would double its memory. */
+  private static final int OWNER_CHARS_MAX = 1_000;
+
   private final QuorateClient client;
   private final Map<Key, Ephemeral> znodes = new HashMap<>();
   private int reloadAt;
@@ -62,7 +65,9 @@ final class LeaseRequests {
                 znode -> {
                   ZnodeStat stat = znode.stat();
                   String owner = znode.data() == null ? "" : new String(znode.data(), UTF_8);
-                  add(owner, new Ephemeral(path, stat.czxid(), stat.ephemeralOwner()));
+                  if (owner.length() <= OWNER_CHARS_MAX) {
+                    add(owner, new Ephemeral(path, stat.czxid(), stat.ephemeralOwner()));
+                  }
                   return true;
                 });
     // A queue that the lease may no longer read must not block its other locks.

@@ -14,7 +14,9 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -37,7 +39,7 @@ final class LocalClients {
   /** The least recently used one comes first. */
   private final Map<User, Used> clients = new LinkedHashMap<>();
 
-  private record Used(QuorateClient client, long nanos) {}
+  private record Used(QuorateClient client, WideReads reads, long nanos) {}
 
   LocalClients(QuorateServer server, EventLoop loop) {
     this.server = server;
@@ -47,6 +49,22 @@ final class LocalClients {
 
   /** Returns the client of a user. Its futures and listeners run on the event loop. */
   QuorateClient of(User user) {
+    return use(user).client();
+  }
+
+  /** Runs a read whose size depends on the tree, within the limits of {@link WideReads}. */
+  <T> CompletableFuture<T> read(User user, Function<QuorateClient, CompletableFuture<T>> read) {
+    Used used = use(user);
+    return used.reads().run(used.client(), read);
+  }
+
+  /** Like {@link #read}, after this server has applied all earlier changes. */
+  <T> CompletableFuture<T> readLatest(
+      User user, Function<QuorateClient, CompletableFuture<T>> read) {
+    return of(user).syncAsync().thenCompose(done -> read(user, read));
+  }
+
+  private Used use(User user) {
     Used before = clients.remove(user);
     QuorateClient client =
         before != null
@@ -56,9 +74,14 @@ final class LocalClients {
                 .build()
                 .spi()
                 .onIoThread();
-    clients.put(user, new Used(client, System.nanoTime()));
+    WideReads reads =
+        before != null
+            ? before.reads()
+            : new WideReads(loop, server.config().client().pendingBytesMax());
+    Used used = new Used(client, reads, System.nanoTime());
+    clients.put(user, used);
     closeIdle();
-    return client;
+    return used;
   }
 
   private void closeIdle() {

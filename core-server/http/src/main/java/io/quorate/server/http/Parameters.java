@@ -120,6 +120,14 @@ final class Parameters {
     return Problem.Code.INVALID_REQUEST.because(format, first, more);
   }
 
+  /** Fails unless the value of a header would be valid for a parameter. */
+  void checkLike(String parameter, String header, String value) {
+    check(
+        header,
+        schema.path("properties").path(parameter),
+        JsonNodeFactory.instance.textNode(value));
+  }
+
   boolean has(String name) {
     return values.has(name);
   }

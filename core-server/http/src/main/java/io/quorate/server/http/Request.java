@@ -37,6 +37,11 @@ record Request(
     }
   }
 
+  /** Returns a copy that does not keep the body in memory. */
+  Request withoutBody() {
+    return new Request(method, uri, headers, new byte[0], user, arrivedNanos, left, paused, events);
+  }
+
   /** A stream of server-sent events. The answer of the request ends it. */
   interface Events {
     /**

@@ -152,33 +152,36 @@ final class Services {
 
   CompletableFuture<Names> names(Request request, Parameters in) {
     String root = rootIn(in);
-    QuorateClient client = clients.of(request.user());
-    return client
-        .syncAsync()
-        .thenCompose(done -> Discovery.services(client, root))
+    return clients
+        .readLatest(request.user(), client -> Discovery.services(client, root))
         .thenApply(Names::new);
   }
 
   /** Includes instances that drain or are down, because their metrics matter most. */
   CompletableFuture<List<Targets>> targets(Request request, Parameters in) {
     String root = rootIn(in);
-    QuorateClient client = clients.of(request.user());
-    Function<String, CompletableFuture<List<Targets>>> targetsAt =
-        path -> read(client, path).thenApply(Services::targetsOf);
     if (in.has("service")) {
       String path = pathIn(in);
-      return client.syncAsync().thenCompose(done -> targetsAt.apply(path));
+      return clients.readLatest(request.user(), client -> targetsAt(client, path));
     }
-    return names(request, in)
+    return clients.readLatest(request.user(), client -> targetsBelow(client, root));
+  }
+
+  private static CompletableFuture<List<Targets>> targetsBelow(QuorateClient client, String root) {
+    return Discovery.services(client, root)
         .thenCompose(
             names ->
                 Settled.all(
-                    names.services().stream()
-                        .map(name -> targetsAt.apply(ZnodePath.child(root, name)))
+                    names.stream()
+                        .map(name -> targetsAt(client, ZnodePath.child(root, name)))
                         .map(
                             found -> Settled.orIf(NoAuthException.class, found, List.<Targets>of()))
                         .toList()))
         .thenApply(all -> all.stream().flatMap(List::stream).toList());
+  }
+
+  private static CompletableFuture<List<Targets>> targetsAt(QuorateClient client, String path) {
+    return read(client, path).thenApply(Services::targetsOf);
   }
 
   private static List<Targets> targetsOf(State service) {

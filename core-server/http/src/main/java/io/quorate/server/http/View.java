@@ -3,7 +3,6 @@ package io.quorate.server.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.channel.EventLoop;
-import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.client.WatchScope;
 import io.quorate.recipes.internal.RecipePaths;
@@ -65,17 +64,21 @@ final class View {
       throw Problem.Code.INVALID_REQUEST.because(
           "Expected after with waitMillis. Send the revision of the last answer in it.");
     }
-    QuorateClient client = clients.of(request.user());
-    CompletableFuture<Void> synced = client.syncAsync();
+    String lastEvent = request.headers().get("last-event-id");
+    if (lastEvent != null) {
+      in.checkLike("after", "Last-Event-ID", lastEvent);
+    }
     if (isFollowed(request, in)) {
       String after = in.has("after") ? in.text("after") : "";
-      String revision =
-          request.events() == null ? after : request.headers().getOrDefault("last-event-id", after);
+      String revision = request.events() == null || lastEvent == null ? after : lastEvent;
       Duration wait = Duration.ofMillis(in.number("waitMillis"));
-      return synced.thenCompose(done -> new Follower(request, path, revision).begin(wait));
+      return clients
+          .of(request.user())
+          .syncAsync()
+          .thenCompose(done -> new Follower(request, path, revision).begin(wait));
     }
-    return synced
-        .thenCompose(done -> reader.read(client, path, ""))
+    return clients
+        .readLatest(request.user(), client -> reader.read(client, path, ""))
         .thenApply(
             state -> {
               if (state.revision().equals(ZnodeRevision.MISSING)) {

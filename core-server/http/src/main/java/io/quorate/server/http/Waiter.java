@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.netty.channel.EventLoop;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.ResultTooLargeException;
 import io.quorate.client.Subscription;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.Codec;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -133,7 +135,18 @@ final class Waiter {
 
   private void read(Ephemeral znode) {
     again = false;
-    then(follow().read(""), order -> decide(znode, order));
+    then(follow().read("").exceptionally(this::stillQueued), order -> decide(znode, order));
+  }
+
+  /** Other codes would promise that the request has left nothing in the queue. */
+  private LeasedQueue.Order stillQueued(Throwable failure) {
+    if (Settled.unwrap(failure) instanceof ResultTooLargeException tooLarge) {
+      throw Problem.Code.UNAVAILABLE.because(
+          "The request for the %s is queued, but this server cannot read the queue. Repeat the"
+              + " request, or revoke the lease. %s",
+          queue, String.valueOf(tooLarge.getMessage()));
+    }
+    throw new CompletionException(Settled.unwrap(failure));
   }
 
   /** Starts the watch and the timers. A free lock needs none of them. */

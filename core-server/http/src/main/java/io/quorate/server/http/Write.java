@@ -49,6 +49,7 @@ final class Write {
     CompletableFuture<Written> run(QuorateClient client);
   }
 
+  private final LocalClients clients;
   private final String path;
   private final Request request;
   private final Parameters in;
@@ -56,7 +57,8 @@ final class Write {
   private final List<Op> guard;
   private @Nullable String receipt;
 
-  Write(Request request, Parameters in, String path) {
+  Write(LocalClients clients, Request request, Parameters in, String path) {
+    this.clients = clients;
     this.request = request;
     this.in = in;
     this.path = path;
@@ -164,11 +166,10 @@ final class Write {
       return failedFuture(failure);
     }
     return Znodes.find(client, at, Consistency.LINEARIZABLE)
-        .thenCompose(
-            found -> found.isEmpty() ? failedFuture(failure) : firstAnswer(client, found.get()));
+        .thenCompose(found -> found.isEmpty() ? failedFuture(failure) : firstAnswer(found.get()));
   }
 
-  private CompletableFuture<Written> firstAnswer(QuorateClient client, Znode found) {
+  private CompletableFuture<Written> firstAnswer(Znode found) {
     String text = found.data() == null ? "" : new String(found.data(), UTF_8);
     String fingerprint = fingerprint();
     if (!text.startsWith(fingerprint)) {
@@ -180,7 +181,9 @@ final class Write {
     ZnodeRevision revision =
         replaced != null ? replaced : new ZnodeRevision(found.stat().czxid(), 0);
     boolean isSequential = in.has("sequential") && in.flag("sequential");
-    return (isSequential ? sequentialPath(client, revision.czxid()) : completedFuture(path))
+    return (isSequential
+            ? clients.readLatest(request.user(), client -> sequentialPath(client, revision.czxid()))
+            : completedFuture(path))
         .thenApply(created -> Written.of(created, revision));
   }
 

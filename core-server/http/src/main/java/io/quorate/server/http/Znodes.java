@@ -107,11 +107,10 @@ final class Znodes {
 
   CompletableFuture<Page> children(Request request, Parameters in) {
     String path = in.path("path");
-    QuorateClient client = clients.of(request.user());
-    return client
-        .syncAsync()
-        .thenCompose(
-            done -> client.childrenPageAsync(path, in.text("afterName"), in.number("limit")))
+    return clients
+        .readLatest(
+            request.user(),
+            client -> client.childrenPageAsync(path, in.text("afterName"), in.number("limit")))
         .thenApply(page -> new Page(path, page.names(), page.more()));
   }
 
@@ -124,7 +123,7 @@ final class Znodes {
             : (isSequential ? CreateMode.PERSISTENT_SEQUENTIAL : CreateMode.PERSISTENT);
     CreateOptions options = CreateOptions.of(mode);
     Op create = Op.create(path, in.data(), in.flag("parents") ? options.withParents() : options);
-    Write write = new Write(request, in, path);
+    Write write = new Write(clients, request, in, path);
     Write.Attempt attempt =
         client ->
             multi(client, List.of(create), write.also(null))
@@ -155,7 +154,7 @@ final class Znodes {
   private CompletableFuture<Write.Written> replace(
       Request request, Parameters in, IntFunction<Op> change) {
     String path = in.path("path");
-    Write write = new Write(request, in, path);
+    Write write = new Write(clients, request, in, path);
     QuorateClient client = clients.of(request.user());
     if (!write.hasKey() && !in.has("ifRevision")) {
       // This needs no read, and so no permission to read.
@@ -203,11 +202,11 @@ final class Znodes {
       throw Problem.Code.INVALID_REQUEST.because(
           "Expected the path of a dead letter, found %s.", path);
     }
-    QuorateClient client = clients.of(request.user());
-    WorkQueue<byte[]> items = new WorkQueue<>(client, queue, Codec.BYTES);
-    return client
-        .syncAsync()
-        .thenCompose(done -> items.requeueAsync(ZnodePath.name(path)))
+    return clients
+        .readLatest(
+            request.user(),
+            client ->
+                new WorkQueue<>(client, queue, Codec.BYTES).requeueAsync(ZnodePath.name(path)))
         .thenApply(done -> new Done(path));
   }
 }

@@ -230,14 +230,17 @@ public final class LeasedQueue {
       return remove(client, request, List.of(Op.check(first(), WriteOp.ANY_VERSION)));
     }
 
-    /** Returns a sentence about the first request. The future does not fail. */
+    /**
+     * Returns a sentence about the first request, even if its data is large. The future does not
+     * fail.
+     */
     public CompletableFuture<String> describeHolder(QuorateClient client) {
       return client
           .getAsync(first())
           .handle(
               (znode, failure) ->
                   failure == null
-                      ? "It is held by " + LockHolder.of(znode) + "."
+                      ? "It is held by %.1000s.".formatted(LockHolder.of(znode))
                       : "The holder is unknown: " + Settled.unwrap(failure).getMessage());
     }
   }
