@@ -4,7 +4,10 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.networknt.schema.JsonMetaSchema;
+import com.networknt.schema.JsonSchema;
 import com.networknt.schema.JsonSchemaFactory;
+import com.networknt.schema.NonValidationKeyword;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SpecVersion;
 import com.networknt.schema.ValidationMessage;
@@ -15,6 +18,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Checks requests and responses against the OpenAPI description, with an independent validator. */
 public final class Contract {
@@ -24,9 +30,24 @@ public final class Contract {
           SpecVersion.VersionFlag.V4,
           factory ->
               factory
-                  .metaSchema(OpenApi30.getInstance())
+                  .metaSchema(
+                      JsonMetaSchema.builder(OpenApi30.getInstance())
+                          .keywords(
+                              Stream.of(
+                                      "openapi",
+                                      "info",
+                                      "servers",
+                                      "security",
+                                      "paths",
+                                      "components")
+                                  .map(NonValidationKeyword::new)
+                                  .toList())
+                          .build())
                   .defaultMetaSchemaIri(OpenApi30.getInstance().getIri()));
   private static final JsonNode DOCUMENT = HttpJson.read(new Description().text());
+
+  /** Compiling a schema takes much longer than a request. */
+  private static final Map<String, JsonSchema> COMPILED = new ConcurrentHashMap<>();
 
   private Contract() {}
 
@@ -68,6 +89,16 @@ public final class Contract {
     return wrong;
   }
 
+  /** Returns what is wrong with a header that the description lists; empty if it is valid. */
+  public static List<String> ofHeader(String method, String path, String name, String value) {
+    String parameters = pointerOf(method, path) + "/parameters";
+    return IntStream.range(0, DOCUMENT.at(parameters).size())
+        .mapToObj(i -> resolve(parameters + "/" + i))
+        .filter(parameter -> DOCUMENT.at(parameter + "/name").asText().equals(name))
+        .flatMap(it -> check(it + "/schema", JsonNodeFactory.instance.textNode(value)).stream())
+        .toList();
+  }
+
   /** Returns what is wrong with a response or with the data of an event; empty if it is valid. */
   public static List<String> ofResponse(
       String method, String target, int status, String contentType, String body) {
@@ -106,8 +137,9 @@ public final class Contract {
   }
 
   private static List<String> check(String pointer, JsonNode value) {
-    return SCHEMAS
-        .getSchema(SchemaLocation.of("classpath:" + RESOURCE + "#" + pointer))
+    return COMPILED
+        .computeIfAbsent(
+            pointer, it -> SCHEMAS.getSchema(SchemaLocation.of("classpath:" + RESOURCE + "#" + it)))
         .validate(value)
         .stream()
         .map(ValidationMessage::toString)
