@@ -21,12 +21,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /** A DNS client that can send any bytes, and shows records in the form of a zone file. */
-record Resolver(InetSocketAddress server) {
+public record Resolver(InetSocketAddress server) {
   static final int ID = 0x1234;
   private static final int PATIENCE_MILLIS = 60_000;
 
   /** A response. Each record is a text such as {@code pay.test. 5 A 10.0.0.1}. */
-  record Response(
+  public record Response(
       int bytes,
       int id,
       int flags,
@@ -83,7 +83,7 @@ record Resolver(InetSocketAddress server) {
       return records;
     }
 
-    String code() {
+    public String code() {
       return List.of("NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED")
           .get(flags & 0xf);
     }
@@ -97,13 +97,13 @@ record Resolver(InetSocketAddress server) {
     }
 
     /** Returns the data of the answers, sorted. */
-    List<String> data() {
+    public List<String> data() {
       return answers.stream().map(record -> record.split(" ", 4)[3]).sorted().toList();
     }
   }
 
   /** Returns a query that asks for recursion. A {@code |} in the name is a dot inside a label. */
-  static byte[] query(String name, DnsRecordType type) {
+  public static byte[] query(String name, DnsRecordType type) {
     ByteBuf out = Unpooled.wrappedBuffer(new byte[1024]).clear();
     out.writeShort(ID).writeShort(0x100).writeShort(1).writeZero(6);
     for (String label : name.isEmpty() ? new String[0] : name.split("\\.", -1)) {
@@ -113,7 +113,7 @@ record Resolver(InetSocketAddress server) {
   }
 
   /** Adds an OPT record to a query. */
-  static byte[] withEdns(byte[] query, int udpBytes, int version) {
+  public static byte[] withEdns(byte[] query, int udpBytes, int version) {
     byte[] longer = Arrays.copyOf(query, query.length + 11);
     longer[11]++;
     Unpooled.wrappedBuffer(longer)
@@ -124,12 +124,12 @@ record Resolver(InetSocketAddress server) {
   }
 
   /** Uses TCP for SRV, because the limit for large datagrams could shorten the response. */
-  Response ask(String name, DnsRecordType type) {
+  public Response ask(String name, DnsRecordType type) {
     return type.equals(DnsRecordType.SRV) ? tcp(query(name, type)) : udp(query(name, type));
   }
 
   /** Sends the messages from one socket, and returns the first response. */
-  Response udp(byte[]... messages) {
+  public Response udp(byte[]... messages) {
     try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress("127.0.0.1", 0))) {
       socket.connect(server);
       socket.setSoTimeout(PATIENCE_MILLIS);
@@ -144,7 +144,7 @@ record Resolver(InetSocketAddress server) {
     }
   }
 
-  Response tcp(byte[] message) {
+  public Response tcp(byte[] message) {
     try (Socket socket = connect()) {
       socket.getOutputStream().write(framed(message));
       return read(socket);

@@ -1,5 +1,6 @@
 package io.quorate.server.fuzz;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -22,12 +23,22 @@ public final class FuzzMain {
 
   private FuzzMain() {}
 
-  public static void main(String[] arguments) throws InterruptedException {
+  public static void main(String[] arguments) throws IOException, InterruptedException {
+    int status;
+    try (LiveServer server = new LiveServer()) {
+      List<FuzzTarget> all = new ArrayList<>(FuzzTargets.all());
+      all.addAll(server.targets());
+      status = run(arguments, all);
+    }
+    System.exit(status);
+  }
+
+  private static int run(String[] arguments, List<FuzzTarget> all) throws InterruptedException {
     TreeMap<String, String> options = new TreeMap<>();
     for (int i = 0; i + 1 < arguments.length; i += 2) {
       options.put(arguments[i], arguments[i + 1]);
     }
-    List<FuzzTarget> targets = new ArrayList<>(FuzzTargets.all());
+    List<FuzzTarget> targets = new ArrayList<>(all);
     String only = options.remove("--target");
     String onlyCase = options.remove("--case");
     double minutes = Double.parseDouble(options.getOrDefault("--minutes", "5"));
@@ -41,13 +52,13 @@ public final class FuzzMain {
         arguments.length % 2 != 0 || !options.isEmpty() || (onlyCase != null && only == null);
     if (wrong || targets.isEmpty()) {
       System.err.print(USAGE);
-      FuzzTargets.all().forEach(target -> System.err.println("  target " + target.name()));
-      System.exit(2);
+      all.forEach(target -> System.err.println("  target " + target.name()));
+      return 2;
     }
     if (onlyCase != null) {
-      System.exit(replay(targets.get(0), Long.parseUnsignedLong(onlyCase.substring(2), 16)));
+      return replay(targets.get(0), Long.parseUnsignedLong(onlyCase.substring(2), 16));
     }
-    System.exit(new FuzzMain().run(targets, seed, (long) (minutes * 60e9)));
+    return new FuzzMain().run(targets, seed, (long) (minutes * 60e9));
   }
 
   private static int replay(FuzzTarget target, long caseSeed) throws InterruptedException {

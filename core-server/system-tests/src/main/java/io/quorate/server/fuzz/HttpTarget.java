@@ -1,0 +1,220 @@
+package io.quorate.server.fuzz;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.Quorate;
+import io.quorate.client.QuorateClient;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.queue.WorkQueue;
+import io.quorate.server.http.Call;
+import io.quorate.server.http.Contract;
+import io.quorate.server.http.Operation;
+import io.quorate.server.http.RawConnection;
+import io.quorate.server.http.RawConnection.Answer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/**
+ * Builds valid and damaged requests from the OpenAPI description, and sends them to a real server.
+ *
+ * <p>A case is a series of requests on a subtree of its own. Later requests use the leases, tokens
+ * and revisions of earlier answers. Each answer must conform to the description, and none may be a
+ * server error. The server must refuse each request that the description forbids.
+ */
+final class HttpTarget implements FuzzTarget {
+  private static final int REQUESTS_PER_CASE = 40;
+
+  /** The fields of requests for which a field of an answer supplies values. */
+  private static final Map<String, List<String>> LEARNED =
+      Map.of(
+          "lease", List.of("lease"),
+          "fencingToken", List.of("fencingToken"),
+          "znode", List.of("znode", "path"),
+          "revision", List.of("after", "ifRevision", "Last-Event-ID"));
+
+  private static final Pattern STATUS = Pattern.compile("HTTP/1\\.1 (\\d{3}) [\\w ]+\r\n");
+
+  private final LiveServer server;
+  private final List<Operation> operations = Operation.all();
+  private final Operation createLease = Operation.of("createLease");
+  private final Operation revokeLease = Operation.of("revokeLease");
+  private final Set<String> succeeded = new TreeSet<>();
+  private long cases;
+
+  HttpTarget(LiveServer server) {
+    this.server = server;
+  }
+
+  @Override
+  public String name() {
+    return "http";
+  }
+
+  @Override
+  public int casesInBuild() {
+    return 80;
+  }
+
+  /** This thread only builds and validates requests. The adversary checks the server's memory. */
+  @Override
+  public long allocatedBytesMax() {
+    return Long.MAX_VALUE;
+  }
+
+  /** Returns the ids of the operations that have succeeded at least once. */
+  Set<String> succeeded() {
+    return succeeded;
+  }
+
+  /** Returns whether most requests of the case have succeeded. */
+  @Override
+  public boolean run(Damage damage) throws IOException, InterruptedException {
+    String root = "/fuzz-%09d".formatted(cases++);
+    Map<String, List<String>> known = knownBelow(root);
+    SchemaValues values = new SchemaValues(damage, known, damage.pick(List.of(3, 10, 100)));
+    int successes = 0;
+    try {
+      learn(known, ask(createLease.with(Map.of())));
+      for (int i = 0; i < REQUESTS_PER_CASE; i++) {
+        Operation operation = damage.pick(operations);
+        if (operation.id().equals("requeue") && damage.random().nextBoolean()) {
+          known.get("path").add(deadLetter(root + "-queue-" + i));
+        }
+        successes += attempt(operation, damage, values, known) ? 1 : 0;
+        server.checkHealth();
+      }
+    } finally {
+      for (String lease : known.get("lease")) {
+        ask(revokeLease.with(Map.of("lease", lease)));
+      }
+    }
+    return successes > REQUESTS_PER_CASE / 3;
+  }
+
+  private static Map<String, List<String>> knownBelow(String root) {
+    Map<String, List<String>> known = new HashMap<>();
+    Map.of(
+            "path", List.of(root, root, root + "/a", root + "/s/i"),
+            "znode", List.of(root),
+            "root", List.of(root),
+            "service", List.of("s"),
+            "id", List.of("i"),
+            "lease", List.<String>of(),
+            "fencingToken", List.of("1"),
+            "ifRevision", List.of("0"),
+            "after", List.of("0"),
+            "Last-Event-ID", List.of("0"))
+        .forEach((name, texts) -> known.put(name, new ArrayList<>(texts)));
+    known.put(Operation.KEY, List.of(root + "-1", root + "-2", root + "-3"));
+    return known;
+  }
+
+  private static void learn(Map<String, List<String>> known, Answer answer) {
+    LEARNED.forEach(
+        (field, names) ->
+            names.forEach(name -> known.get(name).addAll(answer.json().findValuesAsText(field))));
+  }
+
+  /** No request of the API makes a dead letter. */
+  private String deadLetter(String path) throws IOException, InterruptedException {
+    QuorateClient client = server.client();
+    WorkQueue<String> queue = Quorate.on(client).queue(path, Codec.TEXT).maxAttempts(1);
+    queue.put("item");
+    queue.poll(Duration.ofMinutes(1)).retry("failed");
+    return path + "/dead/" + queue.deadLetters().get(0).id();
+  }
+
+  private boolean attempt(
+      Operation operation, Damage damage, SchemaValues values, Map<String, List<String>> known)
+      throws IOException {
+    JsonNode fields = values.of("", operation.schema());
+    shortenWait(operation, fields);
+    if (fields instanceof ObjectNode object && operation.takes("root") && !fields.has("root")) {
+      object.put("root", known.get("root").get(0)); // the default is shared with other cases
+    }
+    Call call = operation.with(fields);
+    List<String> wrong =
+        new ArrayList<>(Contract.ofRequest(call.method(), call.target(), call.body()));
+    for (Map.Entry<String, JsonNode> header : operation.headers().entrySet()) {
+      if (damage.random().nextInt(3) == 0) {
+        String text = values.text(header.getKey(), header.getValue()).replaceAll("[^!-~]", "_");
+        call = call.header(header.getKey(), text);
+        wrong.addAll(Contract.ofHeader(call.method(), operation.path(), header.getKey(), text));
+      }
+    }
+    if (damage.random().nextInt(operation.isFollowable() ? 3 : 30) == 0) {
+      call = call.streamed();
+    }
+    if (damage.random().nextInt(8) == 0) {
+      sendDamaged(damage, call);
+      return false;
+    }
+    Answer answer = ask(call);
+    String exchange = "%s %.400s %.400s -> %.400s".formatted(operation, fields, call, answer);
+    assertThat(answer.status()).as("%s", exchange).isLessThan(500);
+    if (!wrong.isEmpty()) {
+      assertThat(answer.code()).as("%s: %s", wrong, exchange).isIn("invalid-request", "too-large");
+    }
+    if (answer.status() == 200 && !operation.id().equals("getDescription")) {
+      learn(known, answer);
+    }
+    if (answer.status() == 200) {
+      succeeded.add(operation.id());
+    }
+    return answer.status() == 200;
+  }
+
+  /** Nobody would end a long wait. */
+  private static void shortenWait(Operation operation, JsonNode fields) {
+    long max = operation.schema().at("/properties/waitMillis/maximum").asLong();
+    JsonNode wait = fields.path("waitMillis");
+    if (fields instanceof ObjectNode object
+        && (wait.isMissingNode() ? fields.has("after") : wait.asLong() == max)) {
+      object.put("waitMillis", 3);
+    }
+  }
+
+  /** An empty event is a comment, with which a stream says that nothing has changed. */
+  private Answer ask(Call call) throws IOException {
+    RawConnection connection = new RawConnection(server.clientPort());
+    try {
+      connection.send(call.bytes());
+      Answer answer = connection.read();
+      return answer.isEvent() && answer.body().isEmpty() ? answer : answer.checkedFor(call);
+    } finally {
+      connection.abort(); // a long run would use up the local ports otherwise
+    }
+  }
+
+  /** The damage can leave a valid request that waits, or an incomplete one. So this leaves. */
+  private void sendDamaged(Damage damage, Call call) throws IOException {
+    boolean inBody = !call.body().isEmpty() && damage.random().nextBoolean();
+    byte[] bytes =
+        inBody
+            ? call.body(new String(damage.of(List.of(call.body().getBytes(UTF_8))), UTF_8)).bytes()
+            : damage.of(List.of(call.bytes()));
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.clientPort())) {
+      socket.getOutputStream().write(bytes);
+      socket.shutdownOutput();
+      String answers = new String(socket.getInputStream().readAllBytes(), UTF_8);
+      assertThat(STATUS.matcher(answers).results().map(status -> status.group(1)))
+          .as("%.400s", answers)
+          .doesNotContain("500");
+    } catch (SocketException e) {
+      // The server resets a connection that it has not read to the end.
+    }
+  }
+}
