@@ -37,7 +37,7 @@ public final class AdversaryMain implements Callable<Integer> {
   private static final long HEAP_BYTES = 256 << 20;
   private static final long WAIT_MILLIS_MAX = 1_000;
   private static final int BATCH = 100;
-  private static final int WARM_UP_REQUESTS = 600;
+  private static final int WARM_UP_REQUESTS = 1_200;
 
   /** The options of {@code bin/quorate server}. */
   private static final List<String> JVM_OPTIONS =

@@ -26,7 +26,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** All attacks. Most of them exist once for each protocol. */
+/** All attacks. Most of them exist once for each binary protocol. */
 final class Attacks {
   private static final String TARGET = ROOT + "/t";
   private static final String LONG = ROOT + "/" + "n".repeat(60_000);
@@ -49,6 +49,7 @@ final class Attacks {
     attacks.addHoards();
     attacks.addFloods();
     attacks.addWatchers();
+    attacks.all.addAll(HttpAttacks.all());
     return attacks.all;
   }
 

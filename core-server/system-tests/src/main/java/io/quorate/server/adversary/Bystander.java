@@ -3,13 +3,23 @@ package io.quorate.server.adversary;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.data.CreateMode;
+import io.quorate.server.http.Operation;
+import io.quorate.server.http.RawConnection;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** A well-behaved client of one server. It measures how long each of its requests takes. */
+/**
+ * Two well-behaved clients of one server, of which one uses HTTP. It measures how long each of
+ * their requests takes.
+ */
 final class Bystander implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(20);
 
@@ -20,14 +30,20 @@ final class Bystander implements AutoCloseable {
    * @param node what the node thread of its server has done meanwhile
    * @param error empty if the request has succeeded
    */
-  record Wait(long millis, long machineMillis, NodeThread.Times node, String attack, String error) {
+  record Wait(
+      String client,
+      long millis,
+      long machineMillis,
+      NodeThread.Times node,
+      String attack,
+      String error) {
     long serverMillis() {
       return Math.max(0, millis - machineMillis);
     }
   }
 
   private interface Request {
-    void run() throws InterruptedException;
+    void run() throws IOException, InterruptedException;
   }
 
   private final QuorateClient client;
@@ -35,12 +51,15 @@ final class Bystander implements AutoCloseable {
   private final MachineStalls machine;
   private final NodeThread node;
   private final Supplier<String> attack;
-  private final Thread thread = new Thread(this::run, "bystander");
+  private final int port;
+  private final List<Thread> threads =
+      List.of(new Thread(this::run, "bystander"), new Thread(this::runHttp, "bystander-http"));
   private final List<Wait> waits = new ArrayList<>();
   private volatile boolean stopped;
 
   Bystander(int port, NodeThread node, MachineStalls machine, Supplier<String> attack)
       throws InterruptedException {
+    this.port = port;
     this.node = node;
     this.machine = machine;
     this.attack = attack;
@@ -51,8 +70,10 @@ final class Bystander implements AutoCloseable {
             .requestTimeout(Duration.ofSeconds(60))
             .build();
     client.create(path, null);
-    thread.setDaemon(true);
-    thread.start();
+    for (Thread thread : threads) {
+      thread.setDaemon(true);
+      thread.start();
+    }
   }
 
   private void run() {
@@ -67,6 +88,37 @@ final class Bystander implements AutoCloseable {
     }
   }
 
+  private void runHttp() {
+    List<Operation> round =
+        Stream.of("acquireLock", "renewLock", "getLock", "releaseLock").map(Operation::of).toList();
+    Map<String, Object> fields = new HashMap<>();
+    fields.putAll(Map.of("path", path + "/http", "owner", "bystander", "ttlMillis", 30_000));
+    try (RawConnection connection = new RawConnection(port)) {
+      fields.put("lease", connection.ask(Operation.of("createLease").with(fields)).text("lease"));
+      while (!stopped) {
+        for (Operation operation : round) {
+          measure(() -> ask(connection, operation, fields));
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static void ask(RawConnection connection, Operation operation, Map<String, Object> fields)
+      throws IOException {
+    connection.send(operation.with(fields).bytes());
+    RawConnection.Answer answer = connection.read();
+    if (answer.status() != 200) {
+      throw new IOException(operation + " has failed: " + answer.body());
+    }
+    if (answer.json().has("fencingToken")) {
+      fields.put("fencingToken", answer.text("fencingToken"));
+    }
+  }
+
   private void measure(Request request) throws InterruptedException {
     String during = attack.get();
     MachineStalls.Reading before = machine.read();
@@ -75,12 +127,19 @@ final class Bystander implements AutoCloseable {
     String error = "";
     try {
       request.run();
-    } catch (QuorateException e) {
+    } catch (IOException | QuorateException e) {
       error = e.toString();
     }
     long millis = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
     long machineMillis = machine.read().millisSince(before);
-    Wait wait = new Wait(millis, machineMillis, node.times().since(nodeBefore), during, error);
+    Wait wait =
+        new Wait(
+            Thread.currentThread().getName(),
+            millis,
+            machineMillis,
+            node.times().since(nodeBefore),
+            during,
+            error);
     synchronized (waits) {
       waits.add(wait);
     }
@@ -106,7 +165,9 @@ final class Bystander implements AutoCloseable {
   @Override
   public void close() throws InterruptedException {
     stopped = true;
-    thread.join();
+    for (Thread thread : threads) {
+      thread.join();
+    }
     client.close();
   }
 }

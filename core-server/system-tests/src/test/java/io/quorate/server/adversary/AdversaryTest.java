@@ -8,6 +8,7 @@ import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerOptions;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.embedded.FreePorts;
+import io.quorate.server.http.HttpApi;
 import io.quorate.server.node.RealClock;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;
@@ -100,6 +101,7 @@ class AdversaryTest {
                   UnaryOperator.identity(),
                   new RealClock(),
                   false));
+      HttpApi.attachTo(server);
       Await.until("the server to serve", server::serves);
       heapAtFirst = liveHeap();
     }

@@ -1,0 +1,337 @@
+package io.quorate.server.adversary;
+
+import static io.quorate.server.adversary.Arena.ROOT;
+import static io.quorate.server.adversary.HttpCrowd.bytesOf;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.data.CreateMode;
+import io.quorate.data.WriteOp;
+import io.quorate.server.adversary.Attacks.Attack;
+import io.quorate.server.http.Call;
+import io.quorate.server.http.Operation;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** One attack on the HTTP API of one server. The operations come from its description. */
+final class HttpAttacks {
+  private static final String TARGET = ROOT + "/t";
+  private static final String LONG = "n".repeat(60_000);
+  private static final int BODY_BYTES = 3 << 20;
+  private static final int LONG_WAIT = 600_000;
+
+  /** JSON needs six bytes for each of these. */
+  private static final byte[] LARGE = "\u0001".repeat(1_000_000).getBytes(UTF_8);
+
+  private static final List<Operation> OPERATIONS = Operation.all();
+
+  private final Arena arena;
+  private final HttpCrowd crowd;
+  private final Attacker owner;
+  private final Map<String, Object> usual = new HashMap<>();
+
+  private HttpAttacks(Arena arena, HttpCrowd crowd) {
+    this.arena = arena;
+    this.crowd = crowd;
+    owner = arena.connect(Attacker.Protocol.NATIVE);
+    usual.putAll(Map.of("path", TARGET, "root", ROOT, "service", "t", "id", "i", "owner", "o"));
+    usual.putAll(Map.of("host", "h", "port", 1, "value", "", "fencingToken", "1"));
+    usual.put("lease", newLease());
+  }
+
+  static List<Attack> all() {
+    return List.of(
+        attack("each field at its limit", HttpAttacks::fieldsAtLimits),
+        attack("each read of large data", HttpAttacks::largeData),
+        attack("each operation on long names", HttpAttacks::longNames),
+        attack("each operation on large readers of a lock", HttpAttacks::largeHolders),
+        attack("each read of large instances", HttpAttacks::largeInstances),
+        attack("each read of many instances", HttpAttacks::manyInstances),
+        attack("a lease with long paths", it -> it.hoard(i -> LONG + i, "")),
+        attack("a lease with large requests", HttpAttacks::largeRequests),
+        attack("slow and huge bodies", HttpAttacks::bodies),
+        attack("slow and huge headers", HttpAttacks::headers),
+        attack("pipelines behind a wait", HttpAttacks::pipelines),
+        attack("a flood of leases", HttpAttacks::leases),
+        attack("a flood of waiters", HttpAttacks::waiters),
+        attack("a flood of followers", HttpAttacks::followers),
+        attack("abrupt disconnects", HttpAttacks::disconnects));
+  }
+
+  private static Attack attack(String name, Consumer<HttpAttacks> script) {
+    return new Attack(
+        name + ", HTTP",
+        arena -> {
+          try (HttpCrowd crowd = new HttpCrowd(arena.port())) {
+            script.accept(new HttpAttacks(arena, crowd));
+          }
+        });
+  }
+
+  // --- every operation ---------------------------------------------------------------------------
+
+  private void fieldsAtLimits() {
+    create(TARGET, null);
+    for (Operation operation : OPERATIONS) {
+      usual.put("lease", newLease());
+      for (Map.Entry<String, JsonNode> field : operation.schema().path("properties").properties()) {
+        Map<String, Object> fields = new HashMap<>(usual);
+        fields.put(field.getKey(), limitOf(operation, field.getValue()));
+        byte[] request = bytesOf(operation.with(fields));
+        crowd.send(size(20, 1), i -> request);
+        if (!field.getKey().equals("waitMillis") && !field.getKey().equals("after")) {
+          crowd.read(1);
+        }
+        crowd.close();
+      }
+    }
+    hold("after all operations");
+  }
+
+  private static Object limitOf(Operation operation, JsonNode schema) {
+    int room = operation.method().equals("GET") ? 16_000 : 1 << 20;
+    int length = Math.min(room, schema.path("maxLength").asInt(room));
+    String start = schema.path("pattern").asText().equals("^/") ? TARGET + "/" : "";
+    return switch (schema.path("type").asText()) {
+      case "string" -> start + "a".repeat(length - start.length());
+      case "integer" -> schema.path("maximum").asLong();
+      case "boolean" -> true;
+      case "object" ->
+          IntStream.range(0, 9_000).boxed().collect(Collectors.toMap(i -> "a" + i, i -> ""));
+      default -> throw new IllegalArgumentException("Expected a known type, found " + schema);
+    };
+  }
+
+  private void largeData() {
+    create(TARGET, LARGE);
+    eachOperation(size(200, 4), "GET");
+  }
+
+  private void longNames() {
+    create(TARGET, null);
+    fill(2 * LONG.length(), i -> TARGET + "/" + LONG + "-lock-%010d".formatted(i), null);
+    eachOperation(size(20, 2), "GET|POST");
+  }
+
+  private void largeHolders() {
+    create(TARGET, null);
+    fill(LARGE.length, i -> TARGET + "/read-%010d".formatted(i), LARGE);
+    eachOperation(size(20, 1), "GET|POST");
+  }
+
+  private void largeInstances() {
+    create(TARGET, null);
+    byte[] instance = instance("z".repeat(60_000));
+    fill(instance.length, i -> TARGET + "/" + i, instance);
+    eachOperation(size(20, 2), "GET");
+  }
+
+  private void manyInstances() {
+    create(TARGET, null);
+    for (int from = 0; from < size(30_000, 500); from += 500) {
+      Attacks.require(
+          owner,
+          IntStream.range(from, from + 500)
+              .mapToObj(
+                  i -> new WriteOp.Create(TARGET + "/" + i, instance(""), CreateMode.PERSISTENT))
+              .toList());
+    }
+    eachOperation(size(200, 4), "GET");
+  }
+
+  private static byte[] instance(String zone) {
+    return "{\"address\":\"h\",\"port\":1,\"zone\":\"%s\"}".formatted(zone).getBytes(UTF_8);
+  }
+
+  private void largeRequests() {
+    hoard(i -> "lock-%010d".formatted(i), "a".repeat(1_000_000));
+  }
+
+  /** Lets the lease own half of the memory. */
+  private void hoard(IntFunction<String> name, String value) {
+    create(TARGET, null);
+    long bytes = value.length() + 4L * name.apply(0).length();
+    for (int i = 0; i < arena.budgetBytes / 2 / bytes; i++) {
+      String path = TARGET + "/" + name.apply(i);
+      var unused = crowd.ask(call("createZnode", "path", path, "value", value)).text("path");
+    }
+    eachOperation(size(20, 2), "POST");
+  }
+
+  /** Sends each operation from many connections that read nothing, also as a stream. */
+  private void eachOperation(int connections, String methods) {
+    for (Operation operation : OPERATIONS) {
+      if (operation.method().matches(methods) && !operation.id().equals("revokeLease")) {
+        Call call = call(operation.id());
+        crowd.send(connections, i -> bytesOf(i % 2 == 0 ? call : call.streamed()));
+        crowd.linger(2, size(200, 0));
+        owner.send(List.of()); // keeps its session
+      }
+    }
+    hold("while nobody reads");
+  }
+
+  // --- connections -------------------------------------------------------------------------------
+
+  private void bodies() {
+    byte[] whole =
+        bytesOf(call("setZnode", "value", "a".repeat(size(BODY_BYTES - 100, 1_000_000))));
+    crowd.send(size(600, 10), i -> Arrays.copyOf(whole, whole.length - 1));
+    hold("with incomplete bodies");
+    crowd.send(size(200, 4), i -> whole);
+    hold("with complete bodies");
+    byte[] small = bytesOf(call("setZnode", "value", "a".repeat(16_000)));
+    crowd.send(size(9_000, 100), i -> Arrays.copyOf(small, small.length - 1));
+    hold("with small bodies");
+    String chunks = head("Transfer-Encoding: chunked\r\n\r\n") + "1\r\n \r\n".repeat(100_000);
+    crowd.send(size(50, 1), i -> chunks.getBytes(UTF_8));
+    hold("with tiny chunks");
+  }
+
+  private void headers() {
+    String many = "a:b\r\n".repeat(5_000);
+    sendAndHold("many headers", size(2_000, 40), head(many));
+    sendAndHold(
+        "many trailers", size(2_000, 40), head("Transfer-Encoding: chunked\r\n\r\n0\r\n" + many));
+    String text = "a".repeat(16_000);
+    String longHead = "GET /%s HTTP/1.1\r\na: %s\r\n".formatted(text, text);
+    sendAndHold("long headers", size(9_000, 300), longHead + "Content-Length: 1\r\n\r\n");
+    sendAndHold("idle connections after long headers", size(9_000, 300), longHead + "\r\n");
+  }
+
+  private static String head(String rest) {
+    return "POST /v1/znodes/set HTTP/1.1\r\n" + rest;
+  }
+
+  private void pipelines() {
+    Call poll = call("getZnode", "after", "0", "waitMillis", LONG_WAIT);
+    String first = new String(bytesOf(poll), UTF_8);
+    String tiny = "GET / HTTP/1.1\r\n\r\n".repeat(3_000);
+    sendAndHold("pipelines", size(2_000, 40), first + tiny);
+    sendAndHold(
+        "pipelines that nobody reads",
+        size(600, 10),
+        new String(bytesOf(call("getDescription")), UTF_8).repeat(500));
+  }
+
+  private void sendAndHold(String name, int connections, String text) {
+    byte[] bytes = text.getBytes(UTF_8);
+    crowd.send(connections, i -> bytes);
+    hold("with " + name);
+  }
+
+  /** Resets connections within a request, directly after it, and before its answer is read. */
+  private void disconnects() {
+    for (int round = 0; round < size(10, 1); round++) {
+      for (Operation operation : OPERATIONS) {
+        usual.put("lease", newLease());
+        byte[] request = bytesOf(call(operation.id()).streamed());
+        for (int i = 0; i < size(20, 4); i++) {
+          int length = i % 2 == 0 ? request.length : i * request.length / size(20, 4);
+          crowd.send(1, any -> Arrays.copyOf(request, length));
+          crowd.close();
+        }
+      }
+    }
+    hold("after the disconnects");
+  }
+
+  // --- floods ------------------------------------------------------------------------------------
+
+  private void leases() {
+    int each = size(400, 20);
+    String request = new String(bytesOf(call("createLease", "ttlMillis", 30_000)), UTF_8);
+    crowd.send(size(50, 10), i -> request.repeat(each).getBytes(UTF_8));
+    crowd.read(each);
+    hold("with all leases");
+  }
+
+  /** Half of the waiters have a padded body. */
+  private void waiters() {
+    var unused = crowd.ask(call("acquireLock")).text("fencingToken");
+    List<String> leases = new ArrayList<>();
+    for (int i = 0; i < size(100, 4); i++) {
+      leases.add(newLease());
+    }
+    crowd.send(
+        size(6_000, 100),
+        i -> {
+          String id = i % 4 < 2 ? "acquireLock" : "acquireLeadership";
+          String lease = leases.get(i % leases.size());
+          Call call = call(id, "lease", lease, "owner", "o" + i, "waitMillis", LONG_WAIT);
+          return bytesOf(call.body(call.body() + " ".repeat(i % 2 * 15_000)));
+        });
+    hold("with all waiters");
+    crowd.linger(10, size(5_000, 0)); // the server withdraws them all at once
+  }
+
+  /** Half of the followers share a large znode that changes. The others have a path each. */
+  private void followers() {
+    create(TARGET, null);
+    List<Operation> followable = OPERATIONS.stream().filter(Operation::isFollowable).toList();
+    crowd.send(
+        size(8_000, 100),
+        i -> {
+          String id = followable.get(i / 4 % followable.size()).id();
+          String name = i % 2 == 0 ? "t" : "t" + i;
+          Call call = call(id, "path", ROOT + "/" + name, "service", name, "after", "0");
+          return bytesOf(i % 4 < 2 ? call.streamed() : call);
+        });
+    for (int i = 0; i < size(100, 5); i++) {
+      Attacks.require(owner, List.of(new WriteOp.SetData(TARGET, LARGE, WriteOp.ANY_VERSION)));
+    }
+    hold("with all followers");
+  }
+
+  // --- helpers -----------------------------------------------------------------------------------
+
+  private int size(int full, int small) {
+    return arena.isFull ? full : small;
+  }
+
+  /** Keeps the connections open for a while, checks the heap, and resets them. */
+  private void hold(String name) {
+    crowd.linger(30, size(3_000, 0));
+    arena.checkHeap(name);
+    crowd.close();
+  }
+
+  /** Returns a valid request with the usual fields, and with further names and values. */
+  private Call call(String id, Object... more) {
+    Map<String, Object> fields = new HashMap<>(usual);
+    for (int i = 0; i < more.length; i += 2) {
+      fields.put((String) more[i], more[i + 1]);
+    }
+    Operation operation = OPERATIONS.stream().filter(it -> it.id().equals(id)).findAny().get();
+    if (operation
+        .schema()
+        .path("required")
+        .valueStream()
+        .anyMatch(it -> !fields.containsKey(it.asText()))) {
+      throw new IllegalStateException("Expected a usual value for each required field of " + id);
+    }
+    return operation.with(fields);
+  }
+
+  private String newLease() {
+    return crowd.ask(call("createLease", "ttlMillis", 40_000)).text("lease");
+  }
+
+  private void create(String path, byte[] data) {
+    Attacks.require(owner, List.of(new WriteOp.Create(path, data, CreateMode.PERSISTENT)));
+  }
+
+  /** Fills half of the memory with znodes of about this size. */
+  private void fill(int bytes, IntFunction<String> path, byte[] data) {
+    for (int i = 0; i < arena.budgetBytes / 2 / bytes; i++) {
+      create(path.apply(i), data);
+    }
+  }
+}
