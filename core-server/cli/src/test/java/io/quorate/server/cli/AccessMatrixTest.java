@@ -23,9 +23,14 @@ import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.recipes.reaper.ParentReaper;
 import io.quorate.server.config.Environment;
 import io.quorate.server.config.FourLetterWord;
+import io.quorate.server.http.Call;
+import io.quorate.server.http.Operation;
+import io.quorate.server.http.RawConnection;
+import io.quorate.server.http.RawConnection.Answer;
 import io.quorate.server.transport.Await;
 import io.quorate.tls.TlsFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.net.Socket;
@@ -35,12 +40,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -50,6 +57,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.net.SocketFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
@@ -62,8 +70,8 @@ import picocli.CommandLine;
 
 /**
  * Follows {@code docs/security.md}, and then lets each kind of client try every recipe, command,
- * console view and four-letter word on the data of the application billing. This test fails if one
- * of them has no row. Needs bash and OpenSSL.
+ * HTTP operation, console view and four-letter word on the data of the application billing. This
+ * test fails if one of them has no row. Needs bash and OpenSSL.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
@@ -117,6 +125,7 @@ class AccessMatrixTest {
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final Map<Actor, Quorate> clients = new EnumMap<>(Actor.class);
+  private final Map<Actor, SocketFactory> sockets = new ConcurrentHashMap<>();
   private Path directory;
   private SecuredServer server;
   private Quorate owner;
@@ -659,16 +668,191 @@ class AccessMatrixTest {
     }
   }
 
+  // ---- the HTTP API
+
+  private Socket connect(Actor actor, int port) throws IOException {
+    return sockets
+        .computeIfAbsent(
+            actor,
+            it -> TlsFiles.at(directory.resolve(it.tls)).load().get().context().getSocketFactory())
+        .createSocket("127.0.0.1", port);
+  }
+
+  private Answer ask(Actor actor, int port, Call call) throws IOException {
+    try (RawConnection connection = new RawConnection(connect(actor, port))) {
+      String login = "Bearer " + Files.readString(token()).strip();
+      connection.send((actor == Actor.VIEWER ? call.header("Authorization", login) : call).bytes());
+      return connection.read();
+    }
+  }
+
+  private Answer ask(Actor actor, Call call) throws IOException {
+    return ask(actor, server.clientPort(), call).checkedFor(call);
+  }
+
+  private String deadLetter(String queuePath) throws InterruptedException {
+    WorkQueue<String> queue = owner.queue(queuePath, Codec.TEXT).maxAttempts(1);
+    queue.put(SECRET);
+    Objects.requireNonNull(queue.poll(PATIENT)).retry("failed");
+    return queuePath + "/dead/" + queue.deadLetters().get(0).id();
+  }
+
+  @TestFactory
+  Stream<DynamicTest> everyHttpOperation() throws Exception {
+    Map<Actor, Map<String, Object>> fields = new EnumMap<>(Actor.class);
+    for (Actor actor : EnumSet.complementOf(EnumSet.of(Actor.ADMIN))) {
+      Call create = Operation.of("createLease").with(Map.of("ttlMillis", 600_000));
+      // Even a valid lease does not replace a login.
+      Answer lease = ask(actor == Actor.ANONYMOUS ? Actor.OWNER : actor, create);
+      String text = actor == Actor.OWNER ? SECRET : "other";
+      fields.put(
+          actor,
+          new HashMap<>(
+              Map.of(
+                  "lease",
+                  lease.text("lease"),
+                  "sessionId",
+                  lease.text("sessionId"),
+                  "value",
+                  text,
+                  "owner",
+                  text,
+                  "host",
+                  text,
+                  "fencingToken",
+                  "1")));
+    }
+    return HttpAccessMatrix.rows(deadLetter("/billing/letters")).stream()
+        .map(row -> dynamicTest(row.operation().id(), () -> checkOperation(row, fields)));
+  }
+
+  private void checkOperation(HttpAccessMatrix.Row row, Map<Actor, Map<String, Object>> fields)
+      throws Exception {
+    for (Actor actor : EnumSet.complementOf(EnumSet.of(Actor.OWNER, Actor.ADMIN))) {
+      String expected =
+          switch (actor) {
+            case ANONYMOUS -> "login-required";
+            case READER -> row.reader();
+            default -> row.stranger();
+          };
+      for (Call call : row.calls(Objects.requireNonNull(fields.get(actor)))) {
+        Answer answer = ask(actor, call);
+        assertThat(outcomeOf(answer)).as("%s: %s: %s", actor, call, answer).isEqualTo(expected);
+        if (actor != Actor.READER) {
+          assertThat(answer.body()).as("%s", actor).doesNotContain(SECRET);
+        }
+      }
+    }
+    int audited = auditLog().size();
+    Map<String, Object> ofOwner = new HashMap<>(Objects.requireNonNull(fields.get(Actor.OWNER)));
+    if (row.operation().id().equals("createZnode")) {
+      ofOwner.remove("lease");
+    }
+    List<Call> calls = row.calls(ofOwner);
+    // A change can run only once. The last form has the most parts, such as a receipt.
+    for (Call call : row.effect().equals("-") ? calls : List.of(calls.get(calls.size() - 1))) {
+      Answer answer = ask(Actor.OWNER, call);
+      assertThat(outcomeOf(answer)).as("%s: %s", call, answer).isEqualTo("ok");
+      if (answer.json().has("fencingToken")) {
+        fields.values().forEach(each -> each.put("fencingToken", answer.text("fencingToken")));
+      }
+    }
+    if (row.effect().equals("closeSession")) {
+      // The line of a session's end has no identity. The line of its beginning has.
+      String session = "\"session\":\"" + ofOwner.get("sessionId") + "\",";
+      awaitAudit(audited, session + "\"operation\":\"closeSession\"");
+      awaitAudit(0, session + auditOf(Actor.OWNER, "connect", "-"));
+    } else if (!row.effect().equals("-")) {
+      awaitAudit(audited, auditOf(Actor.OWNER, row.effect(), row.path()));
+    }
+  }
+
+  private static String outcomeOf(Answer answer) {
+    if (answer.status() != 200) {
+      return answer.code();
+    }
+    return answer.json().path("ended").asBoolean(true) ? "ok" : "no-op";
+  }
+
+  private List<String> auditLog() {
+    try {
+      return Files.readAllLines(directory.resolve("audit.log"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static String auditOf(Actor actor, String operation, String path) {
+    return "\"address\":\"127.0.0.1\",\"identities\":[\"x509:CN=%s\"%s],\"operation\":\"%s\"%s"
+        .formatted(
+            actor.tls,
+            actor == Actor.ADMIN ? ",\"super:\"" : "",
+            operation,
+            path.equals("-") ? "" : ",\"path\":\"" + path);
+  }
+
+  /** Waits for a line about a successful operation. */
+  private void awaitAudit(int skippedLines, String text) {
+    Await.until(
+        () -> text + " in " + auditLog().stream().skip(skippedLines).toList(),
+        () ->
+            auditLog().stream()
+                .skip(skippedLines)
+                .anyMatch(it -> it.contains(text) && it.contains("\"result\":\"ok\"")));
+  }
+
+  @Test
+  void prometheusTargets_omitTheServicesThatAClientMayNotRead() throws IOException {
+    Call all = Operation.of("getTargets").with(Map.of());
+    assertThat(ask(Actor.READER, all).body()).contains(SECRET);
+    assertThat(ask(Actor.NEIGHBOUR, all).body().strip()).isEqualTo("[]");
+  }
+
+  @Test
+  void plainHttp_isRefusedWithAReason() throws IOException {
+    for (Operation operation : Operation.all()) {
+      try (RawConnection plain = new RawConnection(server.clientPort())) {
+        assertThat(plain.ask(operation.with(Map.of())).body()).contains("requires TLS");
+      }
+    }
+  }
+
+  /** The admin port can be open to other networks, so it must not offer the rest of the API. */
+  @Test
+  void console_forwardsOnlyItsEdits_andOnlyForOperators() throws Exception {
+    Call enable =
+        new Call("POST", "/console/api/editing", "Content-Type: application/json\r\n", "{}");
+    String permit = ask(Actor.ADMIN, server.adminPort(), enable).json().at("/data/permit").asText();
+    Set<String> edits = Set.of("createZnode", "setZnode", "deleteZnode", "setConfig", "requeue");
+    for (HttpAccessMatrix.Row row : HttpAccessMatrix.rows(deadLetter("/billing/edited"))) {
+      Call direct = row.calls(Map.of("value", SECRET)).get(0);
+      Call call =
+          new Call(
+                  direct.method(),
+                  "/console/api" + direct.target(),
+                  enable.headers(),
+                  direct.body())
+              .header("Quorate-Permit", permit);
+      for (Actor actor : EnumSet.complementOf(EnumSet.of(Actor.ADMIN))) {
+        Answer answer = ask(actor, server.adminPort(), call);
+        assertThat(answer.status()).as("%s: %s", actor, answer).isIn(403, 404);
+        assertThat(answer.body()).doesNotContain(SECRET);
+      }
+      int audited = auditLog().size();
+      Answer answer = ask(Actor.ADMIN, server.adminPort(), call);
+      boolean isEdit = edits.contains(row.operation().id());
+      assertThat(answer.status()).as("%s: %s", call, answer).isEqualTo(isEdit ? 200 : 404);
+      if (isEdit) {
+        answer.checkedFor(direct);
+        awaitAudit(audited, auditOf(Actor.ADMIN, row.effect(), row.path()));
+      }
+    }
+  }
+
   // ---- the admin port and the console
 
   private String exchange(Actor actor, int port, String request) throws IOException {
-    try (Socket socket =
-        TlsFiles.at(directory.resolve(actor.tls))
-            .load()
-            .get()
-            .context()
-            .getSocketFactory()
-            .createSocket("127.0.0.1", port)) {
+    try (Socket socket = connect(actor, port)) {
       socket.setSoTimeout((int) PATIENT.toMillis());
       socket.getOutputStream().write(request.getBytes(UTF_8));
       return new String(socket.getInputStream().readAllBytes(), UTF_8);

@@ -1,0 +1,82 @@
+package io.quorate.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.server.http.Call;
+import io.quorate.server.http.Operation;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The rows of {@link AccessMatrixTest} for the operations of the HTTP API. */
+final class HttpAccessMatrix {
+  /**
+   * The rows run in this order, and each client has a lease of its own. The columns are the
+   * operation, its audited effect for the owner, the answer for a reader, the answer for any other
+   * identity, and the path. "no-op" is a success with {@code ended: false}.
+   */
+  private static final String ROWS =
+      """
+      getDescription    -            ok         ok        -
+      createLease       connect      ok         ok        -
+      renewLease        -            ok         ok        -
+      acquireLock       create       forbidden  forbidden /billing/http/lock
+      getLock           -            ok         forbidden /billing/http/lock
+      renewLock         -            grant-lost forbidden /billing/http/lock
+      releaseLock       delete       no-op      no-op     /billing/http/lock
+      acquireLeadership create       forbidden  forbidden /billing/http/election
+      getElection       -            ok         forbidden /billing/http/election
+      renewLeadership   -            grant-lost forbidden /billing/http/election
+      releaseLeadership delete       no-op      no-op     /billing/http/election
+      setConfig         set          forbidden  forbidden /billing/config
+      getConfig         -            ok         forbidden /billing/config
+      getHistory        -            ok         forbidden /billing/config
+      register          create       forbidden  forbidden /services/billing/http
+      getServices       -            ok         ok        -
+      getInstances      -            ok         forbidden -
+      getTargets        -            ok         forbidden -
+      drain             set          already-exists forbidden /services/billing/http
+      deregister        delete       no-op      forbidden /services/billing/http
+      createZnode       create       forbidden  forbidden /billing/znode
+      setZnode          set          forbidden  forbidden /billing/znode
+      getZnode          -            ok         forbidden /billing/znode
+      getChildren       -            ok         forbidden /billing
+      deleteZnode       delete       forbidden  forbidden /billing/znode
+      requeue           delete       forbidden  forbidden $DEAD
+      revokeLease       closeSession ok         ok        -
+      """;
+
+  record Row(Operation operation, String effect, String reader, String stranger, String path) {
+    /** Returns the plain request, followed by each other way to ask for the same. */
+    List<Call> calls(Map<String, Object> ofClient) {
+      Map<String, Object> fields = new HashMap<>(ofClient);
+      fields.putAll(Map.of("path", path, "service", "billing", "id", "http", "port", 80));
+      Call plain = operation.with(fields);
+      List<Call> calls = new ArrayList<>(List.of(plain));
+      if (operation.headers().containsKey(Operation.KEY)) {
+        calls.add(plain.header(Operation.KEY, operation.id()));
+      }
+      if (operation.isFollowable()) {
+        calls.add(plain.streamed());
+        fields.put("after", "0");
+        calls.add(operation.with(fields));
+      }
+      return calls;
+    }
+  }
+
+  private HttpAccessMatrix() {}
+
+  /** Fails if an operation of the description has no row. */
+  static List<Row> rows(String deadLetter) {
+    List<Row> rows =
+        ROWS.replace("$DEAD", deadLetter)
+            .lines()
+            .map(line -> line.split(" +"))
+            .map(it -> new Row(Operation.of(it[0]), it[1], it[2], it[3], it[4]))
+            .toList();
+    assertThat(rows).extracting(Row::operation).hasSameElementsAs(Operation.all());
+    return rows;
+  }
+}

@@ -1,0 +1,369 @@
+package io.quorate.server.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.client.CreateOptions;
+import io.quorate.client.QuorateClient;
+import io.quorate.data.Acl;
+import io.quorate.data.Identity;
+import io.quorate.server.http.RawConnection.Answer;
+import io.quorate.server.security.Users;
+import io.quorate.server.transport.Await;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.SocketTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Logins, quotas and limits of two tenants. Ann has a password, and Bob has a token. {@code
+ * AccessMatrixTest} checks the permissions and the audit log of each operation, with TLS.
+ */
+@Tag("slow")
+class TenantsTest extends HttpFixture {
+  private static final String ANN = basic("ann:password");
+  private static final String BOB = "Bearer token-of-bob";
+  private static final List<Operation> ALL = Operation.all();
+  private static final List<Operation> FOLLOWABLE =
+      ALL.stream().filter(Operation::isFollowable).toList();
+  private static final List<Operation> KEYED =
+      ALL.stream().filter(each -> each.headers().containsKey(Operation.KEY)).toList();
+
+  /** A line with another salt would revoke her login. */
+  private final String lineOfAnn = Users.passwordLine("ann", "password", 1_000);
+
+  private final Map<String, Object> usual = new HashMap<>();
+
+  private static String basic(String credentials) {
+    return "Basic " + Base64.getEncoder().encodeToString(bytes(credentials));
+  }
+
+  /** Starts a server with the subtrees /ann and /bob, and returns a client of its admin. */
+  private QuorateClient startTenants(Object... settings) throws Exception {
+    Path users = writeUsers(Users.tokenLine("bob", "token-of-bob"));
+    Stream<Object> secured =
+        Stream.of(
+            "auth.required",
+            "on",
+            "auth.users.file",
+            users,
+            "auth.admins",
+            "user:root",
+            "audit.file",
+            directory.resolve("audit.log"));
+    start(1, Stream.concat(secured, Stream.of(settings)).toArray());
+    Path token = Files.writeString(directory.resolve("token"), "token-of-root");
+    QuorateClient admin =
+        closing(QuorateClient.builder("127.0.0.1:" + at(1).port).tokenFile(token).build());
+    for (String name : List.of("ann", "bob")) {
+      admin.create("/" + name, null, CreateOptions.DEFAULT.withAcl(ownedBy(name)));
+    }
+    usual.putAll(Map.of("path", "/bob/a", "root", "/bob", "service", "a", "id", "i", "owner", "o"));
+    usual.putAll(Map.of("host", "h", "port", 1, "value", "data", "fencingToken", "1"));
+    usual.put("ttlMillis", 60_000);
+    usual.put("lease", ask(BOB, "createLease").text("lease"));
+    return admin;
+  }
+
+  private static List<Acl> ownedBy(String name) {
+    return List.of(new Acl(Acl.ALL, new Identity(Identity.USER, name)));
+  }
+
+  private Path writeUsers(String more) throws IOException {
+    return Files.write(
+        directory.resolve("users"),
+        List.of(lineOfAnn, Users.tokenLine("root", "token-of-root"), more));
+  }
+
+  private Call call(String login, String id, Object... more) {
+    Map<String, Object> fields = new HashMap<>(usual);
+    for (int i = 0; i < more.length; i += 2) {
+      fields.put((String) more[i], more[i + 1]);
+    }
+    Call call = Operation.of(id).with(fields);
+    assertThat(Contract.ofRequest(call.method(), call.target(), call.body())).isEmpty();
+    return login.isEmpty() ? call : call.header("Authorization", login);
+  }
+
+  private RawConnection connect() throws IOException {
+    return closing(new RawConnection(at(1).port));
+  }
+
+  private Answer ask(String login, String id, Object... more) throws IOException {
+    return connect().ask(call(login, id, more));
+  }
+
+  @Test
+  void everyOperation_needsAValidLogin() throws Exception {
+    startTenants();
+    for (Operation operation : ALL) {
+      assertThat(connect().ask(call("", operation.id()).streamed()).code())
+          .as("%s", operation)
+          .isEqualTo("login-required");
+    }
+    for (String login :
+        List.of(basic("ann:wrong"), basic("bob:password"), "Basic ?", "Bearer wrong")) {
+      assertThat(ask(login, "createLease").code()).as(login).isEqualTo("login-required");
+    }
+    awaitAudit("\"identities\":[\"user:ann\"],\"operation\":\"login\",\"result\":\"auth_failed\"");
+  }
+
+  /** A proxy sends the requests of all its users on one connection. */
+  @Test
+  void usersOfOneConnection_haveOnlyTheirOwnPermissions() throws Exception {
+    startTenants();
+    RawConnection shared = connect();
+    shared.ask(call(BOB, "setConfig")).text("revision");
+    String lease = shared.ask(call(ANN, "createLease")).text("lease");
+    for (Operation operation : ALL) {
+      if (operation.takes("path") || operation.takes("root")) {
+        shared.ask(call(BOB, "getZnode")).text("value");
+        assertThat(shared.ask(call("", operation.id())).code()).isEqualTo("login-required");
+        Answer answer =
+            shared.ask(call(ANN, operation.id(), "lease", lease, "path", pathFor(operation)));
+        if (operation.id().matches("release.*|deregister")) {
+          assertThat(answer.text("ended")).isEqualTo("false");
+        } else {
+          assertThat(answer.code()).as("%s", operation).isIn("forbidden", "not-found");
+        }
+      }
+    }
+    shared.ask(call(ANN, "setConfig", "path", "/ann/a")).text("revision");
+    awaitAudit("[\"user:ann\"],\"operation\":\"create\",\"path\":\"/ann/a\",\"result\":\"ok\"");
+    awaitAudit("[\"user:bob\"],\"operation\":\"create\",\"path\":\"/bob/a\",\"result\":\"ok\"");
+  }
+
+  private static String pathFor(Operation operation) {
+    return switch (operation.id()) {
+      case "requeue" -> "/bob/a/dead/1";
+      case "createZnode" -> "/bob/b";
+      default -> "/bob/a";
+    };
+  }
+
+  @Test
+  void leaseOfAnotherUser_lendsNoPermissions() throws Exception {
+    startTenants();
+    ask(BOB, "createZnode", "path", "/bob/ephemeral").text("path");
+    for (String id : List.of("createZnode", "acquireLock", "acquireLeadership", "register")) {
+      assertThat(ask(ANN, id).code()).as(id).isEqualTo("forbidden");
+    }
+  }
+
+  /** hashicorp/consul#20876: a blocking query whose token had expired got an empty success. */
+  @Test
+  void revokedLogin_endsEveryStreamAndEveryWait() throws Exception {
+    QuorateClient admin = startTenants();
+    ask(BOB, "acquireLock", "path", "/bob/lock").text("fencingToken");
+    List<RawConnection> open = new ArrayList<>();
+    for (Operation operation : FOLLOWABLE) {
+      RawConnection stream = connect();
+      String revision = stream.ask(call(BOB, operation.id()).streamed()).text("revision");
+      RawConnection poll = connect();
+      poll.send(call(BOB, operation.id(), "after", revision, "waitMillis", LONG_WAIT).bytes());
+      open.addAll(List.of(stream, poll));
+    }
+    RawConnection waiter = connect();
+    waiter.send(
+        call(BOB, "acquireLock", "path", "/bob/lock", "owner", "2", "waitMillis", LONG_WAIT)
+            .bytes());
+    Await.until("the waiter", () -> waiters(BOB) == 1);
+    RawConnection ofAnn = connect();
+    ofAnn.ask(call(ANN, "getConfig", "path", "/ann/a").streamed()).text("revision");
+    open.add(waiter);
+
+    writeUsers("");
+
+    for (RawConnection connection : open) {
+      assertThatThrownBy(
+              () -> {
+                while (true) {
+                  assertThat(connection.nextLine()).doesNotContain("HTTP/1.1", "data:");
+                }
+              })
+          .isInstanceOf(IOException.class)
+          .isNotInstanceOf(SocketTimeoutException.class);
+    }
+    Await.until("the waiter to leave", () -> waiters("Bearer token-of-root") == 0);
+    assertThat(ask(BOB, "getZnode").code()).isEqualTo("login-required");
+    admin.create("/ann/a", bytes("later"));
+    assertThat(nextData(ofAnn).text("value")).isEqualTo("later");
+  }
+
+  private int waiters(String login) {
+    try (RawConnection connection = new RawConnection(at(1).port)) {
+      return connection
+          .ask(call(login, "getLock", "path", "/bob/lock"))
+          .json()
+          .path("waiters")
+          .asInt();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Answer nextData(RawConnection stream) throws IOException {
+    Answer event = stream.nextEvent();
+    return event.body().isEmpty() ? nextData(stream) : event;
+  }
+
+  /** No event tells that a permission is gone, so the streams end at their next periodic read. */
+  @Test
+  @Tag("long")
+  void lostPermission_endsEveryStream_beforeTheNextChange() throws Exception {
+    QuorateClient admin = startTenants();
+    ask(BOB, "setConfig").text("revision");
+    List<RawConnection> streams = new ArrayList<>();
+    for (Operation operation : FOLLOWABLE) {
+      streams.add(connect());
+      streams.get(streams.size() - 1).ask(call(BOB, operation.id()).streamed()).text("revision");
+    }
+
+    admin.setAcl("/bob/a", ownedBy("ann"));
+    admin.set("/bob/a", bytes("secret"));
+    admin.create("/bob/a/lock-0000000000", bytes("secret"));
+
+    for (RawConnection stream : streams) {
+      assertThat(nextData(stream).code()).isEqualTo("forbidden");
+    }
+  }
+
+  @Test
+  void quota_limitsEveryOperationThatAddsSomething_andTheReceipts() throws Exception {
+    QuorateClient admin = startTenants();
+    ask(BOB, "setConfig", "history", 0).text("revision");
+    limit(
+        admin,
+        "count=-1,bytes=-1=;byteHardLimit=4;countHardLimit=" + (1 + admin.subtreeCount("/bob")));
+    List<String> before = admin.children("/bob").names();
+
+    for (Operation operation : ALL) {
+      boolean adds =
+          operation.takes("value") || operation.takes("owner") || operation.takes("host");
+      if (adds) {
+        String path = operation.id().equals("setZnode") ? "/bob/a" : "/bob/b";
+        Answer answer = ask(BOB, operation.id(), "path", path, "value", "longer data");
+        assertThat(answer.code()).as("%s: %s", operation, answer).isEqualTo("limit-reached");
+      }
+    }
+    Call keyed = call(BOB, "setZnode").header(Operation.KEY, "k");
+    assertThat(connect().ask(keyed).code()).isEqualTo("limit-reached");
+    assertThat(admin.children("/bob").names()).isEqualTo(before);
+    ask(ANN, "setConfig", "path", "/ann/a", "value", "longer data").text("revision");
+  }
+
+  private static void limit(QuorateClient admin, String limits) throws InterruptedException {
+    CreateOptions options = CreateOptions.DEFAULT.withParents();
+    admin.create("/zookeeper/quota/bob/zookeeper_limits", bytes(limits), options);
+    admin.create("/zookeeper/quota/bob/zookeeper_stats", bytes("count=0,bytes=0"), options);
+  }
+
+  @Test
+  void idempotencyKeys_belongToTheirUser_andTheirReceiptsToItsSubtree() throws Exception {
+    QuorateClient admin = startTenants();
+    ask(BOB, "setConfig", "history", 0).text("revision");
+    ask(ANN, "setConfig", "path", "/ann/a", "history", 0).text("revision");
+    usual.remove("lease");
+    for (Operation operation : KEYED) {
+      String name = operation.id().matches("(create|delete)Znode") ? "/b" : "/a";
+      Call ofBob = call(BOB, operation.id(), "path", "/bob" + name);
+      Answer first = connect().ask(ofBob.header(Operation.KEY, operation.id()));
+
+      Call replay = call(ANN, operation.id(), "path", "/bob" + name);
+      assertThat(connect().ask(replay.header(Operation.KEY, operation.id())).code())
+          .isEqualTo("forbidden");
+      Call ofAnn = call(ANN, operation.id(), "path", "/ann" + name);
+      assertThat(connect().ask(ofAnn.header(Operation.KEY, operation.id())).text("path"))
+          .isEqualTo("/ann" + name);
+      assertThat(first.text("path")).isEqualTo("/bob" + name);
+      assertThat(connect().ask(ofBob.header(Operation.KEY, operation.id()))).isEqualTo(first);
+    }
+    assertThat(admin.children("/").names()).containsExactlyInAnyOrder("ann", "bob", "zookeeper");
+    for (String name : admin.children("/bob").names()) {
+      assertThat(admin.getAcl("/bob/" + name).acl()).isEqualTo(ownedBy("bob"));
+    }
+  }
+
+  @Test
+  void conditionsOfAWrite_tellNothingAboutTheZnodesOfOthers() throws Exception {
+    startTenants();
+    Answer grant = ask(BOB, "acquireLock", "path", "/bob/lock");
+    String revision = ask(BOB, "setConfig").text("revision");
+    ask(ANN, "setConfig", "path", "/ann/a").text("revision");
+    usual.remove("lease");
+    for (Operation operation : KEYED) {
+      for (String token : List.of(grant.text("fencingToken"), "1")) {
+        Object guard = Map.of("znode", grant.text("znode"), "fencingToken", token);
+        String path = operation.id().equals("createZnode") ? "/ann/b" : "/ann/a";
+        Answer answer = ask(ANN, operation.id(), "path", path, "guard", guard);
+        assertThat(answer.code()).as("%s: %s", operation, answer).isEqualTo("forbidden");
+      }
+      Answer answer = ask(ANN, operation.id(), "ifRevision", "1-1");
+      assertThat(answer.body()).as("%s", operation).doesNotContain(revision);
+    }
+  }
+
+  @Test
+  void sessionLimit_refusesOnlyItsIdentity_andSaysWhy() throws Exception {
+    startTenants("limits.identity.sessions", "1");
+    assertThat(ask(BOB, "createLease").code()).isEqualTo("limit-reached");
+    ask(ANN, "createLease").text("lease");
+
+    // The lease has taken the only session, and the other requests of a user need one, too.
+    Answer answer = ask(BOB, "getLock");
+    assertThat(answer.code()).isEqualTo("limit-reached");
+    assertThat(answer.body()).contains("limits.identity.sessions");
+  }
+
+  @Test
+  void rateLimits_delayOnlyTheirIdentity() throws Exception {
+    QuorateClient admin = startTenants("limits.identity.bytes", "1GiB; user:bob 1KiB");
+    admin.create("/bob/a", new byte[1_000_000]);
+    ask(BOB, "getZnode").text("revision"); // uses the bytes of the next quarter of an hour
+
+    Map<Operation, RawConnection> delayed = new HashMap<>();
+    for (Operation operation : ALL) {
+      if (operation.takes("path") || operation.takes("root")) {
+        delayed.put(operation, connect());
+        delayed.get(operation).send(call(BOB, operation.id(), "path", pathFor(operation)).bytes());
+      }
+    }
+    ask(ANN, "setConfig", "path", "/ann/a").text("revision");
+    // The changes of one lease time out one after the other, which would take long.
+    for (Map.Entry<Operation, RawConnection> each : delayed.entrySet()) {
+      if (!each.getKey().takes("lease")) {
+        assertThat(each.getValue().read().code())
+            .as("%s", each.getKey())
+            .isIn("unavailable", "outcome-unknown");
+      }
+    }
+    assertThat(admin.exists("/bob/b")).isEmpty();
+  }
+
+  private void awaitAudit(String text) {
+    Await.until(
+        this::audit,
+        () ->
+            audit()
+                .lines()
+                .anyMatch(it -> it.contains(text) && it.contains("\"address\":\"127.0.0.1\"")));
+  }
+
+  private String audit() {
+    try {
+      return Files.readString(directory.resolve("audit.log"), UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
