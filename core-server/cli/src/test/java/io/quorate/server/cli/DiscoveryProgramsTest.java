@@ -197,6 +197,19 @@ class DiscoveryProgramsTest {
         client, "dns_sd_configs: [{names: [" + PAY + "], refresh_interval: 1s}]", wrapper);
   }
 
+  /** Runs the configuration of the documentation. */
+  @Test
+  void prometheus_followsInstancesThroughHttp() throws IOException {
+    QuorateClient client = start("127.0.0.1", dnsPort);
+    String page = Files.readString(Path.of("../../docs/recipes/discovery.md"));
+    String job =
+        page.split("  - job_name: services\n", -1)[1]
+            .split("```", -1)[0]
+            .replaceAll("n[123]:2181", "127.0.0.1:" + clientPort)
+            .replace("30s", "1s");
+    assertFollows(client, job.strip());
+  }
+
   private static boolean canBind(String host) {
     try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress(host, 53))) {
       return socket.isBound();

@@ -20,7 +20,7 @@ final class Prometheus implements AutoCloseable {
   private final Program program;
 
   /**
-   * @param discovery the line of the job that finds its targets, such as {@code dns_sd_configs:
+   * @param discovery the lines of the job that find its targets, such as {@code dns_sd_configs:
    *     [...]}
    * @param wrapper a command that runs its further arguments; may be empty
    */
