@@ -105,7 +105,7 @@ final class Parameters {
   private static @Nullable String expectedNumber(JsonNode schema, JsonNode value) {
     int min = schema.path("minimum").asInt();
     int max = schema.path("maximum").asInt();
-    boolean isInt = value.canConvertToExactIntegral() && value.canConvertToInt();
+    boolean isInt = value.isIntegralNumber() && value.canConvertToInt();
     return isInt && value.asInt() >= min && value.asInt() <= max
         ? null
         : "an integer from " + min + " to " + max;
