@@ -1,6 +1,7 @@
 package io.quorate.server.http;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -45,6 +46,10 @@ public final class Contract {
                           .build())
                   .defaultMetaSchemaIri(OpenApi30.getInstance().getIri()));
   private static final JsonNode DOCUMENT = HttpJson.read(new Description().text());
+
+  /** As a double, 1e400 would be infinite, which the validator cannot compare. */
+  private static final ObjectMapper JSON =
+      new ObjectMapper().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
 
   /** Compiling a schema takes much longer than a request. */
   private static final Map<String, JsonSchema> COMPILED = new ConcurrentHashMap<>();
@@ -118,7 +123,7 @@ public final class Contract {
 
   static JsonNode parse(String json) {
     try {
-      return new ObjectMapper().readTree(json.isEmpty() ? "{}" : json);
+      return JSON.readTree(json.isEmpty() ? "{}" : json);
     } catch (JsonProcessingException e) {
       return JsonNodeFactory.instance.textNode(json);
     }

@@ -284,8 +284,9 @@ final class HttpAttacks {
           Call call = call(id, "path", ROOT + "/" + name, "service", name, "after", "0");
           return bytesOf(i % 4 < 2 ? call.streamed() : call);
         });
+    Attacker writer = arena.connect(Attacker.Protocol.NATIVE); // the owner may have expired
     for (int i = 0; i < size(100, 5); i++) {
-      Attacks.require(owner, List.of(new WriteOp.SetData(TARGET, LARGE, WriteOp.ANY_VERSION)));
+      Attacks.require(writer, List.of(new WriteOp.SetData(TARGET, LARGE, WriteOp.ANY_VERSION)));
     }
     hold("with all followers");
   }
