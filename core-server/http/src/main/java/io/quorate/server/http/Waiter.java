@@ -109,10 +109,10 @@ final class Waiter {
         .thenCompose(loaded -> requests.find(queue.path(), owner))
         .thenCompose(
             found -> {
+              request.requireCurrent();
               if (found.isPresent()) {
                 return completedFuture(new LeasedQueue.Place(found.get(), null));
               }
-              request.requireCurrent();
               return queue
                   .enqueue(session.client(), Codec.TEXT.encode(owner))
                   .thenApply(
@@ -165,7 +165,7 @@ final class Waiter {
   }
 
   private void decide(Ephemeral znode, LeasedQueue.Order order) {
-    if (!order.contains(znode)) {
+    if (!order.containsAllOf(znode)) {
       onGone(znode);
     } else if (order.grants(znode)) {
       ifStillOwn(znode, stat -> grant(znode, stat.version() > 0));
@@ -232,14 +232,16 @@ final class Waiter {
   }
 
   /**
-   * The lease has ended, or an operator or another copy of the request has deleted the znode. Only
-   * the client may queue again, because it may have given this copy up.
+   * The lease has ended, or an operator or another copy of the request has deleted the znode or an
+   * alias. This removes the rest. Only the client may queue again, because it may have given this
+   * copy up.
    */
   private void onGone(Ephemeral znode) {
     String reason =
         "Another copy of the request, or an operator, has deleted " + znode.path() + ".";
     then(
-        leases.renew(lease, 0),
+        LeasedQueue.remove(clients.of(request.user()), znode)
+            .thenCompose(removed -> leases.renew(lease, 0)),
         open -> {
           if (!timeIsOver) {
             throw Problem.Code.UNAVAILABLE.because(reason + " Repeat the request to queue again.");

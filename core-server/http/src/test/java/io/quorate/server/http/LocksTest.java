@@ -217,6 +217,24 @@ class LocksTest extends HttpFixture {
     assertThat(http.get("locks?path=/a").text("waiters")).isEqualTo("0");
   }
 
+  /** Without its aliases, kazoo would not wait for the grant. An alias alone would block kazoo. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void waiter_thatLosesOneOfItsZnodes_removesTheOthers(int index) throws Exception {
+    Caller http = start(1);
+    http.acquire("/a", http.lease(), "holder", 0).ok();
+    String lease = http.lease();
+    CompletableFuture<Reply> waiter = http.acquireAsync("/a", lease, "waiter", LONG_WAIT);
+    awaitWaiters(http, "/a", 1);
+
+    String znode =
+        http.post("leases/renew", "lease", lease).ok().path("znodes").path(index).asText();
+    http.post("znodes/delete", "path", znode).ok();
+
+    assertThat(waiter.join().detail()).contains("Repeat the request");
+    assertThat(http.get("znodes/children?path=/a").ok().path("children")).hasSize(3);
+  }
+
   /** The names in a queue repeat after its directory was deleted. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})

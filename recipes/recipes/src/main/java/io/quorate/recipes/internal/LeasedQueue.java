@@ -187,9 +187,11 @@ public final class LeasedQueue {
   public final class Order {
     private final QueueView view;
     private final Map<String, Integer> indexes = new HashMap<>();
+    private final Set<String> others;
 
     private Order(QueueView view) {
       this.view = view;
+      others = new HashSet<>(view.others());
       view.contenders().forEach(each -> indexes.put(each.name(), indexes.size()));
     }
 
@@ -201,8 +203,12 @@ public final class LeasedQueue {
       return ZnodePath.child(path, view.contenders().get(0).name());
     }
 
-    public boolean contains(Ephemeral request) {
-      return indexOf(request) >= 0;
+    /**
+     * Returns false if a request or one of its aliases is missing. Other libraries would not wait.
+     */
+    public boolean containsAllOf(Ephemeral request) {
+      return indexOf(request) >= 0
+          && others.containsAll(RequestNames.aliasesOf(ZnodePath.name(request.path())));
     }
 
     /** Returns whether a request that this contains is granted. */
