@@ -151,7 +151,7 @@ class MixedLocksTest {
             .allMatch(each -> each == Outcome.WAITS || each == Outcome.SHARES);
     assertThat(seen.stream().allMatch(each -> each.warning().isEmpty()))
         .as("%s", seen)
-        .isEqualTo(isSafe);
+        .isEqualTo(isSafe && first != KAZOO_READER && second != KAZOO_READER); // it can deadlock
   }
 
   /** The names do not show the version of go-zookeeper, so the warnings assume the newest one. */

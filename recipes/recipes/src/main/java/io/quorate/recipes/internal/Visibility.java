@@ -78,6 +78,11 @@ public record Visibility(RequestType type, boolean isCurrent, Set<RequestType> l
               + " session ends. Use a plain lock on this path.")
           .formatted(type.description(), otherName);
     }
+    if (type == RequestType.KAZOO_READER && other.isCurrent) {
+      return ("In version 2.8, %s also waits for later requests, so it can deadlock with %s. Use"
+              + " kazoo's Lock on this path.")
+          .formatted(type.description(), otherName);
+    }
     if (waitsFor(other)
         || (type.reads() && other.type.reads())
         || other.type == RequestType.UNKNOWN) {
