@@ -37,6 +37,7 @@ class FilesTest {
     shell.run(
         "cd %s/core-server; shellcheck --severity warning install-tests/bin/* distribution/src/{build/*,main/{bin/*,image/*,debian/p*}}"
             .formatted(Shell.REPOSITORY));
+    shell.run("cd %s/samples/languages/shell; shellcheck -x *.sh".formatted(Shell.REPOSITORY));
   }
 
   @Test

@@ -105,6 +105,27 @@ public final class Program implements AutoCloseable {
     }
   }
 
+  /** Waits for the end of the program, and returns the lines that were not returned before. */
+  public List<String> awaitEnd() throws InterruptedException {
+    if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+      throw new AssertionError("expected the end, found a running program after:\n" + output);
+    }
+    List<String> rest = new ArrayList<>();
+    for (String line = output.take(); !line.equals(END); line = output.take()) {
+      rest.add(line);
+    }
+    return rest;
+  }
+
+  /** Returns the exit code of a program that has ended. */
+  public int exitCode() {
+    return process.exitValue();
+  }
+
+  public long pid() {
+    return process.pid();
+  }
+
   @Override
   public void close() {
     process.destroyForcibly().onExit().join();

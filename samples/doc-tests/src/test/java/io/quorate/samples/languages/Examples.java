@@ -1,0 +1,122 @@
+package io.quorate.samples.languages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.samples.clients.Program;
+import io.quorate.server.cli.launcher.ServerProcess;
+import io.quorate.server.process.ServerProcesses;
+import io.quorate.server.process.Signal;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Starts the examples of one test. Closing kills them. */
+final class Examples implements AutoCloseable {
+  static final Duration TTL = Duration.ofSeconds(4);
+
+  /** The servers shorten the leases of the examples, so that the tests wait less. */
+  static final String SETTINGS =
+      ServerProcesses.hurried(TTL) + "session.timeout.max = " + TTL.toMillis() + "ms\n";
+
+  static final List<String> JVM =
+      List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+
+  private static final Pattern TOKEN = Pattern.compile("with token (\\d+)$");
+
+  private final Path directory;
+  private final List<String> environment = new ArrayList<>();
+  private final List<Program> programs = new ArrayList<>();
+
+  Examples(Path directory, String servers) throws IOException {
+    this.directory = directory;
+    set("QUORATE_CONNECT", servers);
+    set("PYTHONDONTWRITEBYTECODE", "1");
+    set("TMPDIR", directory);
+    set("PATH", directory + ":" + System.getenv("PATH"));
+    script("quorate", "exec '" + String.join("' '", ServerProcess.program(JVM)) + "' \"$@\"");
+  }
+
+  /** Sets an environment variable for the programs that start from now on. */
+  void set(String variable, Object value) {
+    environment.add(variable + "=" + value);
+  }
+
+  /** Creates an executable file in the directory of the programs. */
+  void script(String name, String commands) throws IOException {
+    Path file = Files.writeString(directory.resolve(name), "#!/bin/sh\n" + commands + "\n");
+    assertThat(file.toFile().setExecutable(true)).isTrue();
+  }
+
+  Program start(Language language, String example, String... arguments) {
+    Path folder = Language.ROOT.resolve(language.toString()).toAbsolutePath();
+    return run(language, folder.resolve(example + language.suffix), arguments);
+  }
+
+  /** Starts the lock example with another path, so that several copies can hold a lock at once. */
+  Program startLock(Language language, String path, int invoices) throws IOException {
+    Path folder = Language.ROOT.resolve(language.toString());
+    Path copy = Files.createTempDirectory(directory, "lock");
+    for (String name : List.of("quorate" + language.suffix, "lock" + language.suffix)) {
+      String code = Files.readString(folder.resolve(name));
+      Files.writeString(copy.resolve(name), code.replace("/locks/invoices", path));
+    }
+    return run(
+        language, copy.resolve("lock" + language.suffix), language.toString(), "" + invoices);
+  }
+
+  private Program run(Language language, Path file, String... arguments) {
+    return run(
+        Stream.concat(Stream.of(language.interpreter, file.toString()), Stream.of(arguments))
+            .toArray(String[]::new));
+  }
+
+  Program run(String... command) {
+    List<String> all = new ArrayList<>(List.of("env", "-C", directory.toString()));
+    all.addAll(environment);
+    Collections.addAll(all, command);
+    Program program = new Program(all);
+    programs.add(program);
+    return program;
+  }
+
+  static void send(Signal signal, List<Program> programs) throws IOException, InterruptedException {
+    for (Program program : programs) {
+      signal.send(program.pid());
+    }
+  }
+
+  /** Waits for the successful end of a program, and returns its remaining output. */
+  static List<String> awaitSuccess(Program program) throws InterruptedException {
+    List<String> output = program.awaitEnd();
+    assertThat(program.exitCode()).as("the exit code after %s", output).isZero();
+    return output;
+  }
+
+  /** Waits for the next line with a fencing token, and returns the token. */
+  static long awaitToken(Program program) throws InterruptedException {
+    while (true) {
+      List<String> lines = program.awaitLine("with token ");
+      Matcher token = TOKEN.matcher(lines.get(lines.size() - 1));
+      if (token.find()) {
+        return Long.parseLong(token.group(1));
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    for (Program program : programs) {
+      List<ProcessHandle> children =
+          ProcessHandle.of(program.pid()).stream().flatMap(ProcessHandle::descendants).toList();
+      program.close();
+      children.forEach(ProcessHandle::destroyForcibly);
+    }
+  }
+}

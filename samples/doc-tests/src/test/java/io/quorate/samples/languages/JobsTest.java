@@ -1,0 +1,283 @@
+package io.quorate.samples.languages;
+
+import static io.quorate.samples.languages.Examples.awaitSuccess;
+import static io.quorate.samples.languages.Examples.awaitToken;
+import static io.quorate.samples.languages.Examples.send;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.quorate.Quorate;
+import io.quorate.recipes.Grant;
+import io.quorate.recipes.discovery.Discovery;
+import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.leader.LeaderLatch;
+import io.quorate.samples.clients.Program;
+import io.quorate.server.process.ServerProcesses;
+import io.quorate.server.process.Signal;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The examples of all languages do their jobs together with each other and with Java. */
+@Tag("programs")
+class JobsTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final String LOCK = "/locks/invoices";
+  private static final String ELECTION = "/leaders/billing";
+
+  private static ServerProcesses servers;
+  private static Quorate java;
+
+  @TempDir private Path directory;
+  private Examples examples;
+
+  @BeforeAll
+  static void startServers(@TempDir Path data) throws IOException {
+    servers = new ServerProcesses(data, Examples.JVM, Examples.SETTINGS);
+    servers.awaitAllServing();
+    java = Quorate.connect(servers.connectString());
+  }
+
+  @AfterAll
+  static void stopServers() throws InterruptedException {
+    java.close();
+    servers.close();
+  }
+
+  @BeforeEach
+  void prepare() throws IOException {
+    if (!servers.isAlive(1)) {
+      servers.start(1);
+      servers.awaitAllServing();
+    }
+    examples = new Examples(directory, servers.connectString());
+  }
+
+  @AfterEach
+  void stopExamples() {
+    examples.close();
+  }
+
+  private List<Program> startEach(String example) {
+    return Stream.of(Language.values()).map(each -> examples.start(each, example)).toList();
+  }
+
+  private static void awaitAll(List<Program> programs, String line) throws InterruptedException {
+    for (Program program : programs) {
+      program.awaitLine(line);
+    }
+  }
+
+  private static void awaitRequests(String path, int count) {
+    ServerProcesses.await(
+        count + " requests for " + path, () -> java.requestsAsync(path).join().size() == count);
+  }
+
+  /** Runs the command of the page that begins with these words. */
+  private Program runShown(String words) throws IOException {
+    List<String> shown =
+        Files.readAllLines(LanguagesPageTest.PAGE).stream()
+            .filter(line -> line.startsWith(words))
+            .toList();
+    assertThat(shown).hasSize(1);
+    return examples.run("bash", "-c", "exec " + shown.get(0));
+  }
+
+  @Test
+  void lock_passesFromJavaThroughEachExample_withGrowingTokens() throws Exception {
+    examples.script("write-invoices.sh", "echo with token $QUORATE_FENCING_TOKEN");
+    List<Program> waiters = new ArrayList<>();
+    List<Long> tokens = new ArrayList<>();
+    try (Grant first = java.lock(LOCK).acquire(PATIENCE)) {
+      tokens.add(first.fencingToken());
+      waiters.add(runShown("quorate lock "));
+      awaitRequests(LOCK, 2);
+      waiters.add(examples.start(Language.PYTHON, "kazoo_lock"));
+      for (Language language : Language.values()) {
+        awaitRequests(LOCK, 1 + waiters.size());
+        waiters.add(examples.start(language, "lock", language.toString(), "1"));
+      }
+      awaitRequests(LOCK, 1 + waiters.size());
+      assertThat(java.client().exists("/invoices/last")).isEmpty();
+    }
+
+    for (Program waiter : waiters) {
+      tokens.add(awaitToken(waiter));
+      awaitSuccess(waiter);
+    }
+
+    try (Grant last = java.lock(LOCK).acquire(Duration.ZERO)) {
+      tokens.add(last.fencingToken());
+    }
+    assertThat(tokens).isSorted().doesNotHaveDuplicates();
+    assertThat(java.client().get("/invoices/last").data()).asString(UTF_8).isEqualTo("1 by node");
+  }
+
+  @Test
+  void election_deposedLeadersQueueAgain_andFollowersSeeEachLeader() throws Exception {
+    examples.script("export.sh", "echo with token $QUORATE_FENCING_TOKEN; exec sleep 600");
+    List<Program> followers = startEach("leader");
+    awaitAll(followers, "the leader is nobody");
+    try (LeaderLatch latch = java.leader(ELECTION, "java").start()) {
+      long first = latch.await(PATIENCE).fencingToken();
+      awaitAll(followers, "the leader is java");
+      Map<String, Program> candidates = new HashMap<>();
+      candidates.put("command", runShown("quorate elect "));
+      for (Language language : Language.values()) {
+        candidates.put(language.toString(), examples.start(language, "elect", language.toString()));
+      }
+      awaitRequests(ELECTION, 5);
+      List<Long> tokens = new ArrayList<>(List.of(first));
+
+      for (var next : latch.participants().subList(1, 5)) {
+        latch.depose();
+        tokens.add(awaitToken(candidates.getOrDefault(next.id(), candidates.get("command"))));
+        awaitAll(followers, "the leader is " + next.id());
+      }
+      latch.depose();
+
+      tokens.add(latch.await(PATIENCE).fencingToken());
+      assertThat(tokens).isSorted().doesNotHaveDuplicates();
+      awaitRequests(ELECTION, 5);
+    }
+  }
+
+  @Test
+  void configuration_losesNoUpdate_andFollowersResumeAtAnotherServerWithoutAGap() throws Exception {
+    List<Program> followers = startEach("config");
+    awaitAll(followers, "the limit is not set");
+    awaitSuccess(examples.start(Language.PYTHON, "update"));
+    awaitAll(followers, "the limit is 10");
+    send(Signal.STOP, followers);
+    servers.kill(1);
+
+    for (Program update :
+        Stream.concat(startEach("update").stream(), startEach("update").stream()).toList()) {
+      awaitSuccess(update);
+    }
+    examples.script("reload.sh", "echo reloaded with $(cat limit.conf)");
+    Program watch = runShown("quorate config watch ");
+
+    for (Program follower : followers) {
+      Signal.CONT.send(follower.pid());
+      assertThat(follower.awaitLine("the limit is 70"))
+          .isEqualTo(Stream.of(20, 30, 40, 50, 60, 70).map(it -> "the limit is " + it).toList());
+    }
+    watch.awaitLine("reloaded with 70");
+  }
+
+  @Test
+  void services_comeBackAfterTheirLeaseHasEnded_andLeaveOnSigterm() throws Exception {
+    List<Program> followers = startEach("discover");
+    awaitAll(followers, "pay is at no address");
+    List<Program> instances = new ArrayList<>();
+    for (Language language : Language.values()) {
+      int port = 1 + language.ordinal();
+      instances.add(examples.start(language, "register", "10.0.0.7", "" + port));
+    }
+    String all = "pay is at http://10.0.0.7:1 http://10.0.0.7:2 http://10.0.0.7:3";
+    awaitAll(followers, all);
+
+    assertThat(java.services()).containsExactly("pay");
+
+    send(Signal.STOP, instances);
+    awaitAll(followers, "pay is at no address");
+    send(Signal.CONT, instances);
+    awaitAll(followers, all);
+
+    try (Discovery discovery = java.discover("pay").start()) {
+      Set<String> drained = ConcurrentHashMap.newKeySet();
+      discovery.onChange(
+          now ->
+              now.list().stream().filter(Instance::draining).forEach(it -> drained.add(it.id())));
+      discovery.await(PATIENCE);
+      send(Signal.TERM, instances);
+      for (Program instance : instances) {
+        awaitSuccess(instance);
+      }
+      ServerProcesses.await("three drained instances", () -> drained.size() == 3);
+    }
+    awaitAll(followers, "pay is at no address");
+
+    HttpServer health =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    health.createContext(
+        "/health",
+        exchange -> {
+          exchange.sendResponseHeaders(204, -1);
+          exchange.close();
+        });
+    health.start();
+    try {
+      examples.set("PORT", health.getAddress().getPort());
+      examples.script("pay", "exec sleep 600");
+      runShown("quorate register ");
+      awaitAll(followers, ":" + health.getAddress().getPort());
+    } finally {
+      health.stop(0);
+    }
+  }
+
+  @Test
+  void securedServer_acceptsTheToken_andNamesTheReasonWithoutIt() throws Exception {
+    String setUp =
+        """
+        openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=server \
+          -addext subjectAltName=IP:127.0.0.1 -keyout tls.key -out tls.crt &&
+        openssl rand -hex 32 >secret && quorate user billing --new-token token >users
+        """;
+    awaitSuccess(examples.run("sh", "-c", setUp));
+    String settings =
+        """
+        tls.certificate = DIR/tls.crt
+        tls.key = DIR/tls.key
+        tls.trust = DIR/tls.crt
+        peer.secret.file = DIR/secret
+        auth.users.file = DIR/users
+        auth.required = on
+        auth.admins = user:billing
+        """
+            .replace("DIR", directory.toString());
+    try (ServerProcesses secured =
+        new ServerProcesses(directory, Examples.JVM, settings, new OneServer())) {
+      examples.set("QUORATE_CONNECT", secured.connectString());
+      examples.set("QUORATE_TLS", directory.resolve("tls.crt"));
+      awaitAll(startEach("update"), "login-required: ");
+
+      examples.set("QUORATE_TOKEN_FILE", directory.resolve("token"));
+      for (Program update : startEach("update")) {
+        awaitSuccess(update);
+      }
+    }
+  }
+
+  private static final class OneServer implements ServerProcesses.Hosts {
+    @Override
+    public int count() {
+      return 1;
+    }
+
+    @Override
+    public String ofPeer(int server) {
+      return ServerProcesses.LOOPBACK;
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package io.quorate.samples.languages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The page "Other languages" shows the files that the other tests here run. {@code
+ * -Dquorate.test.jvmArgs=-Dquorate.rewrite=true} copies changed files into the page.
+ */
+class LanguagesPageTest {
+  static final Path PAGE = Path.of("..", "..", "docs", "other-languages.md");
+
+  /** A link to a file, followed by a block with its content. */
+  private static final Pattern LISTING =
+      Pattern.compile("\\(\\.\\./samples/languages/(\\S+)\\):\n\n```\\w+\n((?s:.*?))```\n");
+
+  @Test
+  void page_showsEachFileAsItIs() throws IOException {
+    String page = Files.readString(PAGE);
+    List<MatchResult> listings = LISTING.matcher(page).results().toList();
+    StringBuilder expected = new StringBuilder();
+    int copied = 0;
+    for (MatchResult listing : listings) {
+      expected.append(page, copied, listing.start(2));
+      expected.append(Files.readString(Language.ROOT.resolve(listing.group(1))));
+      copied = listing.end(2);
+    }
+    expected.append(page, copied, page.length());
+    if (Boolean.getBoolean("quorate.rewrite")) {
+      Files.writeString(PAGE, expected);
+    }
+
+    assertThat(Files.readString(PAGE)).isEqualTo(expected.toString());
+    try (Stream<Path> files = Files.walk(Language.ROOT, 2)) {
+      assertThat(listings.stream().map(listing -> Language.ROOT.resolve(listing.group(1))))
+          .containsExactlyInAnyOrderElementsOf(files.filter(Files::isRegularFile).toList());
+    }
+  }
+}

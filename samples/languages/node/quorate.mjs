@@ -1,0 +1,158 @@
+// A client for Quorate's HTTP API. All times are in milliseconds.
+import { randomUUID } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import http from 'node:http';
+import https from 'node:https';
+import { text } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+/** A request has failed. After a temporary problem, you can start over. */
+export class Problem extends Error {
+  constructor(code, detail) {
+    super(`${code}: ${detail}`);
+    this.code = code;
+    this.temporary = ['unavailable', 'grant-lost', 'lease-ended'].includes(code);
+  }
+}
+
+export class Quorate {
+  #servers = (process.env.QUORATE_CONNECT ?? '127.0.0.1:2181').split(',');
+  #tokenFile = process.env.QUORATE_TOKEN_FILE;
+  #ca = process.env.QUORATE_TLS && readFileSync(process.env.QUORATE_TLS);
+  #current = 0;
+
+  constructor(ttlMillis = 10_000) {
+    this.ttlMillis = ttlMillis;
+  }
+
+  /** Sends a POST, or a GET without a body. Tries the servers in turn for the time wait + patience. */
+  async call(endpoint, body, { patience = 30_000, wait = 0 } = {}) {
+    // All copies of the request have the same key, so a write takes effect once.
+    const headers = { 'Content-Type': 'application/json', 'Idempotency-Key': randomUUID() };
+    if (this.#tokenFile) headers.Authorization = `Bearer ${readFileSync(this.#tokenFile, 'utf8').trim()}`;
+    const end = performance.now() + wait + patience;
+    let failure = 'no time was left';
+    for (let sent = performance.now(); sent < end; sent = performance.now()) {
+      const index = this.#current;
+      const timeout = Math.min(wait + Math.min(2000, patience / 3), end - sent);
+      const [status, reply] = await this.#send(this.#servers[index], endpoint, body, headers, timeout)
+        .catch((error) => [503, error.message]);
+      if (![502, 503, 504].includes(status)) {
+        const answer = JSON.parse(reply);
+        if (status !== 200) throw new Problem(answer.code, answer.detail);
+        if ('safeForMillis' in answer) answer.safeUntil = sent + answer.safeForMillis;
+        return answer;
+      }
+      this.#current = (index + 1) % this.#servers.length;
+      failure = `${this.#servers[index]}: ${reply}`;
+      await sleep(50);
+    }
+    throw new Problem('unavailable', `No server has completed ${endpoint}. The last failure was ${failure}`);
+  }
+
+  async #send(server, endpoint, body, headers, timeout) {
+    const [protocol, scheme] = this.#ca ? [https, 'https'] : [http, 'http'];
+    const signal = AbortSignal.timeout(Math.ceil(timeout));
+    const options = { method: body ? 'POST' : 'GET', headers, signal, ca: this.#ca };
+    const response = await new Promise((resolve, reject) => {
+      const request = protocol.request(`${scheme}://${server}${endpoint}`, options, resolve);
+      request.on('error', reject).end(JSON.stringify(body));
+    });
+    return [response.statusCode, await text(response)];
+  }
+
+  /** Returns a state. A missing znode is a state with the revision '0'. */
+  async get(endpoint, query) {
+    try {
+      return await this.call(`${endpoint}?${new URLSearchParams(query)}`, undefined, { wait: query.waitMillis });
+    } catch (problem) {
+      if (problem.code !== 'not-found') throw problem;
+      return { revision: '0', exists: false };
+    }
+  }
+
+  /** Yields the present state and then each new one. It resumes after an outage. */
+  async *follow(endpoint, query) {
+    for (;;) {
+      const state = await this.get(endpoint, query).catch((problem) => {
+        if (!problem.temporary) throw problem;
+        console.error(problem.message);
+      });
+      if (state && state.revision !== query.after) {
+        query = { ...query, after: state.revision, waitMillis: 10_000 };
+        yield state;
+      }
+    }
+  }
+
+  /** Calls a function with a new lease. Then revokes the lease, with its locks and instances. */
+  async lease(name, use) {
+    const lease = await this.call('/v1/leases/create', { name, ttlMillis: this.ttlMillis });
+    try {
+      return await use(lease);
+    } finally {
+      await this.call('/v1/leases/revoke', { lease: lease.lease }, { patience: lease.ttlMillis / 3 })
+        .catch(() => {}); // the lease also ends by itself
+    }
+  }
+
+  /** Waits for a grant, and renews it until the work has ended. The kind is 'locks' or 'elections'. */
+  async hold(kind, path, owner, work) {
+    for (let grant; !grant; ) {
+      await this.lease(owner, async ({ lease, ttlMillis }) => {
+        const wait = 3 * ttlMillis;
+        try {
+          grant = new Grant(await this.call(`/v1/${kind}/acquire`, { path, lease, owner, waitMillis: wait }, { wait }));
+        } catch (problem) {
+          if (['not-granted', 'lease-ended'].includes(problem.code)) return;
+          throw problem;
+        }
+        grant.keep(this, `/v1/${kind}/renew`, { path, lease }, ttlMillis / 5);
+        try {
+          await work(grant);
+        } finally {
+          grant.end('It was released.');
+        }
+      });
+    }
+  }
+}
+
+/** A lock or a leadership. */
+class Grant {
+  recalled = false;
+  #safeUntil;
+  #ended;
+
+  constructor({ znode, fencingToken, safeUntil }) {
+    this.fencingToken = fencingToken; // a string, because a Number would round it
+    this.guard = { znode, fencingToken };
+    this.#safeUntil = safeUntil;
+  }
+
+  /** Returns the time for which the grant is still safe. Throws grant-lost if there is none. */
+  remaining() {
+    const millis = Math.floor(this.#safeUntil - performance.now());
+    if (millis <= 0) this.end('The safe time is over.');
+    if (this.#ended) throw new Problem('grant-lost', this.#ended);
+    return millis;
+  }
+
+  end(reason) {
+    this.#ended ??= reason;
+  }
+
+  async keep(quorate, endpoint, request, interval) {
+    try {
+      for (;;) {
+        await sleep(interval, undefined, { ref: false });
+        const body = { ...request, fencingToken: this.fencingToken };
+        const answer = await quorate.call(endpoint, body, { patience: this.remaining() });
+        this.#safeUntil = answer.safeUntil;
+        this.recalled = answer.recalled;
+      }
+    } catch (problem) {
+      this.end(`The renewal has failed with ${problem.message}`);
+    }
+  }
+}

@@ -1,0 +1,21 @@
+import sys
+import time
+
+from quorate import Problem, Quorate
+
+owner = sys.argv[1]
+quorate = Quorate()
+
+while True:
+    try:
+        with quorate.hold("elections", "/leaders/billing", owner) as term:
+            while not term.recalled:  # "quorate leader depose" recalls the leader
+                seconds = term.remaining()
+                print(f"exporting with token {term.fencing_token}", flush=True)
+                write = {"path": "/billing/exporter", "value": owner, "guard": term.guard}
+                quorate.call("/v1/config/set", write, patience=seconds)
+                time.sleep(0.2)
+    except Problem as problem:
+        if not problem.temporary:
+            raise
+        print(problem, file=sys.stderr)

@@ -1,0 +1,154 @@
+"""A client for Quorate's HTTP API. Threads can share it."""
+import contextlib
+import http.client
+import json
+import os
+import pathlib
+import ssl
+import sys
+import threading
+import time
+import urllib.parse
+import uuid
+
+
+class Problem(Exception):
+    """A request has failed. After a temporary problem, you can start over."""
+
+    def __init__(self, code, detail):
+        super().__init__(f"{code}: {detail}")
+        self.code = code
+        self.temporary = code in ("unavailable", "grant-lost", "lease-ended")
+
+
+class Quorate:
+    def __init__(self, ttl_millis=10_000):
+        self.ttl_millis = ttl_millis
+        self._servers = os.environ.get("QUORATE_CONNECT", "127.0.0.1:2181").split(",")
+        self._token_file = os.environ.get("QUORATE_TOKEN_FILE")
+        ca_file = os.environ.get("QUORATE_TLS")
+        self._tls = ssl.create_default_context(cafile=ca_file) if ca_file else None
+        self._current = 0
+
+    def call(self, endpoint, body=None, patience=30, wait=0):
+        """Sends a POST, or a GET without a body. Tries the servers in turn for wait + patience seconds."""
+        # All copies of the request have the same key, so a write takes effect once.
+        headers = {"Content-Type": "application/json", "Idempotency-Key": str(uuid.uuid4())}
+        if self._token_file:
+            headers["Authorization"] = "Bearer " + pathlib.Path(self._token_file).read_text().strip()
+        end, failure = time.monotonic() + wait + patience, "no time was left"
+        while (sent := time.monotonic()) < end:
+            server = self._servers[index := self._current]
+            timeout = min(wait + min(2, patience / 3), end - sent)
+            try:
+                status, text = self._send(server, endpoint, body, headers, timeout)
+            except (OSError, http.client.HTTPException) as error:
+                status, text = 503, str(error)
+            if status not in (502, 503, 504):
+                answer = json.loads(text)
+                if status != 200:
+                    raise Problem(answer["code"], answer["detail"])
+                if "safeForMillis" in answer:
+                    answer["safeUntil"] = sent + answer["safeForMillis"] / 1000
+                return answer
+            self._current, failure = (index + 1) % len(self._servers), f"{server}: {text}"
+            time.sleep(0.05)
+        raise Problem("unavailable", f"No server has completed {endpoint}. The last failure was {failure}")
+
+    def _send(self, server, endpoint, body, headers, timeout):
+        if self._tls:
+            connection = http.client.HTTPSConnection(server, timeout=timeout, context=self._tls)
+        else:
+            connection = http.client.HTTPConnection(server, timeout=timeout)
+        with contextlib.closing(connection):
+            data = None if body is None else json.dumps(body)
+            connection.request("GET" if body is None else "POST", endpoint, data, headers)
+            response = connection.getresponse()
+            return response.status, response.read().decode()
+
+    def get(self, endpoint, **query):
+        """Returns a state. A missing znode is a state with the revision "0"."""
+        try:
+            return self.call(f"{endpoint}?{urllib.parse.urlencode(query)}", wait=query.get("waitMillis", 0) / 1000)
+        except Problem as problem:
+            if problem.code != "not-found":
+                raise
+            return {"revision": "0", "exists": False}
+
+    def follow(self, endpoint, **query):
+        """Yields the present state and then each new one. It resumes after an outage."""
+        while True:
+            try:
+                state = self.get(endpoint, **query)
+            except Problem as problem:
+                if not problem.temporary:
+                    raise
+                print(problem, file=sys.stderr)
+                continue
+            if state["revision"] != query.get("after"):
+                query.update(after=state["revision"], waitMillis=10_000)
+                yield state
+
+    @contextlib.contextmanager
+    def lease(self, name):
+        """Creates a lease. The end of the block revokes it, with its locks and instances."""
+        lease = self.call("/v1/leases/create", {"name": name, "ttlMillis": self.ttl_millis})
+        try:
+            yield lease
+        finally:
+            with contextlib.suppress(Problem):  # the lease also ends by itself
+                self.call("/v1/leases/revoke", {"lease": lease["lease"]}, patience=lease["ttlMillis"] / 3000)
+
+    @contextlib.contextmanager
+    def hold(self, kind, path, owner):
+        """Waits for a grant, and renews it until the end of the block. The kind is "locks" or "elections"."""
+        while True:
+            with self.lease(owner) as lease:
+                request, wait = {"path": path, "lease": lease["lease"]}, 3 * lease["ttlMillis"]
+                try:
+                    body = {**request, "owner": owner, "waitMillis": wait}
+                    answer = self.call(f"/v1/{kind}/acquire", body, wait=wait / 1000)
+                except Problem as problem:
+                    if problem.code in ("not-granted", "lease-ended"):
+                        continue
+                    raise
+                grant = Grant(answer)
+                renewal = (self, f"/v1/{kind}/renew", request, lease["ttlMillis"] / 5000)
+                threading.Thread(target=grant.keep, args=renewal, daemon=True).start()
+                try:
+                    yield grant
+                finally:
+                    grant.end("It was released.")
+                return
+
+
+class Grant:
+    """A lock or a leadership."""
+
+    def __init__(self, answer):
+        self.fencing_token = answer["fencingToken"]
+        self.guard = {"znode": answer["znode"], "fencingToken": self.fencing_token}
+        self.recalled = False
+        self._safe_until = answer["safeUntil"]
+        self._ended = None
+
+    def remaining(self):
+        """Returns the seconds for which the grant is still safe. Raises grant-lost if there are none."""
+        seconds = self._safe_until - time.monotonic()
+        if seconds <= 0:
+            self.end("The safe time is over.")
+        if self._ended:
+            raise Problem("grant-lost", self._ended)
+        return seconds
+
+    def end(self, reason):
+        self._ended = self._ended or reason
+
+    def keep(self, quorate, endpoint, request, interval):
+        try:
+            while True:
+                time.sleep(interval)
+                answer = quorate.call(endpoint, {**request, "fencingToken": self.fencing_token}, self.remaining())
+                self._safe_until, self.recalled = answer["safeUntil"], answer["recalled"]
+        except Problem as problem:
+            self.end(f"The renewal has failed with {problem}")

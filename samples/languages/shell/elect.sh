@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+set -euo pipefail
+source "$(dirname "$0")/quorate.sh"
+owner=$1
+
+lead() {
+  while true; do
+    remaining || return
+    [[ $RECALLED == false ]] || return 0 # "quorate leader depose" recalls the leader
+    echo "exporting with token $FENCING_TOKEN"
+    write=$(jq --arg value "$owner" '{path: "/billing/exporter", $value, guard: .}' <<<"$GUARD")
+    call /v1/config/set "$write" "$REMAINING" || return
+    sleep 0.2
+  done
+}
+
+trap release EXIT
+while true; do
+  { acquire elections /leaders/billing "$owner" && lead; } || die_unless_temporary
+done

@@ -1,0 +1,15 @@
+#!/usr/bin/env bash
+set -euo pipefail
+source "$(dirname "$0")/quorate.sh"
+owner=$1 invoices=$2
+
+trap release EXIT
+acquire locks /locks/invoices "$owner" || die
+for ((invoice = 1; invoice <= invoices; invoice++)); do
+  remaining || die # fails when the safe time is over
+  echo "writing invoice $invoice with token $FENCING_TOKEN"
+  # The guard contains the fencing token. The servers refuse the write of a former holder.
+  write=$(jq --arg value "$invoice by $owner" '{path: "/invoices/last", $value, guard: .}' <<<"$GUARD")
+  call /v1/config/set "$write" "$REMAINING" || die
+  sleep 0.2
+done
