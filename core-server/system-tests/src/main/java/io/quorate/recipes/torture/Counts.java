@@ -18,7 +18,12 @@ record Counts(Map<String, Long> all) {
   /** This needs a consumer that is slightly late, so it may not happen in a short run. */
   private static final String LUCK = "acknowledgements refused";
 
-  static Counts of(List<Entry> history) {
+  static Counts of(List<Entry> everything) {
+    // The events of the rivals must not make up for events that the Java clients lack.
+    List<Entry> history = new ArrayList<>(everything);
+    for (RivalKind rival : RivalKind.values()) {
+      history.removeIf(rival::recorded);
+    }
     Map<String, Long> all = new LinkedHashMap<>();
     all.put("grants", count(history, is(Kind.GRANTED)));
     for (String what : List.of("locks", "leaders", "items", "shards", "barriers")) {
@@ -41,6 +46,13 @@ record Counts(Map<String, Long> all) {
     all.put("numbers counted", count(history, is(Kind.COUNTED)));
     all.put("ids given", count(history, is(Kind.ID_TAKEN)));
     all.put("barriers passed", count(history, is(Kind.PASSED)));
+    for (RivalKind rival : RivalKind.values()) {
+      List<Entry> own = everything.stream().filter(rival::recorded).toList();
+      for (String root : rival.roots) {
+        all.put(rival + ": grants of " + root, count(own, is(Kind.GRANTED).and(about("/" + root))));
+      }
+      all.put(rival + ": losses of grants", count(own, is(Kind.LOST)));
+    }
     Map<FaultKind, Long> faults = new TreeMap<>();
     for (FaultKind kind : FaultKind.values()) {
       faults.put(kind, count(history, is(Kind.FAULT).and(about(kind.name()))));

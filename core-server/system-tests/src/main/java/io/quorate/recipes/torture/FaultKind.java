@@ -1,6 +1,6 @@
 package io.quorate.recipes.torture;
 
-/** The faults that a torture run injects. */
+/** The faults that a torture run injects. A fault of a client process also hits its rivals. */
 enum FaultKind {
   /** SIGKILL for the leader, which is restarted later. */
   KILL_LEADER,
@@ -32,5 +32,20 @@ enum FaultKind {
   /** The leader is cut off from the other servers, but not from the clients. */
   ISOLATE_LEADER,
   /** All connections of a client process are reset. */
-  RESET_CLIENTS
+  RESET_CLIENTS,
+  /** SIGSTOP for Python while it has a grant, for longer than the session timeout. */
+  STOP_PYTHON,
+  /** The same for Node. */
+  STOP_NODE,
+  /** The same for {@code quorate lock}, but not for its command. */
+  STOP_QUORATE_LOCK,
+  /** The same for {@code quorate elect}, but not for its command. */
+  STOP_QUORATE_ELECT,
+  /** SIGKILL for one of the rivals while it has a grant. */
+  KILL_RIVAL;
+
+  /** Whether it waits for a grant before it begins. Other faults could prevent the grant. */
+  boolean awaitsGrant() {
+    return compareTo(STOP_PYTHON) >= 0;
+  }
 }

@@ -4,6 +4,7 @@ import io.quorate.server.process.Breakage;
 import io.quorate.server.process.Breakage.Broken;
 import io.quorate.server.process.Network;
 import io.quorate.server.process.ServerProcesses;
+import io.quorate.server.process.Signal;
 import io.quorate.server.process.Wire;
 import java.io.IOException;
 import java.time.Duration;
@@ -15,11 +16,12 @@ import java.util.Random;
 /** Injects and heals faults in an order that the seed decides. Confined to the run's thread. */
 final class Faults {
   /** A fault that has begun. */
-  record Begun(FaultKind kind, Broken broken) {}
+  record Begun(FaultKind kind, Broken broken, long endNanos) {}
 
   private final ServerProcesses servers;
   private final Network network;
   private final List<ClientGroup> groups;
+  private final List<Rival> rivals;
   private final Breakage breakage;
   private final Random dice;
   private final List<FaultKind> deck = new ArrayList<>();
@@ -28,17 +30,38 @@ final class Faults {
       ServerProcesses servers,
       Network network,
       List<ClientGroup> groups,
+      List<Rival> rivals,
       Duration sessionTimeout,
       Random dice) {
     this.servers = servers;
     this.network = network;
     this.groups = groups;
+    this.rivals = rivals;
     this.breakage = new Breakage(servers, network, sessionTimeout, dice);
     this.dice = dice;
   }
 
-  /** Returns the next kind of fault. Every kind occurs once before any kind repeats. */
-  FaultKind next() {
+  /**
+   * Returns the kinds of the next faults, in the order in which they must begin. Every kind occurs
+   * once before any kind repeats.
+   */
+  List<FaultKind> next(int most) {
+    List<FaultKind> kinds = new ArrayList<>();
+    while (kinds.size() < most) {
+      FaultKind kind = next();
+      if (!kind.awaitsGrant()) {
+        kinds.add(kind);
+      } else if (kinds.stream().noneMatch(FaultKind::awaitsGrant)) {
+        kinds.add(0, kind);
+      } else {
+        deck.add(kind); // its victim could be the one that is frozen or dead
+        break;
+      }
+    }
+    return kinds;
+  }
+
+  private FaultKind next() {
     if (deck.isEmpty()) {
       deck.addAll(List.of(FaultKind.values()));
       Collections.shuffle(deck, dice);
@@ -63,10 +86,13 @@ final class Faults {
           case STOP_LEADER -> breakage.stop("server " + leader, servers.pid(leader), 0.1, 1);
           case KILL_CLIENTS -> {
             group.kill();
-            yield new Broken(clients, breakage.lasts(0.1, 1.5), group::restart);
+            yield killAlso(
+                rivalsOf(process), new Broken(clients, breakage.lasts(0.1, 1.5), group::restart));
           }
-          case STOP_CLIENTS -> breakage.stop(clients, group.pid(), 0.05, 0.7);
-          case STOP_CLIENTS_LONG -> breakage.stop(clients, group.pid(), 1.1, 2);
+          case STOP_CLIENTS ->
+              stopAlso(rivalsOf(process), breakage.stop(clients, group.pid(), 0.05, 0.7));
+          case STOP_CLIENTS_LONG ->
+              stopAlso(rivalsOf(process), breakage.stop(clients, group.pid(), 1.1, 2));
           case CUT_CLIENTS_FROM_SERVER -> {
             Wire wire = network.betweenClientsAndServer(process, anyServer);
             yield breakage.cut(clients + "-server " + anyServer, List.of(wire), true);
@@ -91,7 +117,59 @@ final class Faults {
             }
             yield new Broken(clients, Duration.ZERO, () -> {});
           }
+          case STOP_PYTHON -> stopHolder(RivalKind.PYTHON);
+          case STOP_NODE -> stopHolder(RivalKind.NODE);
+          case STOP_QUORATE_LOCK -> stopHolder(RivalKind.QUORATE_LOCK);
+          case STOP_QUORATE_ELECT -> stopHolder(RivalKind.QUORATE_ELECT);
+          case KILL_RIVAL -> {
+            Rival rival = rivals.get(dice.nextInt(rivals.size()));
+            rival.awaitGrant();
+            rival.kill();
+            yield new Broken(rival.kind().toString(), breakage.lasts(0.1, 1.5), rival::restart);
+          }
         };
-    return new Begun(kind, broken);
+    return new Begun(kind, broken, System.nanoTime() + broken.lasts().toNanos());
+  }
+
+  private Broken stopHolder(RivalKind kind) throws IOException, InterruptedException {
+    Rival rival = rivals.stream().filter(each -> each.kind() == kind).findAny().orElseThrow();
+    rival.awaitGrant();
+    return breakage.stop(kind.toString(), rival.pid(), 1.5, 2);
+  }
+
+  private List<Rival> rivalsOf(int process) {
+    return rivals.stream().filter(rival -> rival.machine() == process).toList();
+  }
+
+  private static Broken killAlso(List<Rival> victims, Broken broken) throws InterruptedException {
+    for (Rival victim : victims) {
+      victim.kill();
+    }
+    return new Broken(
+        broken.text(),
+        broken.lasts(),
+        () -> {
+          broken.end().now();
+          for (Rival victim : victims) {
+            victim.restart();
+          }
+        });
+  }
+
+  private static Broken stopAlso(List<Rival> victims, Broken broken)
+      throws IOException, InterruptedException {
+    List<Long> pids = victims.stream().map(Rival::pid).toList();
+    for (long pid : pids) {
+      Signal.STOP.send(pid);
+    }
+    return new Broken(
+        broken.text(),
+        broken.lasts(),
+        () -> {
+          broken.end().now();
+          for (long pid : pids) {
+            Signal.CONT.send(pid);
+          }
+        });
   }
 }

@@ -18,22 +18,30 @@ import java.util.concurrent.CopyOnWriteArrayList;
  */
 final class FencedStore implements AutoCloseable {
   private final ServerSocket listener;
+  private final ServerSocket ofRivals;
   private final Map<String, Long> greatest = new HashMap<>();
   private long written;
   private final List<Socket> open = new CopyOnWriteArrayList<>();
 
   FencedStore() throws IOException {
     listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-    SocketThread.start("store", this::accept);
+    ofRivals = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    SocketThread.start("store", () -> accept(listener));
+    SocketThread.start("store for rivals", () -> accept(ofRivals));
   }
 
   int port() {
     return listener.getLocalPort();
   }
 
-  private void accept() throws IOException {
+  /** Writes through this port do not count as progress, so they cannot hide stuck Java clients. */
+  int portOfRivals() {
+    return ofRivals.getLocalPort();
+  }
+
+  private void accept(ServerSocket server) throws IOException {
     while (true) {
-      Socket client = listener.accept();
+      Socket client = server.accept();
       client.setTcpNoDelay(true);
       open.add(client);
       SocketThread.start("store connection", () -> serve(client));
@@ -46,26 +54,27 @@ final class FencedStore implements AutoCloseable {
       DataOutputStream out = new DataOutputStream(client.getOutputStream());
       while (true) {
         boolean records = in.readBoolean();
-        out.writeBoolean(take(in.readUTF(), in.readLong(), records));
+        boolean counts = client.getLocalPort() == port();
+        out.writeBoolean(take(in.readUTF(), in.readLong(), records, counts));
       }
     } finally {
       open.remove(client);
     }
   }
 
-  private synchronized boolean take(String subject, long token, boolean records) {
+  private synchronized boolean take(String subject, long token, boolean records, boolean counts) {
     long known = greatest.getOrDefault(subject, 0L);
     if (token < known) {
       return false;
     }
     if (records) {
       greatest.put(subject, token);
-      written++;
+      written += counts ? 1 : 0;
     }
     return true;
   }
 
-  /** The number of tokens recorded so far. */
+  /** The number of tokens of Java clients recorded so far. */
   synchronized long written() {
     return written;
   }
@@ -73,6 +82,7 @@ final class FencedStore implements AutoCloseable {
   @Override
   public void close() throws IOException {
     listener.close();
+    ofRivals.close();
     for (Socket each : open) {
       each.close();
     }

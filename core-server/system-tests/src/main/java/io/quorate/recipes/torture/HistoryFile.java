@@ -24,7 +24,11 @@ final class HistoryFile implements AutoCloseable {
   private final FileOutputStream out;
 
   HistoryFile(Path directory, String name) throws IOException {
-    out = new FileOutputStream(directory.resolve(name + SUFFIX).toFile(), true);
+    out = new FileOutputStream(path(directory, name).toFile(), true);
+  }
+
+  static Path path(Path directory, String name) {
+    return directory.resolve(name + SUFFIX);
   }
 
   /** Appends an entry with the current time. */

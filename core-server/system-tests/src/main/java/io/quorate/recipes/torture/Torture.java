@@ -22,7 +22,8 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * Goal: the recipes keep their guarantees when processes are killed, paused or cut off. Method:
  * servers and clients run as processes, with all seven jobs at once and with faults from a seed.
- * Each process records its events, and checkers examine the merged history afterwards.
+ * Programs in other languages, the {@link Rival}s, compete for the same locks and the same
+ * election. Each process records its events, and checkers examine the merged history afterwards.
  *
  * <p>The seed decides the faults, their order and their duration. Processes, disks and sockets are
  * real, so a run cannot be repeated exactly.
@@ -78,20 +79,33 @@ final class Torture {
       servers.awaitAllServing();
       prepare(servers);
       List<ClientGroup> groups = new ArrayList<>();
+      List<Rival> rivals = new ArrayList<>();
       try {
         for (int process = 1; process <= size.processes(); process++) {
           groups.add(start(process, network, store));
         }
-        say("3 servers, %d clients each in %d processes", size.clients(), size.processes());
+        for (RivalKind kind : RivalKind.values()) {
+          Orders machine = groups.get(kind.ordinal() % groups.size()).orders();
+          rivals.add(new Rival(kind, machine, store.portOfRivals(), history));
+        }
+        say(
+            "3 servers, %d clients each in %d processes, and %s",
+            size.clients(), size.processes(), List.of(RivalKind.values()));
         torture(
-            new Faults(servers, network, groups, size.sessionTimeout(), dice),
+            new Faults(servers, network, groups, rivals, size.sessionTimeout(), dice),
             servers,
             store,
             history);
         say("nothing fails any more");
+        for (Rival rival : rivals) {
+          rival.kill(); // the settlement checks that their locks become free
+        }
         new Settlement(servers, groups, history).await();
         say("settled");
       } finally {
+        for (Rival rival : rivals) {
+          rival.close();
+        }
         for (ClientGroup group : groups) {
           group.close();
         }
@@ -145,18 +159,17 @@ final class Torture {
   /** Injects several faults at once and waits until they end. Returns their number. */
   private int act(Faults faults, int leader, HistoryFile history)
       throws IOException, InterruptedException {
-    long startNanos = System.nanoTime();
     List<Faults.Begun> begun = new ArrayList<>();
-    for (int left = 1 + dice.nextInt(FAULTS_AT_ONCE_MAX); left > 0; left--) {
-      Faults.Begun fault = faults.begin(faults.next(), leader);
+    for (FaultKind kind : faults.next(1 + dice.nextInt(FAULTS_AT_ONCE_MAX))) {
+      Faults.Begun fault = faults.begin(kind, leader);
       String text = fault.broken().text() + " for " + fault.broken().lasts().toMillis() + " ms";
       history.note("run", Kind.FAULT, fault.kind().name(), 0, 0, text);
       say("%s %s", fault.kind().name().toLowerCase(Locale.ROOT).replace('_', ' '), text);
       begun.add(fault);
     }
-    begun.sort(Comparator.comparing(fault -> fault.broken().lasts()));
+    begun.sort(Comparator.comparingLong(Faults.Begun::endNanos));
     for (Faults.Begun fault : begun) {
-      LockSupport.parkNanos(fault.broken().lasts().toNanos() - (System.nanoTime() - startNanos));
+      LockSupport.parkNanos(fault.endNanos() - System.nanoTime());
       fault.broken().end().now();
     }
     return begun.size();

@@ -4,7 +4,8 @@
  * recorded history.
  *
  * <p>Start with {@link io.quorate.recipes.torture.Torture}, which drives the run, and {@link
- * io.quorate.recipes.torture.ClientProcess}, which is one client process.
+ * io.quorate.recipes.torture.ClientProcess}, which is one client process. {@link
+ * io.quorate.recipes.torture.Rival} runs the programs in other languages.
  */
 @NullMarked
 package io.quorate.recipes.torture;
