@@ -29,6 +29,10 @@ record Counts(Map<String, Long> all) {
     for (String what : List.of("locks", "leaders", "items", "shards", "barriers")) {
       all.put("  of " + what, count(history, is(Kind.GRANTED).and(about("/" + what))));
     }
+    // Safe times on another clock would hide every second holder.
+    all.put(
+        "safe times in the future",
+        count(history, is(Kind.SAFE_UNTIL).and(entry -> entry.value() > entry.nanos())));
     all.put("requests given up", count(history, is(Kind.GIVEN_UP)));
     all.put("expiries (sessions lost)", count(history, is(Kind.SESSION_LOST)));
     all.put("losses of grants", count(history, is(Kind.LOST)));

@@ -1,6 +1,5 @@
 package io.quorate.recipes.torture;
 
-import io.quorate.client.Deadline;
 import io.quorate.client.GrantLostException;
 import io.quorate.client.Op;
 import io.quorate.data.ZnodePath;
@@ -11,6 +10,7 @@ import io.quorate.recipes.history.Share;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -39,7 +39,16 @@ final class Held {
     this.subject = subject;
     this.share = share;
     this.grant = grant;
-    note(Kind.GRANTED, wishedNanos);
+    long nowNanos = System.nanoTime();
+    // A thread that was paused after the grant must not claim the time of the next holder.
+    if (!grant.safeUntil().hasPassed()) {
+      long token = grant.fencingToken();
+      String text = share.toString();
+      context
+          .history()
+          .write(
+              new Entry(nowNanos, context.name(), Kind.GRANTED, subject, token, wishedNanos, text));
+    }
     promised();
     grant.onLost(
         loss -> {
@@ -65,9 +74,11 @@ final class Held {
 
   /** Records the time until which the grant is guaranteed to be exclusive. */
   void promised() {
-    Deadline until = grant.safeUntil();
-    if (!until.hasPassed()) {
-      note(Kind.SAFE_UNTIL, until.nanoTime());
+    // Each client has a clock with its own origin, but the history needs that of the machine.
+    long nowNanos = System.nanoTime();
+    Duration left = grant.safeUntil().remaining();
+    if (!left.isZero()) {
+      note(Kind.SAFE_UNTIL, nowNanos + left.toNanos());
     }
   }
 
