@@ -68,7 +68,7 @@ public final class HttpApi implements HttpProtocol {
     channels = new DefaultChannelGroup("HTTP connections", loop, true);
     clients = new LocalClients(server, loop);
     memory = new HttpMemory(server.config().client().pendingBytesMax());
-    pauses = new Pauses(loop, server.options().clock());
+    pauses = new Pauses("quorate-" + server.id() + "-http-clock", server.options().clock());
     meters = new ServerMeters(server.options().meters(), server.id());
 
     Leases leases = new Leases(server, loop, clients);
@@ -318,5 +318,6 @@ public final class HttpApi implements HttpProtocol {
     channels.close().awaitUninterruptibly(CLOSE_MILLIS_MAX);
     loop.submit(clients::close).awaitUninterruptibly(CLOSE_MILLIS_MAX);
     loops.close();
+    pauses.close();
   }
 }
