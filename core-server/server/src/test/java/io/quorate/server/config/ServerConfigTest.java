@@ -32,6 +32,7 @@ class ServerConfigTest {
         ensemble.wait.when.removed = on
         client.bind = 0.0.0.0
         client.port = 12181
+        client.http = off
         session.timeout.min = 5s
         session.timeout.max = 2m
         client.connections.max = 500

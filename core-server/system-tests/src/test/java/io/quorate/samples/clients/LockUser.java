@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Predicate;
@@ -141,7 +140,7 @@ enum LockUser {
 
   /** Every child competes. A name without a number after the separator, or "__", is an error. */
   private static void go(Clients clients, String separator, String path, Job job) throws Exception {
-    String prefix = "_c_" + UUID.randomUUID().toString().replace("-", "") + "-lock-";
+    String prefix = "_c_" + "0123456789abcdef".repeat(2) + "-lock-"; // in place of its UUID
     ToIntFunction<String> number =
         name -> {
           String[] parts = name.split(name.contains(separator) ? separator : "__", -1);
