@@ -16,9 +16,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code quorate server --container} never starts empty or outdated beside data of ZooKeeper. */
+@ExtendWith(RestoredProperties.class)
 class ContainerCommandTest {
   private static final Path WRITTEN = Path.of("../embedded/src/test/resources/zookeeper");
 

@@ -32,7 +32,7 @@ final class Rival implements AutoCloseable {
 
   /** A command that is killed cannot record its loss, so this reads it from its supervisor. */
   private static final Pattern LOSS =
-      Pattern.compile("(/\\S+) with token 0x(\\p{XDigit}+) is (about to be )?lost");
+      Pattern.compile(" (/\\S++) with token 0x(\\p{XDigit}+) is (about to be )?lost");
 
   private final RivalKind kind;
   private final Orders machine;
