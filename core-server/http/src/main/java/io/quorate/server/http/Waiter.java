@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>A copy of the request can wait at another server, and may have told the client of the grant
- * already. So a waiter never deletes a znode that is first in its queue.
+ * already. So a waiter never withdraws a request that is first in its queue. It deletes such a
+ * request only if an operator has already deleted one of its znodes.
  */
 final class Waiter {
   /** A waiter renews its lease so many times in one time to live, like the pings of a client. */

@@ -38,7 +38,7 @@ public record Instances(List<Instance> list, long zxid) {
 
   /**
    * {@return the instances that should get requests now} These are the {@link #available} instances
-   * that are {@link Health#UP}. If there is none, they are those that are {@link Health#DEGRADED}.
+   * that are {@link Health#UP}. If no instance is up, it returns the {@link Health#DEGRADED} ones.
    */
   public List<Instance> preferred() {
     return healthiest(available(), Function.identity());
