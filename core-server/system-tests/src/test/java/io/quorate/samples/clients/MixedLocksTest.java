@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Each lock and election of Quorate meets each one of every library on one path, in both orders.
- * This checks the table in docs/recipes/lock.md.
+ * This checks the table in docs/recipes/other-libraries.md.
  *
  * <p>The libraries do not agree on names: https://github.com/python-zk/kazoo/pull/599. Go fails on
  * a name that it cannot parse: https://github.com/samuel/go-zookeeper/issues/64.

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * A fair lock for processes. The {@link Grant} owns it, not a thread, so it is not reentrant.
  *
  * <p>It shares its queue with the read-write locks and elections on the same path, and with the
- * locks of Curator, kazoo and go-zookeeper. docs/recipes/lock.md lists the exceptions.
+ * locks of Curator, kazoo and go-zookeeper. docs/recipes/other-libraries.md lists the exceptions.
  *
  * <p>{@link Acquirable} has the rules for threads and failures.
  */

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 final class QueueCore {
   private static final Logger LOG = LoggerFactory.getLogger(QueueCore.class);
 
-  // ---- the znodes of a queue; docs/recipes/queue.md explains them
+  // ---- the znodes of a queue; docs/recipes/internals/queue.md explains them
   static final String READY = "ready";
   static final String FRONT = "front";
   static final String ROOM = "room";

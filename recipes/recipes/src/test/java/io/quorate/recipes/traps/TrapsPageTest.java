@@ -16,11 +16,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: {@code docs/recipes/traps.md} lists what is tested. Method: generates the page from the
- * contracts. {@code -Dquorate.test.jvmArgs=-Dquorate.rewrite=true} rewrites it.
+ * Goal: {@code docs/recipes/internals/traps.md} lists what is tested. Method: generates the page
+ * from the contracts. {@code -Dquorate.test.jvmArgs=-Dquorate.rewrite=true} rewrites it.
  */
 class TrapsPageTest {
-  private static final Path PAGE = Path.of("../../docs/recipes/traps.md");
+  private static final Path PAGE = Path.of("../../docs/recipes/internals/traps.md");
   private static final Path TESTS = Path.of("src/test/java");
 
   private static final List<RecipeContract> CONTRACTS =
