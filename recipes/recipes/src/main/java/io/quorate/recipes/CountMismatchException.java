@@ -3,8 +3,8 @@ package io.quorate.recipes;
 import io.quorate.client.QuorateException;
 
 /**
- * A semaphore, a latch or a barrier has another number than the caller uses. Nothing was done. All
- * clients of a path must use the same number.
+ * Thrown if the caller uses a different limit, count or size than the one stored for a semaphore,
+ * latch or barrier. Nothing was changed. All clients of a path must use the same number.
  */
 public final class CountMismatchException extends QuorateException {
   private static final long serialVersionUID = 1L;

@@ -5,7 +5,7 @@ import io.quorate.client.Op;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A grant that is another one with something added. */
+/** A base class for grants that add methods to another grant, and forward all other calls to it. */
 public abstract class ForwardingGrant implements Grant {
   private final Grant grant;
 

@@ -6,12 +6,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A lock, leadership, permit or queue item that this client holds until it is released or lost. The
- * object owns it, not a thread. Thread-safe.
+ * A lock, leadership, permit or queue item that this client holds until it is released or lost. A
+ * grant does not belong to a thread, so any thread can use and close it.
  *
- * <p>{@link #safeUntil()} says how long no other client can have it. {@link #guard()} makes a write
- * in Quorate fail after a loss. {@link #fencingToken()} lets any other store refuse late writes. A
- * process can be paused between any two instructions, so only the last two protect a write.
+ * <p>{@link #safeUntil()} tells how long no other client can get it. But a process can be paused
+ * right after any check, and lose the grant without knowing it. To protect a write in Quorate, add
+ * {@link #guard()} to it. For any other store, use {@link #fencingToken()}.
  */
 public interface Grant extends AutoCloseable {
 

@@ -5,8 +5,8 @@ import io.quorate.data.Zxid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A znode does not hold a valid value: its bytes cannot be decoded, or the value was refused, or
- * there is none. The last valid value stays in use.
+ * Reports a stored value that is missing, cannot be decoded or fails validation. The last valid
+ * value stays in use.
  */
 public final class InvalidValueException extends QuorateException {
   private static final long serialVersionUID = 1L;

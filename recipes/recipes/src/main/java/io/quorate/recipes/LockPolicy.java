@@ -3,8 +3,7 @@ package io.quorate.recipes;
 import java.util.List;
 
 /**
- * Decides in which order requests get a lock. Whatever it decides, at most one of them has the
- * lock.
+ * Decides in which order requests get a lock. No policy can give the lock to two requests at once.
  *
  * <p>All clients of the lock should use the same policy. A request without a policy is served
  * before all requests that came after it.

@@ -3,8 +3,8 @@ package io.quorate.recipes;
 import io.quorate.client.QuorateException;
 
 /**
- * The servers answer, but a wait took too long. The message says what it waited for, for example
- * who holds the lock. The request was withdrawn.
+ * Thrown if a wait times out although the servers answer. The message says what it waited for, for
+ * example who holds the lock. The request was withdrawn.
  *
  * <p>If no server answers, {@link io.quorate.client.UnavailableException} is thrown instead.
  */

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param path the path of the znode
  * @param was the znode before; null if it did not exist
- * @param now the znode after; null if it was deleted. With another {@code stat.czxid()}, it was
- *     deleted and created again
+ * @param now the znode after; null if it was deleted. A different {@code stat.czxid()} means that
+ *     it was deleted and created again
  */
 public record ZnodeChange(String path, @Nullable Znode was, @Nullable Znode now) {
 

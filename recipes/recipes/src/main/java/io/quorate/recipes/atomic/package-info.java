@@ -1,8 +1,7 @@
 /**
- * Numbers and values that several processes update atomically, and unique ids.
- *
- * <p>Starting points: {@link io.quorate.recipes.atomic.DistributedLong} for users, {@link
- * io.quorate.recipes.atomic.AtomicZnode} for the implementation.
+ * Counters and values that several processes update atomically, and unique ids. See {@link
+ * io.quorate.recipes.atomic.DistributedLong}, {@link io.quorate.recipes.atomic.DistributedValue}
+ * and {@link io.quorate.recipes.atomic.IdAllocator}.
  */
 @NullMarked
 package io.quorate.recipes.atomic;

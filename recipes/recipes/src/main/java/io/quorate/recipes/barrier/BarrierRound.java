@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of this member in a round of a double barrier. {@code close} leaves without waiting for
- * the others. After a lost session, the others do not wait for this member.
+ * This process's membership in one round of a double barrier. {@code close} leaves without waiting
+ * for the others. After a lost session, the others do not wait for this member.
  *
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */

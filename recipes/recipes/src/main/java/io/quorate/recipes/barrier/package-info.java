@@ -1,8 +1,8 @@
 /**
- * Latches and barriers.
- *
- * <p>Starting points: {@link io.quorate.recipes.barrier.DistributedCountDownLatch} for users,
- * {@link io.quorate.recipes.barrier.ZnodeWait} for the implementation.
+ * Latches and barriers, which let processes wait for each other. See {@link
+ * io.quorate.recipes.barrier.DistributedCountDownLatch}, {@link
+ * io.quorate.recipes.barrier.DistributedBarrier} and {@link
+ * io.quorate.recipes.barrier.DistributedDoubleBarrier}.
  */
 @NullMarked
 package io.quorate.recipes.barrier;

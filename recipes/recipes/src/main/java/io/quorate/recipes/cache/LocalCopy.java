@@ -28,17 +28,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of znodes in this process that is kept current.
+ * The base class of recipes that keep znodes in memory and follow their changes.
  *
- * <p>It always shows them as they were together at one zxid, and never goes back to an older zxid.
- * While no server answers, it stays as it is, and {@link #age} grows.
+ * <p>The copy never shows half of a transaction, and never goes back to an older state. While no
+ * server answers, it stays unchanged, and {@link #age} grows.
  *
  * <p>Each listener gets its calls one after another. If changes come faster than it handles them,
  * it gets several of them as one.
  *
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  *
- * @param <C> what a listener of changes hears
+ * @param <C> the type of the changes that listeners receive
  */
 public abstract class LocalCopy<C> implements AutoCloseable {
   /** The client that sends the requests. */

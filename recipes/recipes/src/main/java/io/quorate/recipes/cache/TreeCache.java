@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of a znode and everything below it.
+ * Keeps a current copy of a znode and everything below it in memory.
  *
  * <p>Do not change the arrays that it returns. The number of children in a stat can be outdated;
  * {@link #children} is right. {@link LocalCopy} has the rules for threads.
@@ -64,7 +64,7 @@ public final class TreeCache extends LocalCopy<TreeChange> {
   }
 
   /**
-   * {@return all znodes as of one zxid}
+   * {@return a consistent snapshot of all znodes}
    *
    * @throws UnavailableException if nothing is loaded yet
    */
@@ -107,8 +107,8 @@ public final class TreeCache extends LocalCopy<TreeChange> {
   }
 
   /**
-   * Adds a listener for changes. It gets the changes of one zxid together. If a znode changes
-   * several times in quick succession, it may hear only of the last change.
+   * Adds a listener for changes. It gets the changes of one transaction together. If a znode
+   * changes several times in quick succession, it may hear only of the last change.
    *
    * @param listener first gets each existing znode as created, and then each change
    */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The changes in a {@link TreeCache} since its listener was last called.
  *
- * @param zxid the listener now knows every change up to there
+ * @param zxid the id of the last transaction that these changes include
  * @param changes in path order, at most one for each znode
  */
 public record TreeChange(long zxid, List<ZnodeChange> changes) {

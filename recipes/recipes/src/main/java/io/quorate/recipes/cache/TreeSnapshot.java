@@ -12,17 +12,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * All znodes of a {@link TreeCache} as they were together at one zxid. Immutable, if you do not
- * change the arrays.
+ * A consistent snapshot of all znodes of a {@link TreeCache}. Immutable, if you do not change the
+ * arrays.
  *
- * @param zxid the zxid of this state
+ * @param zxid the id of the last transaction that this snapshot includes
  * @param znodes by path, in path order
  */
 public record TreeSnapshot(long zxid, SortedMap<String, Znode> znodes) {
   /**
    * Copies the map.
    *
-   * @param zxid the zxid of this state
+   * @param zxid the id of the last transaction that this snapshot includes
    * @param znodes the znodes by path
    */
   public TreeSnapshot {

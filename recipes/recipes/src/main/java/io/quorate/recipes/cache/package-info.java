@@ -1,18 +1,12 @@
 /**
- * Copies of znodes in this process.
+ * Caches that keep znodes in memory and follow their changes.
  *
- * <p>A {@link io.quorate.recipes.cache.TreeCache} has a whole subtree, always as of one zxid. A
- * {@link io.quorate.recipes.cache.NearCache} has the values that were asked for lately.
+ * <p>A {@link io.quorate.recipes.cache.TreeCache} holds a consistent copy of a whole subtree. A
+ * {@link io.quorate.recipes.cache.NearCache} loads single values on demand.
  *
- * <ul>
- *   <li><b>Disconnect:</b> the data stays, and {@code age()} grows.
- *   <li><b>Session expiry:</b> a tree cache reads everything again, and tells what has changed. A
- *       near cache drops its values.
- *   <li><b>Cost:</b> a change below the path costs one event, and in a tree cache one read.
- * </ul>
- *
- * <p>{@link io.quorate.recipes.cache.LocalCopy} is the part that tree caches, configurations,
- * groups and discovery have in common. It is made on {@code SubtreeFollower}.
+ * <p>While the client is disconnected, the data stays, and {@code age()} tells how outdated it can
+ * be. After a lost session, a tree cache reloads and reports the differences, and a near cache is
+ * emptied.
  */
 @NullMarked
 package io.quorate.recipes.cache;

@@ -10,16 +10,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * All keys of a {@link ConfigTree} as of one zxid. Immutable.
+ * A consistent snapshot of all keys of a {@link ConfigTree}. Immutable.
  *
- * @param zxid the last change that this snapshot contains
+ * @param zxid the id of the last transaction that this snapshot includes
  * @param values the texts by key, for example {@code db/url}, in the order of the keys
  */
 public record ConfigSnapshot(long zxid, SortedMap<String, String> values) {
   /**
    * Copies the map.
    *
-   * @param zxid the last change that this snapshot contains
+   * @param zxid the id of the last transaction that this snapshot includes
    * @param values the texts by key
    */
   public ConfigSnapshot {

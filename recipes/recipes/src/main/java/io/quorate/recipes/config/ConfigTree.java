@@ -33,7 +33,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Texts below one path that change together.
+ * Settings below one path that every process keeps in memory, and that can change together.
  *
  * <p>The key of a text is the path of its znode below the path of the tree, such as {@code db/url}.
  * A znode that exists only as a parent is a folder and not a key, even while it has no children.
@@ -74,7 +74,7 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
   }
 
   /**
-   * {@return all keys as of one zxid} Does not wait.
+   * {@return a consistent snapshot of all keys} Does not wait.
    *
    * @throws UnavailableException if nothing is loaded yet
    */

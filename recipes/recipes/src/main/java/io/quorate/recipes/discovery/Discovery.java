@@ -19,10 +19,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows the instances of a service, and picks one for each request.
+ * Keeps the instances of a service in memory, and picks one for each request.
  *
  * <p>If an instance stores data that cannot be read, its last valid data stays in use, and {@link
- * #onProblem} hears of it.
+ * #onProblem} reports it.
  *
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */

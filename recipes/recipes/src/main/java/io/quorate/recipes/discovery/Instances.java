@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The instances of a service as they were together at one zxid.
+ * A consistent snapshot of the instances of a service.
  *
- * @param list in order of the ids, with those that take no requests
- * @param zxid the zxid of this state
+ * @param list all instances in the order of their ids, including those that take no requests
+ * @param zxid the id of the last transaction that this snapshot includes
  */
 public record Instances(List<Instance> list, long zxid) {
 
@@ -16,7 +16,7 @@ public record Instances(List<Instance> list, long zxid) {
    * Copies the list.
    *
    * @param list the instances in order of the ids
-   * @param zxid the zxid of this state
+   * @param zxid the id of the last transaction that this snapshot includes
    */
   public Instances {
     list = List.copyOf(list);

@@ -14,7 +14,8 @@ import java.util.function.Consumer;
  * Registers an instance of a service from {@link #start} to {@link #close}, also after lost
  * sessions. Thread-safe.
  *
- * <p>If another registration has the id of the instance, this one waits until that is gone.
+ * <p>If another registration already uses the id of the instance, this one waits until the id is
+ * free.
  */
 public final class Registration extends PersistentNode<Instance> {
   private final QuorateClient client;

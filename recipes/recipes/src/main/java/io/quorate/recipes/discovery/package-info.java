@@ -1,16 +1,11 @@
 /**
- * Service discovery.
+ * Service discovery, which lets callers find the running instances of a service. Each instance
+ * starts a {@link io.quorate.recipes.discovery.Registration}, and each caller a {@link
+ * io.quorate.recipes.discovery.Discovery}.
  *
- * <ul>
- *   <li><b>Guarantee:</b> at any zxid, an id of a service has at most one owner. A {@link
- *       io.quorate.recipes.discovery.Registration} stays, with its newest data, until it is closed.
- *       A {@link io.quorate.recipes.discovery.Discovery} shows all instances as of one zxid.
- *   <li><b>Disconnect:</b> nothing changes while the session lives. Callers go on with the
- *       instances that they know.
- *   <li><b>Session expiry:</b> the instance is registered again in the next session.
- *   <li><b>Cost:</b> a replicated round trip to register, to update and to close. A change costs
- *       each caller one event and one read.
- * </ul>
+ * <p>An instance stays registered until it is closed, and registers again after a lost session.
+ * Only one registration at a time can use an id. A disconnected caller keeps using the instances
+ * that it knows.
  */
 @NullMarked
 package io.quorate.recipes.discovery;

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * Shows which processes are alive. Each member has an id and a value. You can read the group
  * without joining it.
  *
- * <p>If the session of this client may be over, its own members are not shown any more.
+ * <p>While this client's session may have expired, the list omits the members that joined through
+ * this client.
  *
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  *
@@ -142,7 +143,7 @@ public final class Group<T> extends LocalCopy<MembersChange<T>> {
   }
 
   /**
-   * {@return the members as of one zxid} Does not wait.
+   * {@return a consistent snapshot of the members} Does not wait.
    *
    * @throws UnavailableException if nothing is loaded yet
    */

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * The owners of all items of a partitioner as of one zxid, as this member knows them.
+ * A consistent snapshot of which member owns which item of a partitioner.
  *
  * @param byItem the id of the owner by item, without the free items
  * @param free items without an owner, in order
  * @param members ids, the oldest first
- * @param zxid at which this was the state; 0 if nothing was read yet
+ * @param zxid the id of the last transaction that this snapshot includes; 0 if nothing was read yet
  * @param age the time since this was last known to be current
  */
 public record ItemOwners(

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The members of a group as they were together at one zxid.
+ * A consistent snapshot of the members of a group.
  *
  * @param <T> the type of the values
  * @param list in the order in which they joined
- * @param zxid the zxid of this state
+ * @param zxid the id of the last transaction that this snapshot includes
  */
 public record Members<T>(List<Member<T>> list, long zxid) {
 
@@ -16,7 +16,7 @@ public record Members<T>(List<Member<T>> list, long zxid) {
    * Copies the list.
    *
    * @param list the members in the order in which they joined
-   * @param zxid the zxid of this state
+   * @param zxid the id of the last transaction that this snapshot includes
    */
   public Members {
     list = List.copyOf(list);

@@ -49,9 +49,10 @@ import org.jspecify.annotations.Nullable;
  * Divides a set of items, such as shards or tenants, among processes. This process takes part from
  * {@link #start} to {@link #close}.
  *
- * <p>No item ever has two owners: an {@link OwnedItem} is a grant like a lock. Once the members
- * stay the same, all items are owned, and the shares differ by at most one. When members come and
- * go, only the necessary items move.
+ * <p>Each item has at most one owner. A paused owner may not know that it has lost an item, so
+ * protect your writes with the fencing token of the {@link OwnedItem}. Once the members stay the
+ * same, all items are owned, and the shares differ by at most one. When members come and go, only
+ * the necessary items move.
  *
  * <p>Listeners run one at a time, and strictly alternate for each item.
  *

@@ -1,17 +1,15 @@
 /**
- * Persistent nodes, groups and partitioners.
+ * Recipes that show which processes are running, and divide work among them.
  *
  * <ul>
- *   <li><b>Guarantee:</b> a {@link io.quorate.recipes.group.PersistentNode} exists with its newest
- *       value until it is closed. A {@link io.quorate.recipes.group.Group} shows all members as of
- *       one zxid. An item of a {@link io.quorate.recipes.group.SetPartitioner} never has two
- *       owners.
- *   <li><b>Disconnect:</b> nothing changes while the session lives.
- *   <li><b>Session expiry:</b> the znodes of the process are created again in the next session. Its
- *       items are lost, and it takes items again.
- *   <li><b>Cost:</b> one replicated round trip to join, to change a value, to leave, to take an
- *       item and to give it up. Each member reads what has changed.
+ *   <li>A {@link io.quorate.recipes.group.PersistentNode} keeps a znode while its process runs.
+ *   <li>A {@link io.quorate.recipes.group.Group} lists the running members and their values.
+ *   <li>A {@link io.quorate.recipes.group.SetPartitioner} gives each item, such as a shard, to one
+ *       member.
  * </ul>
+ *
+ * <p>A short disconnect changes nothing. If the session ends, the process loses its items. It
+ * creates its znodes again in the next session, and takes new items.
  */
 @NullMarked
 package io.quorate.recipes.group;

@@ -44,7 +44,8 @@ import org.slf4j.LoggerFactory;
  * <p>A process can be paused between any two instructions, so {@link #isLeader} may be outdated.
  * Protect the writes of a leader with the {@link Term}'s fencing token or guard.
  *
- * <p>Listeners run one at a time, elections and depositions strictly in turn.
+ * <p>Listeners run one at a time. The calls of {@link #onElected} and {@link #onDeposed} strictly
+ * alternate.
  *
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */

@@ -4,8 +4,8 @@ import io.quorate.recipes.ForwardingGrant;
 import io.quorate.recipes.internal.Tenure;
 
 /**
- * The time in which this process leads. After a release, {@code onDeposed} runs, the next
- * participant leads, and this one queues again.
+ * The grant that this process holds while it leads. After a release, {@code onDeposed} runs, the
+ * next participant leads, and this one queues again.
  */
 public final class Term extends ForwardingGrant {
   private final String id;

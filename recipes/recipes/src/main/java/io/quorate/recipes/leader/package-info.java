@@ -1,16 +1,13 @@
 /**
- * Leader election. Each participant has a {@link io.quorate.recipes.leader.LeaderLatch}. One at a
- * time leads, in the order in which they came.
+ * Leader election, which picks one of several processes to run a job. Each process starts a {@link
+ * io.quorate.recipes.leader.LeaderLatch}.
  *
- * <ul>
- *   <li><b>Guarantee:</b> at any zxid at most one participant leads, and fencing tokens grow. No
- *       other one is elected before {@code safeUntil}. Calls of {@code onElected} and {@code
- *       onDeposed} strictly alternate.
- *   <li><b>Disconnect:</b> the leader stays while its session lives.
- *   <li><b>Session expiry:</b> the term is lost. Once {@code onDeposed} has returned, the
- *       participant queues again, at the end.
- *   <li><b>Cost:</b> one replicated round trip to queue, one to step down; one participant wakes.
- * </ul>
+ * <p>One participant leads at a time, in the order of their arrival. A paused leader may not know
+ * that it has been replaced. Protect your writes with the fencing token of the {@link
+ * io.quorate.recipes.leader.Term}.
+ *
+ * <p>A short disconnect changes nothing. If the session ends, the leader is deposed. It queues
+ * again at the end after {@code onDeposed} has returned.
  */
 @NullMarked
 package io.quorate.recipes.leader;

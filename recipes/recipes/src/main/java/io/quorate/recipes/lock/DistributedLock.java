@@ -22,7 +22,8 @@ import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fair lock for processes. The {@link Grant} owns it, not a thread, so it is not reentrant.
+ * A lock that one process at a time can hold. Waiters get it in the order of their arrival. It
+ * belongs to the {@link Grant} and not to a thread, so it is not reentrant.
  *
  * <p>It shares its queue with the read-write locks and elections on the same path, and with the
  * locks of Curator, kazoo and go-zookeeper. docs/recipes/other-libraries.md lists the exceptions.

@@ -1,19 +1,13 @@
 /**
- * Locks, read-write locks and semaphores.
+ * Locks, read-write locks and semaphores for processes on different machines. Start with {@link
+ * io.quorate.recipes.lock.DistributedLock}.
  *
- * <ul>
- *   <li><b>Guarantee:</b> at any zxid, a lock has at most one owner. Tokens strictly increase. No
- *       other client gets the lock before {@code safeUntil}.
- *   <li><b>Disconnect:</b> nothing changes while the session lives.
- *   <li><b>Session expiry:</b> a grant is lost, with one call of {@code onLost}. A waiting request
- *       queues again at the end, until its timeout.
- *   <li><b>Fairness:</b> first come, first served.
- *   <li><b>Cost:</b> one round trip for a free lock, and one for its release. A release wakes one
- *       waiter.
- * </ul>
+ * <p>Only one process at a time holds a lock, and waiters get it in the order of their arrival. A
+ * paused holder may not know that it has lost the lock. Protect your writes with the fencing token
+ * of the {@link io.quorate.recipes.Grant}.
  *
- * <p>Start with {@link io.quorate.recipes.lock.DistributedLock}, then read {@link
- * io.quorate.recipes.internal.Acquisition}.
+ * <p>A short disconnect changes nothing. If the session ends, the holder loses the lock, and {@code
+ * onLost} is called once. A waiter queues again at the end, until its timeout.
  */
 @NullMarked
 package io.quorate.recipes.lock;

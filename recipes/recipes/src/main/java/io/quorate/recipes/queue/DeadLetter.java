@@ -3,7 +3,8 @@ package io.quorate.recipes.queue;
 import java.util.Optional;
 
 /**
- * An item that was given up, with its bytes as they were put.
+ * An item that the queue no longer delivers, because it failed too often or cannot be decoded. It
+ * keeps its original bytes.
  *
  * @param <T> the type of the values
  * @param id the id of the item, the same as in all its deliveries

@@ -20,11 +20,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An item that was taken from a queue. It belongs to its taker until it is acknowledged, released,
- * or lost because the session ended or the visibility passed.
+ * An item that was taken from a queue. The consumer owns it until it acknowledges or releases it.
+ * The consumer loses it if the session ends or the visibility timeout passes.
  *
- * <p>The fencing token is new with each delivery. An item that is lost for this process may not
- * have gone to another one yet. The ensemble decides, so you can still try to acknowledge it.
+ * <p>The fencing token is new with each delivery. You can still try to acknowledge a lost item.
+ * That succeeds if no other consumer has taken it yet.
  *
  * <p>{@link #close} and {@link #releaseAsync} put an item that is not acknowledged back to the head
  * of its priority, and the attempt does not count.

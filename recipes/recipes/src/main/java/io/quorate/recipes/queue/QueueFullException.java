@@ -2,7 +2,7 @@ package io.quorate.recipes.queue;
 
 import io.quorate.client.QuorateException;
 
-/** A bounded queue had no room for what was put; nothing was put. */
+/** Thrown if a put would exceed the capacity of a queue. Nothing was put. */
 public final class QueueFullException extends QuorateException {
   private static final long serialVersionUID = 1L;
 

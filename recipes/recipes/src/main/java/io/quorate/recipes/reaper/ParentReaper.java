@@ -33,13 +33,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes parents that stay empty below some paths, from {@link #start} to {@link #close}. These
- * are persistent znodes without data that had children.
+ * Deletes empty parent znodes that other clients have left below the given paths. It runs from
+ * {@link #start} to {@link #close}, and deletes only persistent znodes that once had children and
+ * have no data.
  *
  * <p>A parent stays if it has a child, if it was written or created anew, or if a child came and
- * went between two looks. Only a child that comes and goes within the last round trip is not
+ * went between two scans. Only a child that comes and goes within the last round trip is not
  * noticed. So clients that create children there must expect that the parent is gone. Several
- * processes can do this at the same time.
+ * processes can run a reaper at the same time.
  *
  * <p>Thread-safe; see the {@linkplain io.quorate.recipes rules for threads and failures}.
  */
