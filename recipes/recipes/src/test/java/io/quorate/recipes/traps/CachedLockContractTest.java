@@ -44,10 +44,10 @@ class CachedLockContractTest extends RecipeContract {
 
   @Override
   Map<CommonTrap, String> instead() {
-    String oneZnode = "`CachedLockTest`: the waiters of one client share one znode";
+    String oneZnode = "`CachedLockTest` shows that the waiters of one client share one znode.";
     return Map.of(
         CommonTrap.C17, oneZnode,
         CommonTrap.C17B, oneZnode,
-        CommonTrap.C22, "`QueueViewTest`, `SequentialNamesTest`: numbers around 2^31");
+        CommonTrap.C22, "`QueueViewTest` and `SequentialNamesTest` use numbers around 2^31.");
   }
 }

@@ -69,18 +69,22 @@ class ConfigTreeContractTest extends RecipeContract {
   @Override
   Map<CommonTrap, String> instead() {
     return Map.ofEntries(
-        Map.entry(CommonTrap.C22, "nothing is ordered by sequential names"),
-        Map.entry(CommonTrap.C3, "nothing is released; each further write is a first one, C1"),
+        Map.entry(CommonTrap.C22, "Nothing is ordered by sequential names."),
+        Map.entry(CommonTrap.C3, "It releases nothing, and C1 covers each further write."),
         Map.entry(
             CommonTrap.C6,
-            "values are not lost with a session; their age tells, `ConfigCommonTrapsTest`"),
+            "The data outlives the session. `ConfigCommonTrapsTest` checks its age."),
         Map.entry(
             CommonTrap.C10,
-            "`ConfigCommonTrapsTest`: the age tells, and the value is caught up with"),
-        Map.entry(CommonTrap.C17, "readers do not wait for each other"),
+            "`ConfigCommonTrapsTest` shows that the age grows and the value catches up."),
+        Map.entry(CommonTrap.C17, "Readers do not wait for each other."),
         Map.entry(
-            CommonTrap.C18, "`ConfigTrapsTest`, with changes; an ended session is not told to it"),
+            CommonTrap.C18,
+            "Listeners are not called when a session ends. `ConfigTrapsTest` uses changes"
+                + " instead."),
         Map.entry(
-            CommonTrap.C19, "`ConfigTrapsTest`, with changes; an ended session is not told to it"));
+            CommonTrap.C19,
+            "Listeners are not called when a session ends. `ConfigTrapsTest` uses changes"
+                + " instead."));
   }
 }

@@ -44,12 +44,12 @@ class DiscoveryContractTest extends RecipeContract {
   @Override
   Map<CommonTrap, String> instead() {
     return Map.ofEntries(
-        Map.entry(CommonTrap.C22, "nothing is ordered by sequential names"),
+        Map.entry(CommonTrap.C22, "Nothing is ordered by sequential names."),
         Map.entry(
             CommonTrap.C8,
-            "a registration is not exclusive, no client acts on its own clock; readers see its"
-                + " age, `DiscoveryTrapsTest`"),
-        Map.entry(CommonTrap.C10, "`DiscoveryTrapsTest`: registered anew when the process goes on"),
-        Map.entry(CommonTrap.C17, "registrations do not wait for each other"));
+            "A registration has no safe deadline. `DiscoveryTrapsTest` checks the age for"
+                + " callers."),
+        Map.entry(CommonTrap.C10, "`DiscoveryTrapsTest` shows that the process registers again."),
+        Map.entry(CommonTrap.C17, "Registrations do not wait for each other."));
   }
 }

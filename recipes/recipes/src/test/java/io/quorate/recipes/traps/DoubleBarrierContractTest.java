@@ -32,12 +32,12 @@ class DoubleBarrierContractTest extends RecipeContract {
   @Override
   Map<CommonTrap, String> instead() {
     // Each of these waits for a second or two.
-    String asLock = "it is the same kind of grant as a lock's";
+    String asLock = "It uses the same kind of grant as a lock.";
     return Map.ofEntries(
         Map.entry(CommonTrap.C8, asLock),
         Map.entry(CommonTrap.C10, asLock),
         Map.entry(CommonTrap.C17B, asLock),
-        Map.entry(CommonTrap.C22, "`RoundPolicyTest`: numbers around 2^31"),
-        Map.entry(CommonTrap.C17, "all waiters continue at once, as intended"));
+        Map.entry(CommonTrap.C22, "`RoundPolicyTest` uses numbers around 2^31."),
+        Map.entry(CommonTrap.C17, "All waiters continue at once, as intended."));
   }
 }

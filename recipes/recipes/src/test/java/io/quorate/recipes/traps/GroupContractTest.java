@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
  */
 @Tag("slow")
 class GroupContractTest extends RecipeContract {
-  private static final String KEPT = "a member is a persistent node, which is tested";
+  private static final String KEPT = "A member is a persistent node, which is tested.";
 
   private static final String ID = "self";
 
@@ -68,7 +68,8 @@ class GroupContractTest extends RecipeContract {
         Map.entry(CommonTrap.C15, KEPT),
         Map.entry(CommonTrap.C20, KEPT),
         Map.entry(CommonTrap.C25, KEPT),
-        Map.entry(CommonTrap.C22, "nothing is ordered by sequential names"),
-        Map.entry(CommonTrap.C17, "members do not wait for each other; all readers are told"));
+        Map.entry(CommonTrap.C22, "Nothing is ordered by sequential names."),
+        Map.entry(
+            CommonTrap.C17, "Members do not wait for each other, and all readers are notified."));
   }
 }

@@ -43,14 +43,14 @@ class IdsContractTest extends RecipeContract {
   @Override
   Map<CommonTrap, String> instead() {
     return Map.ofEntries(
-        Map.entry(CommonTrap.C22, "nothing is ordered by sequential names"),
-        Map.entry(CommonTrap.C3, "nothing is released; each further write is a first one, C1"),
-        Map.entry(CommonTrap.C6, "nothing is held"),
-        Map.entry(CommonTrap.C8, "nothing is held"),
-        Map.entry(CommonTrap.C10, "nothing is held"),
-        Map.entry(CommonTrap.C13, "`AtomicTrapsTest`: ids could repeat, so it is refused"),
-        Map.entry(CommonTrap.C17, "writers do not wait for each other"),
-        Map.entry(CommonTrap.C18, "it has no listeners"),
-        Map.entry(CommonTrap.C19, "it has no listeners"));
+        Map.entry(CommonTrap.C22, "Nothing is ordered by sequential names."),
+        Map.entry(CommonTrap.C3, "It releases nothing, and C1 covers each further write."),
+        Map.entry(CommonTrap.C6, "It holds no grant."),
+        Map.entry(CommonTrap.C8, "It holds no grant."),
+        Map.entry(CommonTrap.C10, "It holds no grant."),
+        Map.entry(CommonTrap.C13, "`AtomicTrapsTest` shows that it refuses to repeat ids."),
+        Map.entry(CommonTrap.C17, "Writers do not wait for each other."),
+        Map.entry(CommonTrap.C18, "It has no listeners."),
+        Map.entry(CommonTrap.C19, "It has no listeners."));
   }
 }

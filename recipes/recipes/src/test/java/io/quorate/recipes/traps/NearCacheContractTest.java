@@ -81,22 +81,21 @@ class NearCacheContractTest extends RecipeContract {
   @Override
   Map<CommonTrap, String> instead() {
     return Map.ofEntries(
-        Map.entry(CommonTrap.C22, "nothing is ordered by sequential names"),
-        Map.entry(CommonTrap.C1, "it writes nothing"),
-        Map.entry(CommonTrap.C2, "it writes nothing"),
-        Map.entry(CommonTrap.C3, "it writes nothing"),
-        Map.entry(CommonTrap.C4, "it writes nothing"),
+        Map.entry(CommonTrap.C22, "Nothing is ordered by sequential names."),
+        Map.entry(CommonTrap.C1, "It writes nothing."),
+        Map.entry(CommonTrap.C2, "It writes nothing."),
+        Map.entry(CommonTrap.C3, "It writes nothing."),
+        Map.entry(CommonTrap.C4, "It writes nothing."),
         Map.entry(
-            CommonTrap.C5, "it has no listeners; `NearCacheTest` shows that it stays coherent"),
-        Map.entry(CommonTrap.C6, "a value is not lost with a session; its age tells"),
-        Map.entry(CommonTrap.C10, "`ConfigCommonTrapsTest`, with the age"),
-        Map.entry(CommonTrap.C13, "the deletion is a change like others, `NearCacheTest`"),
+            CommonTrap.C5, "It has no listeners. `NearCacheTest` shows that it stays coherent."),
+        Map.entry(CommonTrap.C6, "It holds no grant. Its age shows how outdated a value can be."),
+        Map.entry(CommonTrap.C10, "`ConfigCommonTrapsTest` shows that the age grows."),
+        Map.entry(CommonTrap.C13, "A deletion is an ordinary change. See `NearCacheTest`."),
         Map.entry(
             CommonTrap.C20,
-            "it decides nothing; a server that is cut off may still show what it has, and the age"
-                + " tells"),
-        Map.entry(CommonTrap.C17, "readers do not wait for each other"),
-        Map.entry(CommonTrap.C18, "it has no listeners"),
-        Map.entry(CommonTrap.C19, "it has no listeners"));
+            "It decides nothing. It may show the old data of that server, and its age grows."),
+        Map.entry(CommonTrap.C17, "Readers do not wait for each other."),
+        Map.entry(CommonTrap.C18, "It has no listeners."),
+        Map.entry(CommonTrap.C19, "It has no listeners."));
   }
 }

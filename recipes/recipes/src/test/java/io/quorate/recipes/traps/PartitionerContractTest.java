@@ -59,9 +59,9 @@ class PartitionerContractTest extends RecipeContract {
   @Override
   Map<CommonTrap, String> instead() {
     return Map.ofEntries(
-        Map.entry(CommonTrap.C22, "nothing is ordered by sequential names"),
+        Map.entry(CommonTrap.C22, "Nothing is ordered by sequential names."),
         Map.entry(
             CommonTrap.C17,
-            "every member reads all owners and decides by them; nobody waits in a" + " queue"));
+            "There is no queue. Each member reads all owners and decides for itself."));
   }
 }

@@ -53,9 +53,9 @@ class PersistentNodeContractTest extends RecipeContract {
   @Override
   Map<CommonTrap, String> instead() {
     return Map.ofEntries(
-        Map.entry(CommonTrap.C22, "nothing is ordered by sequential names"),
+        Map.entry(CommonTrap.C22, "Nothing is ordered by sequential names."),
         Map.entry(
             CommonTrap.C17,
-            "all waiters for a path watch one znode; `PersistentNodeTest` tests the next owner"));
+            "All waiters watch one znode. `PersistentNodeTest` tests the next owner."));
   }
 }

@@ -51,7 +51,9 @@ class QueueContractTest extends RecipeContract {
   Map<CommonTrap, String> instead() {
     return Map.ofEntries(
         Map.entry(
-            CommonTrap.C22, "`WorkQueueTest`: order over segments, whose counters stay small"),
-        Map.entry(CommonTrap.C17, "`WorkQueueTest`: wake-ups without a herd"));
+            CommonTrap.C22,
+            "The counters of segments stay small. `WorkQueueTest` checks the order across"
+                + " segments."),
+        Map.entry(CommonTrap.C17, "`WorkQueueTest` shows that clients wake up one at a time."));
   }
 }

@@ -95,20 +95,17 @@ class ReaperContractTest extends RecipeContract {
   @Override
   Map<CommonTrap, String> instead() {
     return Map.ofEntries(
-        Map.entry(CommonTrap.C22, "nothing is ordered by sequential names"),
-        Map.entry(
-            CommonTrap.C2,
-            "a deletion counts, but is not told if its answer was lost with its session"),
-        Map.entry(CommonTrap.C3, "nothing is released; each further write is a first one, C1"),
-        Map.entry(CommonTrap.C6, "nothing is held"),
-        Map.entry(CommonTrap.C8, "nothing is held"),
-        Map.entry(CommonTrap.C10, "nothing is held"),
-        Map.entry(CommonTrap.C11, "only `CompletableFuture.get` waits"),
-        Map.entry(CommonTrap.C13, "it has no znodes"),
-        Map.entry(CommonTrap.C17, "deletions do not wait for each other"),
-        Map.entry(
-            CommonTrap.C17B, "it looks at its own intervals, whatever happens to a connection"),
-        Map.entry(CommonTrap.C18, "an ended session is not told to it"),
-        Map.entry(CommonTrap.C19, "an ended session is not told to it"));
+        Map.entry(CommonTrap.C22, "Nothing is ordered by sequential names."),
+        Map.entry(CommonTrap.C2, "The deletion takes effect, but the reaper cannot report it."),
+        Map.entry(CommonTrap.C3, "It releases nothing, and C1 covers each further write."),
+        Map.entry(CommonTrap.C6, "It holds no grant."),
+        Map.entry(CommonTrap.C8, "It holds no grant."),
+        Map.entry(CommonTrap.C10, "It holds no grant."),
+        Map.entry(CommonTrap.C11, "Only `CompletableFuture.get` waits."),
+        Map.entry(CommonTrap.C13, "It has no znodes."),
+        Map.entry(CommonTrap.C17, "Deletions do not wait for each other."),
+        Map.entry(CommonTrap.C17B, "It scans at its own intervals, regardless of the connection."),
+        Map.entry(CommonTrap.C18, "Listeners are not called when a session ends."),
+        Map.entry(CommonTrap.C19, "Listeners are not called when a session ends."));
   }
 }

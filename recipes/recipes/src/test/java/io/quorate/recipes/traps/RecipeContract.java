@@ -62,9 +62,9 @@ abstract class RecipeContract extends EnsembleFixture {
   private static final Map<CommonTrap, String> ALWAYS =
       Map.of(
           CommonTrap.C9,
-          "deadlines are of the monotonic clock, `WallClockTest`",
+          "Deadlines use the monotonic clock. See `WallClockTest`.",
           CommonTrap.C24,
-          "one time-out bounds a call or a wait, there is no policy of retries to choose; see C21");
+          "There is no retry policy to choose. One timeout limits each call, which C21 tests.");
 
   private final List<FaultProxy> proxies = new ArrayList<>();
   private final List<Use> uses = new ArrayList<>();

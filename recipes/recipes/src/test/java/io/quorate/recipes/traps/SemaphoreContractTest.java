@@ -32,6 +32,7 @@ class SemaphoreContractTest extends RecipeContract {
   @Override
   Map<CommonTrap, String> instead() {
     return Map.ofEntries(
-        Map.entry(CommonTrap.C22, "`QueueViewTest`, `SequentialNamesTest`: numbers around 2^31"));
+        Map.entry(
+            CommonTrap.C22, "`QueueViewTest` and `SequentialNamesTest` use numbers around 2^31."));
   }
 }

@@ -87,8 +87,9 @@ class TrapsPageTest {
             """
             # Failures that every recipe handles
 
-            "tested" means that `RecipeContract` tests it. This is the same test for each recipe, on three real servers, mostly through a proxy that
-            drops, delays and duplicates messages. A number refers to another test, or to the reason why there is none. `TrapsPageTest` generates this page.
+            Each row is a failure and the behaviour that we expect. "tested" means that `RecipeContract` tests it with three real
+            servers, mostly through a proxy that drops, delays and duplicates messages. A number refers to a note below the table,
+            which names another test or explains why none is needed. `TrapsPageTest` generates this page.
 
             """);
     page.append("| trap |");

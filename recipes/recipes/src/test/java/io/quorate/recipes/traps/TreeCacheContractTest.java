@@ -92,22 +92,24 @@ class TreeCacheContractTest extends RecipeContract {
   @Override
   Map<CommonTrap, String> instead() {
     return Map.ofEntries(
-        Map.entry(CommonTrap.C22, "nothing is ordered by sequential names"),
-        Map.entry(CommonTrap.C1, "it writes nothing"),
-        Map.entry(CommonTrap.C2, "it writes nothing"),
-        Map.entry(CommonTrap.C3, "it writes nothing"),
-        Map.entry(CommonTrap.C4, "it writes nothing"),
+        Map.entry(CommonTrap.C22, "Nothing is ordered by sequential names."),
+        Map.entry(CommonTrap.C1, "It writes nothing."),
+        Map.entry(CommonTrap.C2, "It writes nothing."),
+        Map.entry(CommonTrap.C3, "It writes nothing."),
+        Map.entry(CommonTrap.C4, "It writes nothing."),
+        Map.entry(CommonTrap.C6, "The data outlives the session. See `TreeCacheTest`."),
         Map.entry(
-            CommonTrap.C6, "what is cached is not lost with a session; `TreeCacheTest`, with W9"),
-        Map.entry(CommonTrap.C10, "`TreeCacheTest`: the age tells, and what changed is told then"),
+            CommonTrap.C10,
+            "`TreeCacheTest` shows that the age grows and missed changes are reported."),
         Map.entry(
             CommonTrap.C20,
-            "it decides nothing; a server that is cut off may still show what it has, and the age"
-                + " tells"),
-        Map.entry(CommonTrap.C17, "readers do not wait for each other"),
+            "It decides nothing. It may show the old data of that server, and its age grows."),
+        Map.entry(CommonTrap.C17, "Readers do not wait for each other."),
         Map.entry(
-            CommonTrap.C18, "`TreeCacheTest`, with changes; an ended session is not told to it"),
+            CommonTrap.C18,
+            "Listeners are not called when a session ends. `TreeCacheTest` uses changes instead."),
         Map.entry(
-            CommonTrap.C19, "`TreeCacheTest`, with changes; an ended session is not told to it"));
+            CommonTrap.C19,
+            "Listeners are not called when a session ends. `TreeCacheTest` uses changes instead."));
   }
 }
