@@ -54,7 +54,7 @@ final class ClientMeters {
     this.sessionsLost =
         counter(
             "quorate.client.sessions.lost",
-            "Sessions that were lost, together with their locks and ephemeral znodes.",
+            "Sessions lost, with their locks and ephemeral znodes.",
             tags);
     this.callbackWait =
         timer("quorate.client.callbacks.wait", "Time that callbacks wait in the queue.", tags);
@@ -68,7 +68,7 @@ final class ClientMeters {
           type,
           counter(
               "quorate.client.watch.events",
-              "Events for the listeners of watches, including resyncs, by type.",
+              "Events delivered to watch listeners, including resyncs.",
               tags.and("type", type.name())));
     }
     registered.add(
@@ -83,7 +83,7 @@ final class ClientMeters {
             .register(registry));
     registered.add(
         TimeGauge.builder("quorate.client.safe", safeNanos::getAsLong, TimeUnit.NANOSECONDS)
-            .description("Time until grants are no longer safe without another response.")
+            .description("Time for which locks stay safe without another response.")
             .tags(tags)
             .register(registry));
   }
@@ -115,7 +115,7 @@ final class ClientMeters {
             key ->
                 timer(
                     "quorate.client.requests",
-                    "Duration of operations with retries, by operation and outcome.",
+                    "Duration of operations, including retries.",
                     tags.and("op", operation, "outcome", outcome)))
         .record(nanos, TimeUnit.NANOSECONDS);
   }

@@ -87,24 +87,24 @@ class MetricsReferenceTest {
         }
       }
     }
-    return "| name | type | unit | tags | meaning |\n| --- | --- | --- | --- | --- |\n"
+    return "| Name and tags | Type | Meaning |\n| --- | --- | --- |\n"
         + String.join("", rows.values());
   }
 
   private static String row(Meter.Id id, String own) {
     List<String> tags =
         id.getTags().stream().map(Tag::getKey).filter(key -> !key.equals(own)).toList();
-    return "| `%s` | %s | %s | %s | %s |\n"
+    return "| `%s%s` | %s%s | %s |\n"
         .formatted(
             id.getName(),
+            tags.isEmpty() ? "" : "{" + String.join(",", tags) + "}",
             id.getType().name().toLowerCase(Locale.ROOT).replace('_', ' '),
             unit(id.getBaseUnit()),
-            String.join(", ", tags),
             id.getDescription());
   }
 
   private static String unit(@Nullable String unit) {
-    return unit == null ? "" : unit;
+    return unit == null ? "" : ", " + unit;
   }
 
   private static NodeStatus statusWithAPeer() {

@@ -388,20 +388,17 @@ public final class QuorateServer implements AutoCloseable {
     ServerMeters meters = new ServerMeters(options.meters(), config.serverId());
     meters.gauge(
         "quorate.server.tls.expiry.seconds",
-        "Time until the first certificate of this server or its authority expires; NaN without"
-            + " TLS.",
+        "Time until this server's certificate or its CA expires; NaN without TLS.",
         security::secondsUntilExpiry);
     meters.gauge(
-        "quorate.server.audit.lost",
-        "Lines that the audit log has lost since the start.",
-        recorder::lostLines);
+        "quorate.server.audit.lost", "Audit lines lost since the start.", recorder::lostLines);
     meters.gauge(
         "quorate.server.archive.lag.seconds",
-        "Time since the log archive last had all applied entries; NaN without an archive.",
+        "Time since the log archive was last complete; NaN without one.",
         archive::lagSeconds);
     meters.gauge(
         "quorate.server.backup.age.seconds",
-        "Age of the last backup that quorate backup has saved from this server; +Inf without one.",
+        "Age of the last quorate backup from this server; +Inf without one.",
         lastBackup::ageSeconds);
     meters.gauge("quorate.server.release", "Always 1.", () -> 1, "version", release());
     NettyPeerTransport peers =

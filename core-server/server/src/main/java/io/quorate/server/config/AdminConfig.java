@@ -10,9 +10,7 @@ public record AdminConfig(
             name = "admin.bind",
             form = Form.HOST,
             value = "127.0.0.1",
-            doc =
-                "Address of the console and of the HTTP endpoints. The console, metrics and"
-                    + " status need the role viewer.")
+            doc = "Listen address of admin.port.")
         String bind,
     @Setting(
             name = "admin.port",
@@ -20,15 +18,14 @@ public record AdminConfig(
             min = "off",
             max = "65535",
             doc =
-                "Port of the console and of /live, /ready, /metrics, /status and /backup; 0 for any"
-                    + " free port.")
+                "Port for the console, /live, /ready, /metrics, /status and /backup; 0 for any free"
+                    + " port.")
         int port,
     @Setting(
             name = "admin.ready.file",
             doc =
-                "File for health checks without a network connection. Every second, the server"
-                    + " writes a line such as Mode: leader to it, or the reason why it is not"
-                    + " ready.")
+                "File for health checks. Every second, the server writes its role there, or why it"
+                    + " is not ready.")
         @Nullable Path readyFile) {
 
   /** Whether there is an admin port. */

@@ -15,10 +15,10 @@ public record AuditConfig(
             min = "1MiB",
             max = "64GiB",
             doc =
-                "Memory for the newest changes, which the console shows and the audit log reads. At"
-                    + " most an eighth of the memory budget.")
+                "Memory for recent changes, which the console and the audit log read; at most 1/8"
+                    + " of the memory budget.")
         long journalBytesMax,
-    @Setting(name = "audit.file", doc = "File of the audit log. Without it, there is no audit log.")
+    @Setting(name = "audit.file", doc = "Turns the audit log on and names its file.")
         @Nullable Path file,
     @Setting(
             name = "audit.file.bytes",
@@ -26,25 +26,20 @@ public record AuditConfig(
             value = "100MiB",
             min = "4KiB",
             max = "1024GiB",
-            doc = "Size at which the server renames the file to FILE.1 and begins a new one.")
+            doc = "Size at which the file is rotated.")
         long fileBytes,
     @Setting(
             name = "audit.files.kept",
             value = "10",
             min = "1",
             max = "1000",
-            doc = "Number of renamed files to keep.")
+            doc = "Number of rotated files to keep.")
         int filesKept,
-    @Setting(
-            name = "audit.reads",
-            value = "off",
-            doc = "Whether reads and new watches are logged too.")
+    @Setting(name = "audit.reads", value = "off", doc = "Also logs reads and new watches.")
         boolean reads,
-    @Setting(name = "audit.paths", value = "/", doc = "Subtrees whose operations are logged.")
-        List<String> paths,
-    @Setting(name = "audit.paths.excluded", doc = "Subtrees whose operations are not logged.")
-        List<String> excludedPaths,
+    @Setting(name = "audit.paths", value = "/", doc = "Subtrees to log.") List<String> paths,
+    @Setting(name = "audit.paths.excluded", doc = "Subtrees to omit.") List<String> excludedPaths,
     @Setting(
             name = "audit.identities.excluded",
-            doc = "Identities whose operations are not logged.")
+            doc = "Identities to omit, except for their logins.")
         List<Identity> excludedIdentities) {}

@@ -8,38 +8,28 @@ import org.jspecify.annotations.Nullable;
 
 /** How clients prove their identities, and what each identity may do. */
 public record AuthConfig(
-    @Setting(
-            name = "auth.required",
-            value = "off",
-            doc = "Whether the server rejects clients without an identity.")
+    @Setting(name = "auth.required", value = "off", doc = "Rejects clients without an identity.")
         boolean required,
     @Setting(
             name = "auth.required.schemes",
             value = "x509, sasl, user",
-            doc =
-                "Schemes that count for auth.required. Any client can invent an identity of"
-                    + " the scheme digest.")
+            doc = "Schemes that satisfy auth.required. Any client can invent a digest identity.")
         List<String> requiredSchemes,
     @Setting(
             name = "auth.open.root",
             value = "off",
             doc =
-                "Whether every client may change / although auth.required is on. If not, a new"
-                    + " ensemble reserves / for admins, and an existing one warns while / is open.")
+                "Lets every client change / although auth.required is on. Otherwise a new ensemble"
+                    + " reserves / for admins.")
         boolean openRoot,
     @Setting(
             name = "auth.users.file",
             doc =
-                "Users with the hashes of their passwords and tokens, as quorate user"
-                    + " prints them. Changes take effect within seconds, also on open"
-                    + " connections.")
+                "File with the lines that quorate user prints. Changes take effect within seconds.")
         @Nullable Path usersFile,
     @Setting(
             name = "auth.jwt.keys",
-            doc =
-                "Public keys (JWKS) of signed tokens, such as those of Kubernetes service"
-                    + " accounts. Changes take effect within seconds, also on open"
-                    + " connections.")
+            doc = "Public keys (JWKS) for signed tokens. Changes take effect within seconds.")
         @Nullable Path jwtKeys,
     @Setting(name = "auth.jwt.issuer", doc = "Issuer that a signed token must name.")
         @Nullable String jwtIssuer,
@@ -50,44 +40,35 @@ public record AuthConfig(
         String jwtAudience,
     @Setting(
             name = "auth.viewers",
-            doc = "Identities that may read metrics and status. Clients on loopback always may.")
+            doc = "May read metrics and status, as clients on loopback always may.")
         List<Identity> viewers,
     @Setting(
             name = "auth.operators",
-            doc = "Viewers that may also set every quota, and take backups with all data.")
+            doc = "May also set every quota, and take backups of all data.")
         List<Identity> operators,
-    @Setting(
-            name = "auth.admins",
-            doc =
-                "Operators that also have all permissions on every znode, and may change the"
-                    + " members.")
+    @Setting(name = "auth.admins", doc = "May also access every znode, and change the members.")
         List<Identity> admins,
     @Setting(
             name = "auth.super.digest",
             min = "30",
-            doc =
-                "A digest identity with all permissions on every znode, as user:hash. The"
-                    + " hash is the Base64 of the SHA-1 of user:password, as in ZooKeeper's"
-                    + " superDigest.")
+            doc = "A digest identity with all permissions, as user:BASE64(SHA1(user:password)).")
         @Nullable Secret superDigest,
     @Setting(
             name = "limits.identity.sessions",
             value = "off",
-            doc =
-                "Maximum number of sessions that one identity has at this server, such as"
-                    + " 100; user:batch 10. Clients without a verified identity count by address.")
+            doc = "Maximum sessions per identity at this server, such as 100; user:batch 10.")
         IdentityLimit sessions,
     @Setting(
             name = "limits.identity.requests",
             value = "off",
-            doc = "Requests per second of one identity at this server. Further requests wait.")
+            doc = "Requests per second and identity at this server. Further requests wait.")
         IdentityLimit requests,
     @Setting(
             name = "limits.identity.bytes",
             value = "off",
             doc =
-                "Bytes per second in the requests and replies of one identity at this"
-                    + " server, such as 1MiB. Further requests wait.")
+                "Bytes of requests and replies per second and identity at this server. Further"
+                    + " requests wait.")
         IdentityLimit bytes) {
 
   /** Returns whether the server requires an identity that is not among these. */

@@ -20,22 +20,20 @@ public record ClientConfig(
             name = "client.bind",
             form = Form.HOST,
             value = "127.0.0.1",
-            doc =
-                "Address on which this server accepts clients; 0.0.0.0 for all addresses of"
-                    + " the machine.")
+            doc = "Listen address for clients; 0.0.0.0 for all addresses.")
         String bind,
     @Setting(
             name = "client.port",
             value = "2181",
             max = "65535",
-            doc = "Port on which this server accepts clients; 0 for any free port.")
+            doc = "Port for clients; 0 for any free port.")
         int port,
     @Setting(
             name = "client.http",
             value = "on",
             doc =
-                "Whether the client port also serves the HTTP API. The rules for TLS, logins and"
-                    + " connections are the same as for other clients.")
+                "Serves the HTTP API on the client port, with the same TLS, logins and connection"
+                    + " limits.")
         boolean http,
     @Setting(
             name = "session.timeout.min",
@@ -43,38 +41,36 @@ public record ClientConfig(
             min = "150ms",
             max = "168h",
             doc =
-                "Shortest session timeout. Shorter requests are raised to it. It must be at"
-                    + " least three times election.timeout, so that sessions survive an election.")
+                "Shortest session timeout that a client gets; at least three times"
+                    + " election.timeout.")
         Duration sessionTimeoutMin,
     @Setting(
             name = "session.timeout.max",
             value = "1m",
             min = "150ms",
             max = "168h",
-            doc = "Longest session timeout. Longer requests are lowered to it.")
+            doc = "Longest session timeout that a client gets.")
         Duration sessionTimeoutMax,
     @Setting(
             name = "client.connections.max",
             value = "10_000",
             min = "1",
             max = "1_000_000",
-            doc = "Maximum number of client connections. The server closes further ones.")
+            doc = "Maximum client connections.")
         int connectionsMax,
     @Setting(
             name = "client.connections.per.address.max",
             value = "10_000",
             min = "1",
             max = "1_000_000",
-            doc =
-                "Maximum number of client connections from one address. The server refuses"
-                    + " further ones.")
+            doc = "Maximum client connections from one address.")
         int connectionsPerAddressMax,
     @Setting(
             name = "client.handshake.timeout",
             value = "5s",
             min = "100ms",
             max = "10m",
-            doc = "Time that a new connection has for each of TLS, login and first request.")
+            doc = "Timeout for each of TLS handshake, login and first request.")
         Duration handshakeTimeout,
     @Setting(
             name = "client.pending.requests.max",
@@ -82,17 +78,14 @@ public record ClientConfig(
             min = "1",
             max = "1_000_000",
             doc =
-                "Maximum number of unanswered requests per connection. The server closes a"
-                    + " connection that exceeds it.")
+                "Maximum unanswered requests per connection. Beyond it, the connection is closed.")
         int pendingRequestsMax,
     @Setting(
             name = "client.writes.in.flight.max",
             value = "1_024",
             min = "1",
             max = "65_536",
-            doc =
-                "Maximum number of unconfirmed writes per session. The client library"
-                    + " observes this limit.")
+            doc = "Maximum unconfirmed writes per session.")
         int writesInFlightMax,
     @Setting(
             name = "client.outbound.bytes.max",
@@ -101,9 +94,8 @@ public record ClientConfig(
             min = "2MiB",
             max = "1GiB",
             doc =
-                "Maximum size of the replies and events that a client has not read yet. At a"
-                    + " sixteenth of it, the server stops processing requests of this client."
-                    + " Beyond it, the server closes the connection.")
+                "Maximum unread replies and events per connection. At 1/16 of it, requests wait."
+                    + " Beyond it, the connection is closed.")
         int outboundBytesMax,
     @Setting(name = "client.pending.bytes.max", form = Form.SIZE, value = "64MiB")
         long pendingBytesMax,

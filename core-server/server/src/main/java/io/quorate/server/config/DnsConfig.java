@@ -16,8 +16,8 @@ public record DnsConfig(
             form = Form.HOST,
             value = "127.0.0.1",
             doc =
-                "Address of the DNS port. DNS has no login and no encryption, so the setting bind"
-                    + " does not change it.")
+                "Listen address for DNS, which has no login or encryption. The setting bind does"
+                    + " not change it.")
         String bind,
     @Setting(
             name = "dns.port",
@@ -26,23 +26,20 @@ public record DnsConfig(
             max = "65535",
             doc = "Port for DNS over UDP and TCP, such as 8600; 0 for any free port.")
         int port,
-    @Setting(
-            name = "dns.domain",
-            value = "quorate.internal",
-            doc = "Domain of the services. The server refuses queries for other domains.")
+    @Setting(name = "dns.domain", value = "quorate.internal", doc = "Domain of the services.")
         String domain,
     @Setting(
             name = "dns.services",
             doc =
-                "Services whose addresses and ports are public, whatever their access control lists"
-                    + " say. Each is a name below /services, or NAME=PATH.")
+                "Services whose addresses and ports are public, whatever their ACLs say: a name"
+                    + " below /services, or NAME=PATH.")
         List<String> services,
     @Setting(
             name = "dns.ttl",
             value = "5s",
             min = "0s",
             max = "1h",
-            doc = "Time for which resolvers may cache an answer, rounded down to seconds.")
+            doc = "How long resolvers may cache an answer, in whole seconds.")
         Duration ttl,
     @Setting(
             name = "dns.stale.max",
@@ -50,17 +47,15 @@ public record DnsConfig(
             min = "1s",
             max = "24h",
             doc =
-                "Time for which a server without a quorum answers with the last instances that it"
-                    + " knows. Then it answers SERVFAIL.")
+                "How long a server without a quorum answers with its last known instances, before"
+                    + " SERVFAIL.")
         Duration staleMax,
     @Setting(
             name = "dns.connections.max",
             value = "256",
             min = "1",
             max = "10000",
-            doc =
-                "TCP connections of the DNS port. Beyond it, the address with the most connections"
-                    + " loses its oldest one.")
+            doc = "Maximum TCP connections for DNS.")
         int connectionsMax) {
 
   /** A name has at most 253 characters, and the label of an instance needs 33 of them. */

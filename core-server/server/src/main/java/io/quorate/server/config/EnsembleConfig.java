@@ -20,31 +20,27 @@ public record EnsembleConfig(
             name = "ensemble.servers",
             example = "1@127.0.0.1:2888",
             doc =
-                "All servers of the ensemble, with the addresses at which this server reaches them."
-                    + " An :observer serves clients but does not vote. After the first start, only"
-                    + " quorate member and reconfig change ids and roles.")
+                "Ids and addresses of all servers. An :observer serves clients but does not vote."
+                    + " After the first start, change members with quorate member.")
         List<PeerAddress> servers,
     @Setting(
             name = "peer.bind",
             form = Form.HOST,
             value = "127.0.0.1",
-            doc =
-                "Address on which this server accepts the other servers. Addresses other than"
-                    + " loopback require TLS or a secret.")
+            doc = "Listen address for other servers. Beyond loopback, it requires TLS or a secret.")
         String bind,
     @Setting(
             name = "peer.port",
             value = "2888",
             max = "65535",
-            doc = "Port on which this server accepts the other servers, as in ensemble.servers.")
+            doc = "Port for other servers, as in ensemble.servers.")
         int port,
     @Setting(
             name = "peer.secret",
             min = "16",
             doc =
-                "Shared secret with which the servers authenticate each other. Required"
-                    + " with TLS unless the servers have their own authority, and without TLS"
-                    + " unless all addresses are loopback.")
+                "Secret with which servers authenticate each other. Required unless they use TLS"
+                    + " with their own CA, or plain text on loopback.")
         @Nullable Secret secret,
     @Setting(
             name = "election.timeout",
@@ -52,9 +48,8 @@ public record EnsembleConfig(
             min = "50ms",
             max = "1m",
             doc =
-                "Time without a message from the leader after which the servers elect a new"
-                    + " one. It must be longer than the longest pause of the JVM. If the connection"
-                    + " to the leader closes, the election begins at once.")
+                "How long the leader may be silent before an election starts. Must exceed the"
+                    + " longest JVM pause.")
         Duration electionTimeout,
     @Setting(
             name = "heartbeat.interval",
@@ -67,15 +62,13 @@ public record EnsembleConfig(
             name = "ensemble.founding.delay",
             max = "10m",
             doc =
-                "How long an empty server listens for an existing ensemble before it founds a new"
-                    + " one. Default: 2s, or 300ms on loopback without peer.secret.")
+                "How long an empty server waits for an existing ensemble before it creates one."
+                    + " Default: 2s, or 300ms on loopback without peer.secret.")
         @Nullable Duration foundingDelay,
     @Setting(
             name = "ensemble.wait.when.removed",
             value = "off",
-            doc =
-                "Whether a removed server keeps running, so that it can be added again with its"
-                    + " data. Otherwise it exits.")
+            doc = "Keeps a removed server running, so that it can be added again.")
         boolean waitsWhenRemoved,
     @Setting(name = "ensemble.founding.needs.import", value = "off") boolean needsImport,
     @Setting(name = "peer.outbound.bytes.max", form = Form.SIZE, value = "64MiB")

@@ -21,16 +21,16 @@ public record ServerConfig(
             min = "0",
             max = "2147483647",
             doc =
-                "Id of this server in ensemble.servers. You can omit it if one server there has the"
-                    + " host name of this machine. Reuse an id only after you have erased the"
-                    + " data directory of its old server.")
+                "Id of this server in ensemble.servers. Optional if an entry there has this"
+                    + " machine's host name. Reuse an id only after erasing its old data"
+                    + " directory.")
         int serverId,
     @Setting(
             name = "data.dir",
             example = "../data",
             doc =
-                "Directory of the log and the snapshots. Each server needs its own directory,"
-                    + " on a disk that does not lose synced data.")
+                "Directory of the log and snapshots. Each server needs its own, on a disk that does"
+                    + " not lose synced data.")
         Path dataDir,
     @Setting(
             name = "limits.memory.budget",
@@ -38,10 +38,8 @@ public record ServerConfig(
             min = "8MiB",
             max = "1024GiB",
             doc =
-                "Estimated memory for the znodes and everything else that clients cause. At"
-                    + " seven eighths of it, the server refuses writes that need memory; the last"
-                    + " eighth is reserved for watches and sessions. The default is 60 % of the"
-                    + " maximum heap.")
+                "Memory for znodes, sessions, watches and requests. At 7/8 of it, writes that need"
+                    + " memory are refused. Default: 60 % of the maximum heap.")
         long memoryBudgetBytes,
     @Setting(doc = "The ensemble") EnsembleConfig ensemble,
     @Setting(doc = "Clients") ClientConfig client,

@@ -17,25 +17,20 @@ public record StorageConfig(
             value = "32MiB",
             min = "64KiB",
             max = "1GiB",
-            doc =
-                "Size of a log file. When it is reached, the server begins a new file. It"
-                    + " deletes files that no kept snapshot needs.")
+            doc = "Size of one log file.")
         int segmentBytes,
     @Setting(
             name = "log.kept.bytes",
             form = Form.SIZE,
             value = "64MiB",
             max = "1024GiB",
-            doc =
-                "Approximate size of the log to keep in addition to what the oldest kept"
-                    + " snapshot needs. A server that was away gets the missed entries from it"
-                    + " instead of a whole snapshot.")
+            doc = "Extra log to keep, so that a returning server can catch up without a snapshot.")
         long logKeptBytes,
     @Setting(
             name = "log.archive.dir",
             doc =
-                "Directory to which the server copies all committed entries, for quorate restore"
-                    + " --at. Servers can share it. The server never deletes segments there.")
+                "Directory for a copy of all committed entries, for quorate restore --at. The"
+                    + " server never cleans it up.")
         @Nullable Path archiveDir,
     @Setting(
             name = "snapshot.every.commands",
@@ -43,9 +38,8 @@ public record StorageConfig(
             min = "100",
             max = "1_000_000_000",
             doc =
-                "Number of applied commands after which the server takes a snapshot. If the state"
-                    + " is larger than 32MiB, the number grows in proportion, as long as commands"
-                    + " arrive in batches.")
+                "Commands between snapshots. With a state above 32MiB and batched commands, the"
+                    + " number grows in proportion.")
         long snapshotEveryCommands,
     @Setting(
             name = "snapshot.every.bytes",
@@ -54,8 +48,8 @@ public record StorageConfig(
             min = "64KiB",
             max = "1024GiB",
             doc =
-                "Size of the log after which the server takes a snapshot, if that comes"
-                    + " first. If the state is larger than 256MiB, the size grows in proportion.")
+                "Log size between snapshots, if that comes first. With a state above 256MiB, it"
+                    + " grows in proportion.")
         long snapshotEveryBytes,
     @Setting(
             name = "snapshot.write.rate",
@@ -64,8 +58,8 @@ public record StorageConfig(
             min = "64KiB",
             max = "64GiB",
             doc =
-                "Maximum rate in bytes per second at which snapshots are written, so that"
-                    + " they do not delay the log on the same disk.")
+                "Maximum bytes per second for writing snapshots, which could otherwise delay the"
+                    + " log.")
         long snapshotWriteRate,
     @Setting(
             name = "snapshots.kept",
@@ -80,7 +74,7 @@ public record StorageConfig(
             value = "512MiB",
             max = "1024GiB",
             doc =
-                "Free disk space below which this server gives up leadership. When a majority is"
+                "Free space below which a server gives up leadership. When a majority is"
                     + " below it, the ensemble refuses writes. At least "
                     + StorageConfig.RESERVE_SEGMENTS_MIN
                     + " times log.segment.bytes; 0B disables it.")

@@ -13,9 +13,8 @@ public record TlsConfig(
     @Setting(
             name = "tls.certificate",
             doc =
-                "Certificate chain of this server as PEM, or a key store as PKCS12 or JKS."
-                    + " With it, all ports require TLS by default. Changed files take effect"
-                    + " within seconds.")
+                "Certificate chain (PEM) or key store (PKCS12, JKS) of this server. With it, all"
+                    + " ports require TLS by default.")
         @Nullable Path certificate,
     @Setting(name = "tls.key", doc = "Private key as PEM, unless tls.certificate contains it.")
         @Nullable Path key,
@@ -26,72 +25,65 @@ public record TlsConfig(
         @Nullable Secret password,
     @Setting(
             name = "tls.trust",
-            doc =
-                "Authorities that sign the certificates of clients and other servers, as"
-                    + " PEM, PKCS12 or JKS.")
+            doc = "Trusted CAs for clients and other servers (PEM, PKCS12, JKS).")
         @Nullable Path trust,
     @Setting(name = "tls.trust.password", min = "1", doc = "Password of the trust store.")
         @Nullable Secret trustPassword,
     @Setting(
             name = "tls.protocols",
             value = "TLSv1.3, TLSv1.2",
-            doc = "Versions of TLS. Older versions are not supported.")
+            doc = "TLS versions. Older ones are not supported.")
         List<String> protocols,
     @Setting(
             name = "tls.ciphers",
             doc =
-                "Cipher suites by their IANA names. The default is all suites with forward"
-                    + " secrecy and authenticated encryption.")
+                "IANA names of cipher suites. Default: all with forward secrecy and authenticated"
+                    + " encryption.")
         List<String> ciphers,
     @Setting(
             name = "client.tls",
             doc =
-                "TLS on client.port; optional also accepts plain text. The default is"
-                    + " required if there is a certificate.")
+                "TLS on client.port; optional also accepts plain text. Default: required if there"
+                    + " is a certificate.")
         @Nullable Need client,
     @Setting(
             name = "client.tls.port",
             value = "off",
             min = "off",
             max = "65535",
-            doc = "A second port for clients, which requires TLS.")
+            doc = "A second client port, which requires TLS.")
         int clientPort,
     @Setting(
             name = "client.tls.bind",
             form = Form.HOST,
-            doc = "Address of client.tls.port. The default is client.bind.")
+            doc = "Listen address of client.tls.port. Default: client.bind.")
         @Nullable String clientBind,
     @Setting(
             name = "client.tls.auth",
             value = "optional",
-            doc = "Whether TLS clients need a certificate from an authority in tls.trust.")
+            doc = "Whether TLS clients need a trusted certificate.")
         Need clientCertificates,
     @Setting(
             name = "client.tls.handshakes.max",
             value = "1_000",
             min = "1",
             max = "1_000_000",
-            doc =
-                "Maximum number of unfinished TLS handshakes. At the limit, the server"
-                    + " closes the oldest handshake of the busiest IP address.")
+            doc = "Maximum unfinished TLS handshakes.")
         int handshakesMax,
-    @Setting(
-            name = "admin.tls",
-            doc = "TLS on admin.port, with the values and the default of client.tls.")
-        @Nullable Need admin,
+    @Setting(name = "admin.tls", doc = "Like client.tls, for admin.port.") @Nullable Need admin,
     @Setting(
             name = "peer.tls",
             doc =
-                "Mutual TLS between the servers; optional falls back to plain text. The"
-                    + " default is required if there is a certificate.")
+                "Mutual TLS between servers; optional falls back to plain text. Default: required"
+                    + " if there is a certificate.")
         @Nullable Need peer,
-    @Setting(name = "peer.tls.certificate", doc = "Replaces tls.certificate between the servers.")
+    @Setting(name = "peer.tls.certificate", doc = "Replaces tls.certificate between servers.")
         @Nullable Path peerCertificate,
     @Setting(name = "peer.tls.key", doc = "Private key of peer.tls.certificate.")
         @Nullable Path peerKey,
     @Setting(name = "peer.tls.password", min = "1", doc = "Password of peer.tls.certificate.")
         @Nullable Secret peerPassword,
-    @Setting(name = "peer.tls.trust", doc = "Replaces tls.trust between the servers.")
+    @Setting(name = "peer.tls.trust", doc = "Replaces tls.trust between servers.")
         @Nullable Path peerTrust,
     @Setting(name = "peer.tls.trust.password", min = "1", doc = "Password of peer.tls.trust.")
         @Nullable Secret peerTrustPassword,
@@ -99,9 +91,8 @@ public record TlsConfig(
             name = "insecure",
             value = "no",
             doc =
-                "Allows the server to start with plain text on addresses other than loopback. Also"
-                    + " lets every client read the status on the client port, and the metrics"
-                    + " unless auth.viewers or auth.required is set.")
+                "Allows plain text beyond loopback. Also lets every client read the status on the"
+                    + " client port, and the metrics unless auth.viewers or auth.required is set.")
         boolean insecure) {
 
   /** Returns the TLS mode of the client port. */

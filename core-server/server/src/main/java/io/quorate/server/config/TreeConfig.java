@@ -9,26 +9,26 @@ public record TreeConfig(
             value = "250ms",
             min = "10ms",
             max = "10m",
-            doc = "Interval at which the leader deletes znodes whose time to live is over.")
+            doc = "How often the leader deletes expired znodes.")
         Duration dueInterval,
     @Setting(
             name = "sweep.containers.interval",
             value = "1m",
             min = "10ms",
             max = "24h",
-            doc = "Interval at which the leader deletes empty containers.")
+            doc = "How often the leader deletes empty containers.")
         Duration containersInterval,
     @Setting(
             name = "sweep.containers.unused",
             value = "5m",
             min = "100ms",
             max = "240000h",
-            doc = "Time for which a new container is kept if it never had a child.")
+            doc = "Lifetime of a container that never had a child.")
         Duration containerUnused,
     @Setting(
             name = "sweep.batch.max",
             value = "1_000",
             min = "1",
             max = "10_000",
-            doc = "Maximum number of znodes that one log entry deletes.")
+            doc = "Maximum znodes that one log entry deletes.")
         int sweepBatchMax) {}

@@ -14,9 +14,8 @@ public record WatchConfig(
             value = "65_536",
             max = "100_000_000",
             doc =
-                "Number of recent changes that the server remembers for clients that"
-                    + " reconnect. A client that missed more gets a resync event. 0 disables the"
-                    + " history.")
+                "Recent changes to keep for reconnecting clients. A client that missed more gets a"
+                    + " resync event. 0 disables the history.")
         int historyChangesMax,
     @Setting(
             name = "watch.history.bytes.max",
@@ -24,8 +23,8 @@ public record WatchConfig(
             value = "32MiB",
             max = "64GiB",
             doc =
-                "Estimated memory for these changes. The oldest are dropped first."
-                    + " A single command with more than 8MiB of changes empties the history.")
+                "Memory for these changes. A command with more than 8MiB of changes empties the"
+                    + " history.")
         long historyBytesMax,
     @Setting(name = "watch.slice.work", value = "128", min = "1") int sliceWork,
     @Setting(name = "watch.turn.slices", value = "1_000_000", min = "1") int turnSlices) {}

@@ -87,60 +87,42 @@ public final class NodeMeters implements NodeObserver {
     requests = new RequestMeters(meters);
     turn =
         meters.histogram(
-            "quorate.server.turn",
-            "Duration of a turn of the node thread, which makes all decisions.");
-    apply =
-        meters.histogram(
-            "quorate.server.apply", "Time to apply committed entries, in turns that have some.");
+            "quorate.server.turn", "Duration of a turn, which is one round of the event loop.");
+    apply = meters.histogram("quorate.server.apply", "Time to apply a batch of committed entries.");
     turnCpu =
         meters.histogram(
-            "quorate.server.turn.cpu",
-            "Processor time of the node thread for a turn and its sockets, without pauses of the"
-                + " JVM.");
+            "quorate.server.turn.cpu", "CPU time of a turn and its sockets, without JVM pauses.");
     turnEvents =
         meters.summary(
-            "quorate.server.turn.events",
-            "Calls of the node in a turn: messages, completed storage work and ticks.");
+            "quorate.server.turn.events", "Messages, storage results and ticks per turn.");
     leaderChangedNanos = clock.monotonicNanos();
     election =
         meters.timer(
-            "quorate.server.election",
-            "Time from the start, or from the loss of a leader, until this server had a leader.");
+            "quorate.server.election", "Time without a leader, after a start or a lost leader.");
     meters.time(
         "quorate.server.leader.age",
-        "Time since this server found its leader or began to lead; 0 without a leader.",
+        "Time since this server found or became the leader; 0 without one.",
         () -> hasLeader ? clock.monotonicNanos() - leaderChangedNanos : 0);
     roleChanges = meters.counter("quorate.server.role.changes", "Changes of role, epoch or phase.");
     leaderChanges =
-        meters.counter(
-            "quorate.server.leader.changes", "Changes of the leader that this server follows.");
+        meters.counter("quorate.server.leader.changes", "Leader changes seen by this server.");
     divergences =
         meters.counter(
-            "quorate.server.divergences",
-            "Times that this server's state differed from the majority and was rebuilt.");
-    electionsWon =
-        meters.counter("quorate.server.elections.won", "Elections that this server won.");
+            "quorate.server.divergences", "Rebuilds of a state that differed from the majority.");
+    electionsWon = meters.counter("quorate.server.elections.won", "Elections won.");
     electionsLost =
-        meters.counter(
-            "quorate.server.elections.lost",
-            "Elections in which this server was a candidate and did not win.");
-    proposals =
-        meters.counter(
-            "quorate.server.proposals", "Commands that this server has proposed for the log.");
+        meters.counter("quorate.server.elections.lost", "Elections lost as a candidate.");
+    proposals = meters.counter("quorate.server.proposals", "Commands proposed by this server.");
     committed =
-        meters.counter(
-            "quorate.server.commands.committed",
-            "Commands that this server knows to be committed.");
+        meters.counter("quorate.server.commands.committed", "Commands known to be committed.");
     applied = meters.counter("quorate.server.commands.applied", "Commands applied to the state.");
     pings = meters.counter("quorate.server.pings", "Answered pings, each after a quorum round.");
-    watchEvents =
-        meters.counter("quorate.server.watch.events", "Events sent to the watches of this server.");
+    watchEvents = meters.counter("quorate.server.watch.events", "Watch events sent.");
     sessionsOpened =
         meters.counter("quorate.server.sessions.opened", "Sessions opened in the whole ensemble.");
     sessionsAttached =
         meters.counter(
-            "quorate.server.sessions.attached",
-            "Sessions that continued on another connection, in the whole ensemble.");
+            "quorate.server.sessions.attached", "Sessions resumed in the whole ensemble.");
     sessionsClosed = sessionsEnded("close");
     sessionsExpired = sessionsEnded("expiry");
     for (SyncPlan.Kind way : SyncPlan.Kind.values()) {
@@ -154,7 +136,7 @@ public final class NodeMeters implements NodeObserver {
   private Counter sessionsEnded(String how) {
     return meters.counter(
         "quorate.server.sessions.ended",
-        "Sessions ended in the whole ensemble, by close or by expiry.",
+        "Sessions closed or expired in the whole ensemble.",
         "how",
         how);
   }
@@ -162,8 +144,7 @@ public final class NodeMeters implements NodeObserver {
   private Counter synchronizations(SyncPlan.Kind way) {
     return meters.counter(
         "quorate.server.synchronizations",
-        "Peers that this leader has synchronized, by method (nothing, diff, trunc, trunc_diff,"
-            + " snap).",
+        "Peers synchronized by this leader (nothing, diff, trunc, trunc_diff, snap).",
         "way",
         way.name().toLowerCase(Locale.ROOT));
   }
@@ -171,14 +152,14 @@ public final class NodeMeters implements NodeObserver {
   private Counter refusals(ErrorCode code) {
     return meters.counter(
         "quorate.server.refusals",
-        "Clients that this server has refused, by error code.",
+        "Refused clients, by error code.",
         "code",
         code.name().toLowerCase(Locale.ROOT));
   }
 
   /** Registers the sizes of files in bytes, -1 if not known, which are read at each scrape. */
   public void registerFiles(LongSupplier log, LongSupplier snapshots) {
-    String description = "Size of the log or of the complete snapshots in the data directory.";
+    String description = "Size of the log or the snapshots.";
     meters.size("quorate.server.disk.used", description, log::getAsLong, "what", "log");
     meters.size("quorate.server.disk.used", description, snapshots::getAsLong, "what", "snapshots");
   }
@@ -199,7 +180,7 @@ public final class NodeMeters implements NodeObserver {
     for (ReplicaStatus.Role role : ReplicaStatus.Role.values()) {
       meters.gauge(
           "quorate.server.role",
-          "1 for the role of this server, 0 for the other roles.",
+          "1 for the current role, otherwise 0.",
           of(s -> s.replica().role() == role ? 1 : 0),
           "role",
           role.name().toLowerCase(Locale.ROOT));
@@ -223,7 +204,7 @@ public final class NodeMeters implements NodeObserver {
     registerZxid("snapshot", s -> s.replica().snapshotZxid());
     meters.gauge(
         "quorate.server.lag.commands",
-        "Commands that the leader committed and this server has not applied; -1 without a leader.",
+        "Committed commands not yet applied here; -1 without a leader.",
         of(NodeStatus::lagCommands));
     meters.time(
         "quorate.server.lag",
@@ -231,17 +212,15 @@ public final class NodeMeters implements NodeObserver {
         of(s -> s.lagNanos(clock.monotonicNanos())));
     meters.time(
         "quorate.server.turn.age",
-        "Time since the last turn of the node thread. It grows while the thread hangs.",
+        "Time since the last turn. It grows while the server hangs.",
         of(s -> clock.monotonicNanos() - s.more().atNanos()));
   }
 
   private void registerZxid(String position, ToDoubleFunction<NodeStatus> value) {
     meters.gauge(
         "quorate.server.zxid",
-        "Positions in the log as epoch x 2^32 + counter: durable, committed and applied on this"
-            + " server, committed on the leader, and of the newest snapshot. A gauge rounds these"
-            + " numbers to a multiple of 128 or more, so use the metrics of the lag to compare"
-            + " servers.",
+        "Durable, committed, applied and snapshot positions. The values are rounded, so compare"
+            + " servers by their lag.",
         of(value),
         "position",
         position);
@@ -252,7 +231,7 @@ public final class NodeMeters implements NodeObserver {
         "quorate.server.sessions", "Open sessions of the ensemble.", of(NodeStatus::sessions));
     meters.gauge(
         "quorate.server.clients",
-        "Connections of clients that the node knows.",
+        "Client connections that the node thread serves.",
         of(NodeStatus::connections));
     meters.gauge("quorate.server.watches", "Watches on this server.", of(NodeStatus::watches));
     meters.gauge("quorate.server.znodes", "Znodes in the tree.", of(NodeStatus::znodes));
@@ -262,7 +241,7 @@ public final class NodeMeters implements NodeObserver {
         of(s -> s.more().findings().isEmpty() ? 0 : 1));
     meters.size(
         "quorate.server.tail.cache",
-        "Newest log entries in memory, for followers that are slightly behind.",
+        "Recent log entries in memory.",
         of(s -> s.more().tailCacheBytes()));
     meters.size(
         "quorate.server.state",
@@ -270,11 +249,11 @@ public final class NodeMeters implements NodeObserver {
         of(s -> s.more().stateBytes()));
     meters.size(
         "quorate.server.views",
-        "Estimated memory of old data that snapshots, backups and long listings still read.",
+        "Estimated memory of old data held by snapshots, backups and long listings.",
         () -> viewBytes);
     meters.size(
         "quorate.server.disk.usable",
-        "Free space for the data directory; -1 while it is not measured.",
+        "Free space for the data directory; -1 if unknown.",
         of(s -> s.more().usableBytes()));
     meters.time(
         "quorate.server.snapshot.age",
@@ -308,14 +287,14 @@ public final class NodeMeters implements NodeObserver {
         id);
     meters.time(
         "quorate.server.peer.ack.age",
-        "At the leader: time since the last message of the peer; 0 elsewhere.",
+        "Time since the peer's last message; 0 except on the leader.",
         ofPeer(peer, (s, p) -> Math.max(0, p.ackAgeNanos())),
         "peer",
         id);
     meters.gauge(
         "quorate.server.peer.behind",
-        "At the leader: committed commands of this epoch that the peer has not acknowledged; 0"
-            + " elsewhere.",
+        "Committed commands of this epoch that the peer has not acknowledged; 0 except on the"
+            + " leader.",
         ofPeer(
             peer,
             (s, p) ->

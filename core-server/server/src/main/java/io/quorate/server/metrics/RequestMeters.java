@@ -44,9 +44,9 @@ final class RequestMeters {
       timer =
           meters.histogram(
               "quorate.server.request.latency",
-              "Time from the arrival of a request to its answer, for at most "
+              "Time to answer a read or a write, for at most "
                   + SAMPLES_PER_TURN_MAX
-                  + " requests of a turn. Type: write (through the log) or read.",
+                  + " requests per turn.",
               "type",
               type);
     }
@@ -102,7 +102,7 @@ final class RequestMeters {
       counter =
           meters.counter(
               "quorate.server.requests",
-              "Answered requests, by kind and outcome (ok or an error code).",
+              "Answered requests. The outcome is ok or an error code.",
               "kind",
               kind.replaceAll("([A-Z])", "_$1").toLowerCase(Locale.ROOT),
               "outcome",

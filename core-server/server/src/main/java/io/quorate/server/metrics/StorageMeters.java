@@ -38,25 +38,19 @@ public final class StorageMeters implements NodeObserver {
         meters.timer(
             "quorate.server.promise.save", "Time to save the promised epoch and the vote.");
     repaired =
-        meters.counter(
-            "quorate.server.log.mended",
-            "Damaged log entries that were replaced by those of other servers.");
+        meters.counter("quorate.server.log.mended", "Damaged entries repaired from other servers.");
     truncations =
         meters.counter(
-            "quorate.server.log.truncations",
-            "Times that entries were deleted because the leader does not have them.");
+            "quorate.server.log.truncations", "Removals of entries that the leader does not have.");
     read =
         meters.timer(
-            "quorate.server.log.read",
-            "Time to read entries or parts of a snapshot for other servers.");
+            "quorate.server.log.read", "Time to read entries or snapshot parts for other servers.");
     snapshotWritten =
         meters.timer("quorate.server.snapshot.write", "Time to write, verify and sync a snapshot.");
     snapshotRead =
         meters.timer("quorate.server.snapshot.load", "Time to load the state from a snapshot.");
     snapshotInstalled =
-        meters.counter(
-            "quorate.server.snapshot.installed",
-            "Snapshots of the leader that have replaced the log.");
+        meters.counter("quorate.server.snapshot.installed", "Snapshots received from the leader.");
     meters.size(
         "quorate.server.snapshot.bytes",
         "Size of the newest snapshot; 0 before the first one.",

@@ -20,29 +20,25 @@ final class ConfigReference {
 
         <!-- Generated from the @Setting annotations in the package config; ConfigReferenceTest writes it. -->
 
-        ```
-        bin/quorate server --config FILE                   # starts a server
-        bin/quorate server --config FILE --check-config    # prints all settings, or the errors, and starts nothing
+        A server reads its settings from a UTF-8 file with one `key = value` per line. `#` starts a comment line.
+
+        ```sh
+        quorate server --config FILE                   # start a server
+        quorate server --config FILE --check-config    # only check and print the settings
         ```
 
-        The file is UTF-8 and has one `key = value` per line. Lines that begin with `#` are comments.
-
-        * Durations and sizes have a unit: `500ms`, `10s`, `2m`, `1h`; `512B`, `64KiB`, `64MiB`, `1GiB`.
-        * Paths are relative to the directory of the file.
-        * Every secret can be in a file instead: `peer.secret.file = FILE` reads `peer.secret` from the first line of FILE.
-        * `yes` and `no` mean `on` and `off`.
-        * Lists are separated by commas, and identities by semicolons: `auth.admins = user:ann; x509:CN=ops,O=Shop`.
-        * `bind = 0.0.0.0` sets `client.bind`, `peer.bind` and `admin.bind`, except those that you set yourself.
-        * A server with an unknown, repeated, invalid or contradictory setting does not start. It reports all errors at once.
+        * An unknown, repeated, invalid or contradictory setting prevents the start.
+        * Durations and sizes need a unit: `500ms`, `10s`, `2m`, `1h`, `512B`, `64KiB`, `64MiB`, `1GiB`.
+        * Paths are relative to the file. `yes` and `no` mean `on` and `off`.
+        * Separate list items by commas, and identities by semicolons.
+        * Every secret can be in a file instead: `peer.secret.file = FILE` reads the first line of FILE.
+        * `bind = 0.0.0.0` sets the default of `client.bind`, `peer.bind` and `admin.bind`.
 
         ## Environment variables
 
-        Each setting can also be a variable: `QUORATE_CLIENT_PORT` is `client.port`, and `QUORATE_PEER_SECRET_FILE` is
-        `peer.secret.file`. Variables replace the settings of the file. Without `--config`, the server uses only variables.
-
-        * Paths in variables are relative to the working directory.
-        * A variable that resembles a setting, such as `QUORATE_AUTH_REQURED`, prevents the start.
-        * Other unknown variables that begin with `QUORATE_` cause a warning, except those that Kubernetes adds for services.
+        Variables override the file: `QUORATE_CLIENT_PORT` sets `client.port`. Their paths are relative to the working
+        directory. Without `--config`, the server uses only variables. A misspelled setting prevents the start, and
+        other unknown `QUORATE_` variables cause a warning.
 
         The heap and the log have [their own variables](command-line.md#jvm-settings).
         """);

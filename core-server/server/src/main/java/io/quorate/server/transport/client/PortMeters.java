@@ -39,14 +39,15 @@ public final class PortMeters {
     }
     meters.gauge("quorate.server.connections", "Connections at the client port.", connections::get);
     accepted =
-        meters.counter("quorate.server.connections.accepted", "Connections of clients accepted.");
-    received = meters.counter("quorate.server.messages.received", "Messages of clients received.");
+        meters.counter("quorate.server.connections.accepted", "Accepted client connections.");
+    received =
+        meters.counter("quorate.server.messages.received", "Messages received from clients.");
   }
 
   private Counter closures(Cause cause) {
     return meters.counter(
         "quorate.server.connections.closed",
-        "Connections of clients that this server closed on its own, by cause.",
+        "Client connections that this server closed.",
         "cause",
         cause.name().toLowerCase(Locale.ROOT));
   }
@@ -55,12 +56,10 @@ public final class PortMeters {
   void watch(ClientMemory memory) {
     meters.gauge(
         "quorate.server.outbound.bytes",
-        "Bytes that clients have not read yet, and bytes of their unfinished frames.",
+        "Buffered output and incomplete frames of clients.",
         memory::socketBytes);
     meters.gauge(
-        "quorate.server.inbound.bytes",
-        "Bytes read from clients that wait for the node thread.",
-        memory::requestBytes);
+        "quorate.server.inbound.bytes", "Unprocessed input from clients.", memory::requestBytes);
   }
 
   public void closed(Cause cause) {

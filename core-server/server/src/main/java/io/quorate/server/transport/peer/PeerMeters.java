@@ -18,11 +18,8 @@ final class PeerMeters {
     for (LinkRefusal refusal : LinkRefusal.values()) {
       refusals(refusal);
     }
-    meters.gauge(
-        "quorate.server.peer.links", "Links with other servers that are up.", linksUp::get);
-    linkLosses =
-        meters.counter(
-            "quorate.server.peer.link.losses", "Links with other servers that went down.");
+    meters.gauge("quorate.server.peer.links", "Open links to other servers.", linksUp::get);
+    linkLosses = meters.counter("quorate.server.peer.link.losses", "Lost links to other servers.");
     sentBytes = meters.bytes("quorate.server.peer.sent", "Sent to other servers.");
     receivedBytes = meters.bytes("quorate.server.peer.received", "Received from other servers.");
   }
@@ -30,7 +27,7 @@ final class PeerMeters {
   private Counter refusals(LinkRefusal why) {
     return meters.counter(
         "quorate.server.peer.refusals",
-        "Connections between servers that were refused or failed, by reason.",
+        "Refused or failed connections between servers.",
         "reason",
         why.name().toLowerCase(Locale.ROOT));
   }
