@@ -31,7 +31,7 @@ public final class StateMachine {
   /** The version that separates tenants, see {@code docs/operations/upgrade.md}. */
   public static final int SECOND_VERSION = 2;
 
-  /** The version that shortens writes, see {@code docs/operations/upgrade.md}. */
+  /** The version that shortens writes, see {@code docs/operations/internals/upgrade.md}. */
   public static final int THIRD_VERSION = 3;
 
   /**

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * Restarts three server processes one after the other under load, with this build or the previous
  * release.
  *
- * <p>{@link #main} prints the figures of docs/operations/upgrade.md. Its argument is the number of
- * rounds (default 5).
+ * <p>{@link #main} prints the figures of docs/operations/internals/upgrade.md. Its argument is the
+ * number of rounds (default 5).
  */
 public final class RollingRestart implements AutoCloseable {
   static final String THIS_BUILD = System.getProperty("java.class.path");
