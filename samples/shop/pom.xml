@@ -78,6 +78,13 @@
       <scope>test</scope>
     </dependency>
 
+    <!-- The database of ReadmeTest. -->
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <scope>test</scope>
+    </dependency>
+
     <!-- StarterTest runs the starter beside these. -->
     <dependency>
       <groupId>org.springframework.integration</groupId>

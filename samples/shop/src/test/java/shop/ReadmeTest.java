@@ -2,72 +2,107 @@ package shop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
+import io.quorate.recipes.Json;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
+import javax.sql.DataSource;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** The README's example application compiles unchanged and runs. */
-@QuorateEnsemble(servers = 3)
+/** The Java examples of the README compile unchanged, and do what the text says. */
+@QuorateEnsemble(servers = 1)
 class ReadmeTest {
   private static final Path README = Path.of("..", "..", "README.md");
+  private static final String SERVERS = "127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183";
 
+  /** Takes the five examples in their order. The reader's own code only records its calls. */
   private static final String PROGRAM =
       """
       import io.quorate.Quorate;
+      import io.quorate.client.*;
       import io.quorate.recipes.*;
+      import io.quorate.recipes.config.*;
+      import io.quorate.recipes.discovery.*;
+      import io.quorate.recipes.jdbc.*;
+      import io.quorate.spring.*;
       import java.time.Duration;
+      import java.util.List;
+      import javax.sql.DataSource;
 
-      public class Readme implements java.util.concurrent.Callable<Long> {
-        interface Db { int update(String sql, Object... arguments); }
-        long written;
-        Db db = (sql, arguments) -> { written = (Long) arguments[1]; return 1; };
-        byte[] v = "paid".getBytes();
+      public class Readme {
+        public List<String> calls;
+        Readme log = this, exporter = this, pool = this;
+        org.springframework.jdbc.core.JdbcTemplate jdbc;
 
-        public Long call() throws Exception {
-          %s
-          quorate.close();
-          return written;
-        }
+        void charge(java.sql.Connection connection, int invoice) { calls.add("charged"); }
+        void warn(String message, Exception e) { calls.add("refused"); }
+        void start(long token) { calls.add("elected"); }
+        void stop() {}
+        void resize(int max) { calls.add("max " + max); }
+        void send(java.net.URI uri) { calls.add(uri.toString()); }
+
+        public void lock(DataSource dataSource) throws Exception { %s quorate.close(); }
+        %s
+        public void others(Quorate quorate) throws Exception { %s %s %s }
       }
       """;
 
   @TempDir private Path directory;
 
   @Test
-  void snippet_compilesAndRuns(EmbeddedEnsemble ensemble, QuorateClient client) throws Exception {
+  void examples_work_andARefusedWriteIsReported(EmbeddedEnsemble ensemble, QuorateClient client)
+      throws Exception {
+    List<String> calls = new CopyOnWriteArrayList<>();
+    DataSource database = new DriverManagerDataSource("jdbc:h2:" + directory.resolve("invoices"));
+    try (URLClassLoader classes = compile(ensemble.connectString())) {
+      Class<?> type = classes.loadClass("Readme");
+      Object readme = type.getConstructor().newInstance();
+      type.getField("calls").set(readme, calls);
+
+      type.getMethod("lock", DataSource.class).invoke(readme, database);
+      new JdbcTemplate(database).update("update quorate_fence set token = ?", Long.MAX_VALUE);
+      type.getMethod("lock", DataSource.class).invoke(readme, database);
+      assertThat(calls).containsExactly("charged", "refused");
+
+      type.getMethod("others", Quorate.class).invoke(readme, Quorate.on(client));
+      Quorate.on(client).config("/config/limits", Json.of(Map.class)).set(Map.of("max", 200));
+      List<String> expected = List.of("elected", "max 200", "http://10.0.0.7:8080");
+      ensemble.await(
+          "the calls " + expected, Duration.ofMinutes(1), () -> calls.containsAll(expected));
+    }
+  }
+
+  private URLClassLoader compile(String servers) throws Exception {
     String page = Files.readString(README);
-    int begin = page.indexOf("```java\n") + "```java\n".length();
-    String snippet = page.substring(begin, page.indexOf("```", begin));
-    assertThat(snippet).contains("127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183");
-    Path source = directory.resolve("Readme.java");
-    Files.writeString(
-        source,
-        PROGRAM.formatted(
-            snippet.replace(
-                "127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183", ensemble.connectString())));
+    assertThat(page).contains(SERVERS);
+    Object[] examples =
+        Pattern.compile("(?s)```java\n(.*?)```")
+            .matcher(page.replace(SERVERS, servers))
+            .results()
+            .map(block -> block.group(1))
+            .toArray();
+    assertThat(examples).hasSize(5);
+    Path source = Files.writeString(directory.resolve("Readme.java"), PROGRAM.formatted(examples));
     String classPath =
         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
     int failed =
         ToolProvider.getSystemJavaCompiler()
             .run(null, null, null, "-proc:none", "-classpath", classPath, source.toString());
     assertThat(failed).isZero();
-
-    Object token;
-    try (URLClassLoader classes = new URLClassLoader(new URL[] {directory.toUri().toURL()})) {
-      Object program = classes.loadClass("Readme").getConstructor().newInstance();
-      token = ((java.util.concurrent.Callable<?>) program).call();
-    }
-
-    client.sync(); // the two clients may use different servers
-    assertThat(client.exists("/locks/invoice-7")).isPresent();
-    assertThat((Long) token).isPositive();
-    System.out.println("README       fencing token 0x" + Long.toHexString((Long) token));
+    return new URLClassLoader(new URL[] {directory.toUri().toURL()});
   }
 }

@@ -7,21 +7,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compiles the examples in {@code docs/api.md} and in the tutorials. Each Java block becomes the
- * body of a method. It gets the imports from the last block of the API page, and stubs for the
- * reader's own code.
+ * Compiles the examples in {@code docs/api.md} and {@code docs/first-steps.md}. Each Java block
+ * becomes the body of a method. It gets the imports from the last block of the API page, and stubs
+ * for the reader's own code.
  */
 @Tag("slow")
 class ApiPageTest {
   private static final Path PAGE = Path.of("..", "..", "docs", "api.md");
-  private static final Path TUTORIALS = Path.of("..", "..", "docs", "tutorials");
+  private static final Path FIRST_STEPS = Path.of("..", "..", "docs", "first-steps.md");
   private static final Path TEST_KIT = Path.of("..", "..", "docs", "test-kit.md");
 
   /** The imports that are needed in addition to those on the page. */
@@ -106,15 +104,11 @@ class ApiPageTest {
   }
 
   @Test
-  void tutorials_compile() throws IOException {
-    try (Stream<Path> pages = Files.list(TUTORIALS)) {
-      for (Path page : pages.toList()) {
-        List<JavaBlock> blocks = JavaBlock.of(Files.readString(page));
-        assertThat(blocks).as("%s", page).isNotEmpty();
-        String all = blocks.stream().map(JavaBlock::code).collect(Collectors.joining());
-        assertThat(problems(List.of(new JavaBlock("", all)))).as("%s", page).isEmpty();
-      }
-    }
+  void firstSteps_compile() throws IOException {
+    List<JavaBlock> blocks = JavaBlock.of(Files.readString(FIRST_STEPS));
+
+    assertThat(blocks).isNotEmpty();
+    assertThat(problems(blocks)).isEmpty();
   }
 
   @Test
