@@ -547,6 +547,20 @@
   <build>
     <pluginManagement>
       <plugins>
+        <!-- For the jars of a release, and for the site. -->
+        <plugin>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>3.12.0</version>
+          <configuration>
+            <!-- The compiler has checked the comments. -->
+            <doclint>none</doclint>
+            <legacyMode>true</legacyMode>
+            <detectOfflineLinks>false</detectOfflineLinks>
+            <quiet>true</quiet>
+            <excludePackageNames>io.quorate.client.*:io.quorate.protocol:io.quorate.protocol.*:io.quorate.tls:io.quorate.recipes.internal</excludePackageNames>
+            <nohelp>true</nohelp>
+          </configuration>
+        </plugin>
         <plugin>
           <artifactId>maven-clean-plugin</artifactId>
           <version>3.5.0</version>
@@ -1000,15 +1014,6 @@
           </plugin>
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.12.0</version>
-            <configuration>
-              <!-- The compiler has checked the comments. -->
-              <doclint>none</doclint>
-              <legacyMode>true</legacyMode>
-              <detectOfflineLinks>false</detectOfflineLinks>
-              <quiet>true</quiet>
-              <excludePackageNames>${quorate.internal}</excludePackageNames>
-            </configuration>
             <executions>
               <execution>
                 <id>javadoc</id>
@@ -1021,9 +1026,6 @@
           </plugin>
         </plugins>
       </build>
-      <properties>
-        <quorate.internal>io.quorate.client.*:io.quorate.protocol:io.quorate.protocol.*:io.quorate.tls:io.quorate.recipes.internal</quorate.internal>
-      </properties>
     </profile>
 
     <!-- Fails if the API is not compatible with that of the last release. `samples/bin/dev api` uses it. -->
