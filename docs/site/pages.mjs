@@ -69,8 +69,12 @@ function source(file) {
 
 function listing(directory) {
   const names = fs.readdirSync(directory).filter((name) => !/^(\.|target$|__pycache__$)/.test(name));
-  const title = (name) => (name.endsWith('.md') ? /^# (.*)/.exec(read(`${directory}/${name}`))[1] : `\`${name}\``);
-  return `# ${directory}\n\n${names.map((name) => `* [${title(name)}](${name})\n`).join('')}`;
+  return `# ${directory}\n\n${names.map((name) => `* [${title(`${directory}/${name}`)}](${name})\n`).join('')}`;
+}
+
+/** Returns the first heading of a page, or the name of another file. */
+export function title(file) {
+  return file.endsWith('.md') ? /^# (.*)/.exec(read(file))[1] : path.basename(file);
 }
 
 /** Lists the operations for the site's search. Redoc shows their details, and creates its anchors in the browser. */

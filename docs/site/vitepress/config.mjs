@@ -2,7 +2,7 @@ import sidebar from './sidebar.json';
 
 // Most readers search for a task, so the internals come last. VitePress sends the function to the browser as text.
 const internals = sidebar.at(-1).items.flatMap((item) => [item, ...(item.items ?? [])]).map(({ link }) => link.replace(/md$/, 'html'));
-const lastPages = JSON.stringify([...internals, '/docs/adr/', '/CHANGELOG']);
+const lastPages = JSON.stringify([...internals, '/CHANGELOG']);
 const boostDocument = new Function('id', `return ${lastPages}.some((page) => id.startsWith(page)) ? 0.1 : 1`);
 
 export default {
