@@ -11,7 +11,9 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -23,23 +25,34 @@ import org.junit.jupiter.api.io.TempDir;
 class SpringPageTest {
   @TempDir private Path directory;
 
-  private static String firstBlock(String language) throws Exception {
+  /** Returns the code blocks of one language in the section "Get started". */
+  private static List<String> blocks(String language) throws Exception {
     String page = Files.readString(Path.of("..", "..", "docs", "spring.md"));
-    int begin = page.indexOf("```" + language + "\n") + language.length() + 4;
-    return page.substring(begin, page.indexOf("```", begin));
+    String section = page.substring(page.indexOf("## Get started"), page.indexOf("## Locks"));
+    return Pattern.compile("(?s)```" + language + "\n(.*?)```")
+        .matcher(section)
+        .results()
+        .map(block -> block.group(1))
+        .toList();
   }
 
   @Test
   void firstApplication_doesTheFourJobs(EmbeddedEnsemble ensemble, QuorateClient client)
       throws Exception {
-    Path source = Files.writeString(directory.resolve("Shop.java"), firstBlock("java"));
-    Files.writeString(directory.resolve("application.properties"), firstBlock("properties"));
+    List<String> sources = blocks("java");
+    assertThat(sources).hasSize(2);
+    Path first = Files.writeString(directory.resolve("Shop.java"), sources.get(0));
+    Path second = Files.writeString(directory.resolve("Billing.java"), sources.get(1));
+    Files.writeString(
+        directory.resolve("application.properties"), String.join("", blocks("properties")));
     String libraries =
         Stream.of(System.getProperty("surefire.test.class.path").split(File.pathSeparator))
             .filter(entry -> entry.endsWith(".jar"))
             .filter(entry -> !entry.matches(".*(jdbc|actuator|integration|test|reactor)[^/]*"))
             .collect(Collectors.joining(File.pathSeparator));
-    String[] compile = {"-parameters", "-cp", libraries, "-d", "" + directory, "" + source};
+    String[] compile = {
+      "-parameters", "-cp", libraries, "-d", "" + directory, "" + first, "" + second
+    };
     assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, compile)).isZero();
 
     File log = directory.resolve("log").toFile();
