@@ -16,7 +16,7 @@ async function lead(term) {
 
 for (;;) {
   try {
-    await quorate.hold('elections', '/leaders/billing', owner, lead);
+    await quorate.hold('elections', '/leaders/export', owner, lead);
   } catch (problem) {
     if (!problem.temporary) throw problem;
     console.error(problem.message);

@@ -4,7 +4,7 @@ import { Quorate } from './quorate.mjs';
 const [owner, invoices] = process.argv.slice(2);
 const quorate = new Quorate();
 
-await quorate.hold('locks', '/locks/invoices', owner, async (grant) => {
+await quorate.hold('locks', '/locks/ledger', owner, async (grant) => {
   for (let invoice = 1; invoice <= Number(invoices); invoice++) {
     const patience = grant.remaining(); // throws when the safe time is over
     console.log(`writing invoice ${invoice} with token ${grant.fencingToken}`);

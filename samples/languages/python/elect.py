@@ -8,7 +8,7 @@ quorate = Quorate()
 
 while True:
     try:
-        with quorate.hold("elections", "/leaders/billing", owner) as term:
+        with quorate.hold("elections", "/leaders/export", owner) as term:
             while not term.recalled:  # "quorate leader depose" recalls the leader
                 seconds = term.remaining()
                 print(f"exporting with token {term.fencing_token}", flush=True)

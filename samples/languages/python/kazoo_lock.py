@@ -5,7 +5,7 @@ from kazoo.client import KazooClient
 client = KazooClient(os.environ["QUORATE_CONNECT"])
 client.start()
 
-lock = client.Lock("/locks/invoices", "kazoo")
+lock = client.Lock("/locks/ledger", "kazoo")
 with lock:
     stat = client.exists(f"{lock.path}/{lock.node}")
     if stat is None:

@@ -6,7 +6,7 @@ from quorate import Quorate
 owner, invoices = sys.argv[1], int(sys.argv[2])
 quorate = Quorate()
 
-with quorate.hold("locks", "/locks/invoices", owner) as grant:
+with quorate.hold("locks", "/locks/ledger", owner) as grant:
     for invoice in range(1, invoices + 1):
         seconds = grant.remaining()  # raises an exception when the safe time is over
         print(f"writing invoice {invoice} with token {grant.fencing_token}", flush=True)

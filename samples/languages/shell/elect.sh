@@ -16,5 +16,5 @@ lead() {
 
 trap release EXIT
 while true; do
-  { acquire elections /leaders/billing "$owner" && lead; } || die_unless_temporary
+  { acquire elections /leaders/export "$owner" && lead; } || die_unless_temporary
 done

@@ -4,4 +4,4 @@ source "$(dirname "$0")/quorate.sh"
 
 show() { echo "the leader is $(field 'leader.owner // "nobody"')"; }
 
-follow '/v1/elections?path=/leaders/billing' show
+follow '/v1/elections?path=/leaders/export' show

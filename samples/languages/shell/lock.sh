@@ -4,7 +4,7 @@ source "$(dirname "$0")/quorate.sh"
 owner=$1 invoices=$2
 
 trap release EXIT
-acquire locks /locks/invoices "$owner" || die
+acquire locks /locks/ledger "$owner" || die
 for ((invoice = 1; invoice <= invoices; invoice++)); do
   remaining || die # fails when the safe time is over
   echo "writing invoice $invoice with token $FENCING_TOKEN"

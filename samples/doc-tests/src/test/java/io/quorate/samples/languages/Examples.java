@@ -65,7 +65,7 @@ final class Examples implements AutoCloseable {
     Path copy = Files.createTempDirectory(directory, "lock");
     for (String name : List.of("quorate" + language.suffix, "lock" + language.suffix)) {
       String code = Files.readString(folder.resolve(name));
-      Files.writeString(copy.resolve(name), code.replace("/locks/invoices", path));
+      Files.writeString(copy.resolve(name), code.replace("/locks/ledger", path));
     }
     return run(
         language, copy.resolve("lock" + language.suffix), language.toString(), "" + invoices);

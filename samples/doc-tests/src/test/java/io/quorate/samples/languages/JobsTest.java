@@ -40,8 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("programs")
 class JobsTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
-  private static final String LOCK = "/locks/invoices";
-  private static final String ELECTION = "/leaders/billing";
+  private static final String LOCK = "/locks/ledger";
+  private static final String ELECTION = "/leaders/export";
 
   private static ServerProcesses servers;
   private static Quorate java;
@@ -110,6 +110,8 @@ class JobsTest {
       tokens.add(first.fencingToken());
       waiters.add(runShown("quorate lock "));
       awaitRequests(LOCK, 2);
+      waiters.add(examples.start(Language.PYTHON, "first_lock"));
+      awaitRequests(LOCK, 3);
       waiters.add(examples.start(Language.PYTHON, "kazoo_lock"));
       for (Language language : Language.values()) {
         awaitRequests(LOCK, 1 + waiters.size());

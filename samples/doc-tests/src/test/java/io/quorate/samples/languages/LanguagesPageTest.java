@@ -12,18 +12,20 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The page "Other languages" shows the files that the other tests here run. {@code
+ * The page "Other languages" shows or links to the files that the other tests here run. {@code
  * -Dquorate.test.jvmArgs=-Dquorate.rewrite=true} copies changed files into the page.
  */
 class LanguagesPageTest {
   static final Path PAGE = Path.of("..", "..", "docs", "other-languages.md");
 
+  private static final Pattern LINK = Pattern.compile("\\(\\.\\./samples/languages/(\\S+)\\)");
+  private static final Pattern PROGRAM = Pattern.compile("```(python|js|bash)\n");
+
   /** A link to a file, followed by a block with its content. */
-  private static final Pattern LISTING =
-      Pattern.compile("\\(\\.\\./samples/languages/(\\S+)\\):\n\n```\\w+\n((?s:.*?))```\n");
+  private static final Pattern LISTING = Pattern.compile(LINK + ":\n\n```\\w+\n((?s:.*?))```\n");
 
   @Test
-  void page_showsEachFileAsItIs() throws IOException {
+  void eachProgramOfThePage_isAnUnchangedFile() throws IOException {
     String page = Files.readString(PAGE);
     List<MatchResult> listings = LISTING.matcher(page).results().toList();
     StringBuilder expected = new StringBuilder();
@@ -39,9 +41,18 @@ class LanguagesPageTest {
     }
 
     assertThat(Files.readString(PAGE)).isEqualTo(expected.toString());
+    assertThat(PROGRAM.matcher(page).results()).hasSameSizeAs(listings);
+  }
+
+  @Test
+  void page_linksToEachFile() throws IOException {
+    Stream<Path> linked =
+        LINK.matcher(Files.readString(PAGE))
+            .results()
+            .map(it -> Language.ROOT.resolve(it.group(1)));
+
     try (Stream<Path> files = Files.walk(Language.ROOT, 2)) {
-      assertThat(listings.stream().map(listing -> Language.ROOT.resolve(listing.group(1))))
-          .containsExactlyInAnyOrderElementsOf(files.filter(Files::isRegularFile).toList());
+      assertThat(linked).hasSameElementsAs(files.filter(Files::isRegularFile).toList());
     }
   }
 }
