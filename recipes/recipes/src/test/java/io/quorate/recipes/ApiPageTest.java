@@ -26,7 +26,6 @@ class ApiPageTest {
   private static final String OTHER_IMPORTS =
       """
       import io.micrometer.core.instrument.MeterRegistry;
-      import java.io.IOException;
       import java.time.Duration;
       import java.util.*;
       import java.util.concurrent.*;
@@ -35,27 +34,19 @@ class ApiPageTest {
   /** Stubs for the reader's own code, one per line. */
   private static final String HELPERS =
       """
-      // ---- client
       static MeterRegistry registry;
       static QuorateClient client;
       static Quorate quorate;
+      static org.slf4j.Logger log;
       static void show(Object... anything) {}
-      // ---- locks
       static Object invoice;
       static Grant grant;
-      static void charge(Object invoice) {}
       static javax.sql.DataSource dataSource;
       static void update(java.sql.Connection connection, Object invoice) {}
       interface Work { void cancel(); }
-      interface Db { int update(String sql, Object... arguments); }
       static Work work;
-      static Db db;
       static byte[] v;
       static void work(Grant grant) {}
-      static void readCatalog() {}
-      static void writeCatalog() {}
-      static void train() {}
-      static void transfer() {}
       static Object job;
       static void print(Object job) {}
       record ByPriority(int priority) implements LockPolicy {
@@ -63,34 +54,8 @@ class ApiPageTest {
       }
       static int compute() { return 1; }
       static CompletableFuture<Integer> computeAsync() { return null; }
-      // ---- leader
-      interface Exporter { void start(); void stop(); }
-      static Exporter exporter;
-      interface ShardWorkers { void start(String shard); void stop(String shard); }
-      static ShardWorkers shardWorkers;
-      interface Jobs { void start(long token); void stop(); }
-      static Jobs jobs;
-      static Executor executor;
-      static void report(io.quorate.recipes.leader.Term term) {}
-      // ---- config
-      record Limits(int max) {
-        static final Limits DEFAULT = new Limits(10);
-        void check() {}
-        Limits withMax(int changed) { return new Limits(changed); }
-      }
+      record Limits(int max) {}
       static void resize(int max) {}
-      static void check(boolean condition) {}
-      static org.slf4j.Logger log;
-      record DbSettings(String url, String user) {}
-      record Customer(String name) {}
-      // ---- queue
-      record Mail(String to) {}
-      static Mail mail;
-      static Mail a;
-      static Mail b;
-      static void send(Mail value) {}
-      // ---- discovery
-      static void http(java.net.URI uri) throws IOException {}
       """;
 
   @TempDir private Path classes;
