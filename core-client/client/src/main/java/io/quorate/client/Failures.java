@@ -38,9 +38,7 @@ final class Failures {
       return new GrantLostException(
           "%s: the grant with token %s is no longer held, found %s"
               .formatted(
-                  where,
-                  Zxid.format(token),
-                  failure.found() == 0 ? "no znode" : "token " + Zxid.format(failure.found())),
+                  where, token, failure.found() == 0 ? "no znode" : "token " + failure.found()),
           path,
           index,
           token,

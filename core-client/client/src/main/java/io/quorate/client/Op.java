@@ -311,8 +311,9 @@ public final class Op {
       return "create " + create.path() + " " + create.mode();
     }
     if (write instanceof WriteOp.CheckCzxid check) {
-      String token = Zxid.format(check.expectedCzxid());
-      return (guard ? "guard " : "check ") + check.path() + " of " + token;
+      return guard
+          ? "guard " + check.path() + " with token " + check.expectedCzxid()
+          : "check " + check.path() + " of " + Zxid.format(check.expectedCzxid());
     }
     return write.title() + " " + write.path();
   }

@@ -47,7 +47,7 @@ public record LockHolder(
                 ? clientName.substring(0, SHOWN_CHARACTERS) + "..."
                 : clientName,
             Zxid.format(sessionId),
-            Zxid.format(fencingToken),
+            fencingToken,
             Instant.ofEpochMilli(sinceMillis),
             idle ? IDLE_SUFFIX : "");
   }

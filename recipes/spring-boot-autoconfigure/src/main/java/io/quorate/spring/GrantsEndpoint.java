@@ -31,9 +31,10 @@ public final class GrantsEndpoint {
    *
    * @param path the path of what is held
    * @param since when it was granted, to the second
-   * @param fencingToken the token of the grant
+   * @param fencingToken the token of the grant in decimal. It is a string, because many JSON
+   *     parsers round large numbers
    */
-  public record Held(String path, Instant since, long fencingToken) {}
+  public record Held(String path, Instant since, String fencingToken) {}
 
   /** {@return the grants and the problems of this process} */
   @ReadOperation
@@ -46,7 +47,7 @@ public final class GrantsEndpoint {
                     new Held(
                         grant.path(),
                         now.minus(grant.heldFor()).truncatedTo(ChronoUnit.SECONDS),
-                        grant.fencingToken()))
+                        Long.toString(grant.fencingToken())))
             .toList(),
         ProblemSource.problems(sources));
   }

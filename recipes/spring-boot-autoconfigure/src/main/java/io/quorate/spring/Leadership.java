@@ -4,7 +4,6 @@ import io.quorate.Quorate;
 import io.quorate.client.ClientSpi;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
-import io.quorate.data.Zxid;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.leader.Term;
 import java.time.Duration;
@@ -112,7 +111,7 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
     LOG.info(
         "This process was elected leader of {}, with the fencing token {}.",
         path,
-        Zxid.format(term.fencingToken()));
+        term.fencingToken());
     var unused = events.publish(new LeaderElected(term));
   }
 

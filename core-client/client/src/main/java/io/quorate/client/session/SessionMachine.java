@@ -389,9 +389,14 @@ public final class SessionMachine {
   /** A session begins with a new entry of the log, so a lower zxid proves another history. */
   private void refuseEnsemble(ServerMessage.SessionOpened opened, long now) {
     String reason =
-        "the ensemble %x is at zxid %s, but this client has seen %s in the ensemble %x. Fencing tokens would decrease. Check the connect string, and see \"Tokens went back\" in docs/operations/runbook.md."
+        "the ensemble %x is at zxid %s, but this client has seen %s in the ensemble %x. Fencing tokens would decrease from %d to %d. Check the connect string, and see \"Tokens went back\" in docs/operations/runbook.md."
             .formatted(
-                opened.clusterId(), Zxid.format(opened.zxid()), Zxid.format(lastZxid), clusterId);
+                opened.clusterId(),
+                Zxid.format(opened.zxid()),
+                Zxid.format(lastZxid),
+                clusterId,
+                lastZxid,
+                opened.zxid());
     if (refusedClusterId == null || refusedClusterId != opened.clusterId()) {
       refusedClusterId = opened.clusterId();
       out.add(new SessionOutput.OtherEnsemble("refuses " + link.server() + ": " + reason));

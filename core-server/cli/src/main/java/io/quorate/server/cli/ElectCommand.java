@@ -4,7 +4,6 @@ import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.QuorateException;
-import io.quorate.data.Zxid;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.leader.Term;
 import java.io.IOException;
@@ -93,7 +92,7 @@ final class ElectCommand extends SupervisingCommand {
         return OptionalInt.empty();
       }
       lastToken = term.fencingToken();
-      String what = "leadership of %s with token %s".formatted(path, Zxid.format(lastToken));
+      String what = "leadership of %s with token %s".formatted(path, lastToken);
       report(what + " begins");
       OptionalInt exitCode =
           runHolding(

@@ -40,7 +40,7 @@ final class GetCommand implements Callable<Integer> {
       quorate.print("");
     }
     if (stat) {
-      quorate.printStat(znode.stat());
+      quorate.printStat(path, znode.stat());
     }
     return ExitCodes.OK;
   }

@@ -2,7 +2,6 @@ package io.quorate.server.cli;
 
 import io.quorate.Quorate;
 import io.quorate.data.ZnodePath;
-import io.quorate.data.Zxid;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.leader.Participant;
 import java.util.ArrayList;
@@ -75,7 +74,7 @@ record LeaderCommand(QuorateCommand quorate) {
       }
       if (request.granted() && token.isEmpty()) {
         leader = request.client().clientName();
-        token = Zxid.format(request.client().fencingToken());
+        token = Long.toString(request.client().fencingToken());
       } else {
         candidates.add(request.client().clientName());
       }

@@ -2,7 +2,6 @@ package io.quorate.server.cli;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
-import io.quorate.data.Zxid;
 import io.quorate.recipes.Grant;
 import java.io.IOException;
 import java.time.Duration;
@@ -60,7 +59,7 @@ final class LockCommand extends SupervisingCommand {
       grant.onRecall(() -> recalled.set(true));
       return runHolding(
               grant,
-              "lock %s with token %s".formatted(path, Zxid.format(grant.fencingToken())),
+              "lock %s with token %s".formatted(path, grant.fencingToken()),
               "QUORATE_LOCK",
               () -> yields && recalled.get(),
               ChildProcess.Daemons.SURVIVE_EXIT)

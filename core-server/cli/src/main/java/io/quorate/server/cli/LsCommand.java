@@ -64,7 +64,7 @@ final class LsCommand implements Callable<Integer> {
       listChildren(connected, max);
     }
     if (stat) {
-      quorate.printStat(connected.get(path).stat());
+      quorate.printStat(path, connected.get(path).stat());
     }
     return ExitCodes.OK;
   }

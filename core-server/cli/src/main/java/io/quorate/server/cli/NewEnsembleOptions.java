@@ -29,8 +29,9 @@ final class NewEnsembleOptions {
 
   @Option(
       names = "--above",
-      paramLabel = "ZXID",
-      description = "Continue above this zxid. Needed only if a clock is or was wrong.")
+      paramLabel = "ZXID|TOKEN",
+      description =
+          "Continue above this zxid or fencing token. Needed only if a clock is or was wrong.")
   private @Nullable String above;
 
   /** Fails early, because reading the state can take long. */
@@ -46,7 +47,8 @@ final class NewEnsembleOptions {
   private long aboveZxid() {
     if (above != null && !above.matches("0x[0-7]?\\p{XDigit}{1,15}|[1-9][0-9]{0,18}")) {
       throw new IllegalArgumentException(
-          "--above: expected a zxid such as 0x300000a1f, found " + above);
+          "--above: expected a zxid such as 0x300000a1f or a decimal fencing token, found "
+              + above);
     }
     return above == null ? Zxid.NONE : Long.decode(above);
   }
@@ -73,6 +75,7 @@ final class NewEnsembleOptions {
     out.println(
         "wrote %s with digest %016x; zxids continue above %s"
             .formatted(directory, state.digest(), Zxid.format(state.appliedZxid())));
+    out.println("New fencing tokens are greater than " + state.appliedZxid() + ".");
     out.println("Stop all old servers. Then start the voter with the lowest id on this directory,");
     out.println("and all other servers on empty directories.");
   }

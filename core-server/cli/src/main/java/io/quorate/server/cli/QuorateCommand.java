@@ -136,7 +136,7 @@ final class QuorateCommand {
     ZnodeAcl found = client.connect().getAcl(path);
     found.acl().forEach(entry -> print(TextTable.printable(AclText.of(entry))));
     if (stat) {
-      printStat(found.stat());
+      printStat(path, found.stat());
     }
   }
 
@@ -213,7 +213,7 @@ final class QuorateCommand {
             client
                 .connect()
                 .exists(path, consistency(linearizable))
-                .map(StatView::of)
+                .map(stat -> StatView.of(path, stat))
                 .orElseThrow(
                     () ->
                         new CommandFailure(ExitCodes.FAILED, "stat " + path + ": no such znode")));
@@ -297,9 +297,9 @@ final class QuorateCommand {
   }
 
   /** Prints an empty line and the stat. */
-  void printStat(ZnodeStat stat) {
+  void printStat(String path, ZnodeStat stat) {
     print("");
-    StatView.of(stat).lines().forEach(this::print);
+    StatView.of(path, stat).lines().forEach(this::print);
   }
 
   static final class Version implements IVersionProvider {

@@ -1,11 +1,19 @@
 package io.quorate.server.cli;
 
+import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
+import io.quorate.recipes.lock.LockQueue;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 
-/** The stat of a znode, with zxids and times as text. {@code expiresAt} is empty without expiry. */
+/**
+ * The stat of a znode, with zxids and times as text.
+ *
+ * @param expiresAt empty without expiry
+ * @param fencingToken the czxid in decimal if the znode is a request for a lock; otherwise empty
+ */
 record StatView(
     String czxid,
     String mzxid,
@@ -18,10 +26,11 @@ record StatView(
     String ephemeralOwner,
     int dataLength,
     int numChildren,
-    String expiresAt)
+    String expiresAt,
+    String fencingToken)
     implements Display.View {
 
-  static StatView of(ZnodeStat stat) {
+  static StatView of(String path, ZnodeStat stat) {
     return new StatView(
         Zxid.format(stat.czxid()),
         Zxid.format(stat.mzxid()),
@@ -34,13 +43,13 @@ record StatView(
         Zxid.format(stat.ephemeralOwner()),
         stat.dataLength(),
         stat.numChildren(),
-        stat.expiresAtMillis() == 0 ? "" : Instant.ofEpochMilli(stat.expiresAtMillis()).toString());
+        stat.expiresAtMillis() == 0 ? "" : Instant.ofEpochMilli(stat.expiresAtMillis()).toString(),
+        LockQueue.Request.parse(ZnodePath.name(path)) == null ? "" : Long.toString(stat.czxid()));
   }
 
   @Override
   public List<String> lines() {
-    List<String> lines =
-        List.of(
+    return Stream.of(
             "czxid = " + czxid,
             "mzxid = " + mzxid,
             "pzxid = " + pzxid,
@@ -52,7 +61,9 @@ record StatView(
             "ephemeralOwner = " + ephemeralOwner,
             "dataLength = " + dataLength,
             "numChildren = " + numChildren,
-            "expiresAt = " + expiresAt);
-    return expiresAt.isEmpty() ? lines.subList(0, lines.size() - 1) : lines;
+            "expiresAt = " + expiresAt,
+            "fencingToken = " + fencingToken)
+        .filter(line -> !line.endsWith(" = "))
+        .toList();
   }
 }

@@ -31,7 +31,7 @@ final class WhoCommand implements Callable<Integer> {
     this.quorate = quorate;
   }
 
-  /** The session and the token are hexadecimal texts, because JSON parsers keep only 53 bits. */
+  /** The session and the token are texts, because JSON parsers keep only 53 bits. */
   record Request(
       boolean holds,
       String kind,
@@ -48,7 +48,7 @@ final class WhoCommand implements Callable<Integer> {
           request.kind(),
           client.clientName(),
           Zxid.format(client.sessionId()),
-          Zxid.format(client.fencingToken()),
+          Long.toString(client.fencingToken()),
           client.sinceMillis(),
           client.idle(),
           request.library());

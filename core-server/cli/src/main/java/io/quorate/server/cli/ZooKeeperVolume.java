@@ -88,6 +88,7 @@ record ZooKeeperVolume(Path data, @Nullable Path log) {
     if (target != null) {
       NewEnsemble.write(imported.state(), target);
       record(target, fingerprint);
+      remarks.accept("new fencing tokens are greater than " + imported.state().appliedZxid());
     }
     return read.lastZxid();
   }

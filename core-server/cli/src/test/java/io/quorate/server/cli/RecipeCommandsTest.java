@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.data.CreateMode;
-import io.quorate.data.Zxid;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Decision;
 import io.quorate.recipes.Grant;
@@ -54,7 +53,32 @@ class RecipeCommandsTest {
     assertThat(succeed("who", "--json", "/lock"))
         .hasLineCount(1)
         .contains("{\"holds\":true,\"kind\":\"lock\",\"client\":\"ann\"")
-        .contains("\"token\":\"" + Zxid.format(grant.fencingToken()) + "\"");
+        .contains("\"token\":\"" + grant.fencingToken() + "\"");
+  }
+
+  @Test
+  void fencingToken_isDecimalInEachOutput() throws InterruptedException {
+    Grant grant = ann.lock("/decimal").acquire();
+    String request =
+        ann.client().children("/decimal").names().stream()
+            .filter(name -> name.startsWith("lock-"))
+            .findFirst()
+            .orElseThrow();
+
+    assertThat(
+            List.of(
+                grant.toString(),
+                succeed("who", "/decimal"),
+                succeed("recall", "/decimal"),
+                run("lock", "--wait", "0s", "/decimal", "--", "true").err()))
+        .allSatisfy(
+            text ->
+                assertThat(text)
+                    .contains(" " + grant.fencingToken())
+                    .doesNotContain(Long.toHexString(grant.fencingToken())));
+    assertThat(succeed("stat", "/decimal/" + request))
+        .endsWith("fencingToken = " + grant.fencingToken() + "\n");
+    assertThat(succeed("stat", "/decimal")).doesNotContain("fencingToken");
   }
 
   @Test
@@ -177,7 +201,7 @@ class RecipeCommandsTest {
 
     assertThat(succeed("leader", "ls", "/leaders"))
         .hasLineCount(2)
-        .containsPattern("\n/leaders/eu/billing +a +0x\\w+ +b\n");
+        .containsPattern("\n/leaders/eu/billing +a +\\d+ +b\n");
     assertThat(succeed("leader", "depose", "/leaders/eu/billing")).isEqualTo("asked a\n");
     second.await(PATIENCE);
     assertThat(run("leader", "depose", "/leaders/none").exitCode()).isEqualTo(ExitCodes.FAILED);
@@ -195,7 +219,7 @@ class RecipeCommandsTest {
 
     assertThat(depose.exitCode()).isEqualTo(ExitCodes.FAILED);
     assertThat(depose.err()).contains("another library (Curator)").doesNotContain("nobody leads");
-    assertThat(succeed("leader", "ls", "/latch")).containsPattern("\n/latch +host +0x");
+    assertThat(succeed("leader", "ls", "/latch")).containsPattern("\n/latch +host +\\d+ ");
   }
 
   @Test

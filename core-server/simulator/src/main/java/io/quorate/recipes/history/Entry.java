@@ -32,7 +32,7 @@ public record Entry(
         who,
         kind.name(),
         subject,
-        Long.toHexString(token),
+        Long.toString(token),
         Long.toString(value),
         text.replace('\t', ' ').replace('\n', ' '));
   }
@@ -48,7 +48,7 @@ public record Entry(
         fields[1],
         Kind.valueOf(fields[2]),
         fields[3],
-        Long.parseUnsignedLong(fields[4], 16),
+        Long.parseLong(fields[4]),
         Long.parseLong(fields[5]),
         fields[6]);
   }
@@ -58,7 +58,7 @@ public record Entry(
   public String toString() {
     return String.format(
         Locale.ROOT,
-        "%.6f s %s %s %s token 0x%x value %d %s",
+        "%.6f s %s %s %s token %d value %d %s",
         nanos / 1e9,
         who,
         kind,

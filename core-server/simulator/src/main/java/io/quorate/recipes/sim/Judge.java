@@ -98,7 +98,7 @@ final class Judge {
           accuse(
               "R31 OneHolder",
               one.program(),
-              "%s was granted with token 0x%x while program %d could count on it with 0x%x"
+              "%s was granted with token %d while program %d could count on it with %d"
                   .formatted(one.subject(), one.token(), other.program(), other.token()));
         }
         // The other grant is still valid at this instant. The checker adds up the shares.
@@ -116,7 +116,7 @@ final class Judge {
         accuse(
             "R31 TokensGrow",
             one.program(),
-            "%s was granted with token 0x%x after 0x%x"
+            "%s was granted with token %d after %d"
                 .formatted(one.subject(), one.token(), before.token()));
       }
     }
@@ -128,7 +128,7 @@ final class Judge {
       accuse(
           "R31 WaiterIsNotOvertaken",
           one.program(),
-          "%s was granted from the cache with token 0x%x although its holder had seen a waiter"
+          "%s was granted from the cache with token %d although its holder had seen a waiter"
               .formatted(one.subject(), one.token()));
     }
   }
@@ -146,7 +146,7 @@ final class Judge {
             throw stage.violation(
                 "R31 LossIsTold",
                 late.program(),
-                "%s, token 0x%x, went to another, and its holder was not told"
+                "%s, token %d, went to another, and its holder was not told"
                     .formatted(late.subject(), late.token()));
           }
         });
@@ -160,7 +160,7 @@ final class Judge {
         accuse(
             "R31 TokensGrow",
             one.program(),
-            "who holds %s with token 0x%x is refused because of 0x%x"
+            "who holds %s with token %d is refused because of %d"
                 .formatted(one.subject(), one.token(), greatest));
       }
       return false;

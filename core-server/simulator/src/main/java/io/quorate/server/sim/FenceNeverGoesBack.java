@@ -53,7 +53,7 @@ final class FenceNeverGoesBack extends Checker {
       require(
           guard.expectedCzxid() >= fence,
           leader,
-          "0x%x writes with token 0x%x after token 0x%x",
+          "0x%x writes with token %d after token %d",
           zxid,
           guard.expectedCzxid(),
           fence);

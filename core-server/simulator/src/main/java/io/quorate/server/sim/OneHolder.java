@@ -12,7 +12,7 @@ final class OneHolder {
             "R31 OneHolder",
             taker.id(),
             String.format(
-                "takes the lock with token 0x%x while c%d holds it with token 0x%x",
+                "takes the lock with token %d while c%d holds it with token %d",
                 taker.lockUser().token(), other.id(), other.lockUser().token()));
       }
     }

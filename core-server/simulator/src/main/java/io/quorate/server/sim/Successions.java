@@ -276,7 +276,7 @@ final class Successions {
       throw new Violation(
           "R35 TokensOnlyRise",
           server.id(),
-          "grants the token 0x%x after 0x%x".formatted(entry.zxid(), highestToken));
+          "grants the token %d after %d".formatted(entry.zxid(), highestToken));
     }
     highestToken = Math.max(highestToken, entry.zxid());
     lastGrantClusterId = clusterId;

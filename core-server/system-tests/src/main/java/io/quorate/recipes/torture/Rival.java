@@ -32,7 +32,7 @@ final class Rival implements AutoCloseable {
 
   /** A command that is killed cannot record its loss, so this reads it from its supervisor. */
   private static final Pattern LOSS =
-      Pattern.compile(" (/\\S++) with token 0x(\\p{XDigit}+) is (about to be )?lost");
+      Pattern.compile(" (/\\S++) with token (\\d+) is (about to be )?lost");
 
   private final RivalKind kind;
   private final Orders machine;
@@ -135,7 +135,7 @@ final class Rival implements AutoCloseable {
             log, who + " " + line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         Matcher loss = LOSS.matcher(line);
         if (loss.find()) {
-          long token = Long.parseUnsignedLong(loss.group(2), 16);
+          long token = Long.parseLong(loss.group(2));
           history.note(who, Kind.LOST, loss.group(1), token, 0, Share.ALL.toString());
         }
       }

@@ -372,7 +372,6 @@ public final class ZnodeGrant implements Grant {
 
   @Override
   public String toString() {
-    return "Grant(%s, token %s, %s)"
-        .formatted(node.path(), Zxid.format(token), isHeld() ? "held" : "over");
+    return "Grant(%s, token %s, %s)".formatted(node.path(), token, isHeld() ? "held" : "over");
   }
 }

@@ -1,7 +1,6 @@
 package io.quorate.recipes.jdbc;
 
 import io.quorate.client.GrantLostException;
-import io.quorate.data.Zxid;
 import io.quorate.recipes.Grant;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -345,7 +344,7 @@ public final class FencedTransactions {
   private static GrantLostException lost(Grant grant, long newest) {
     return new GrantLostException(
         "%s was lost: its token is %s, and an owner with token %s has written since. If this happens to every owner, see \"Tokens went back\" in docs/operations/runbook.md"
-            .formatted(grant.path(), Zxid.format(grant.fencingToken()), Zxid.format(newest)),
+            .formatted(grant.path(), grant.fencingToken(), newest),
         grant.path(),
         0,
         grant.fencingToken(),

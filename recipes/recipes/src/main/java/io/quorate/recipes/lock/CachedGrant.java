@@ -4,7 +4,6 @@ import io.quorate.client.Deadline;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
-import io.quorate.data.Zxid;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.internal.HeldGrants;
@@ -131,6 +130,6 @@ final class CachedGrant implements Grant {
   @Override
   public String toString() {
     return "Grant(%s, token %s, %s)"
-        .formatted(znode.node().path(), Zxid.format(fencingToken()), isHeld() ? "held" : "over");
+        .formatted(znode.node().path(), fencingToken(), isHeld() ? "held" : "over");
   }
 }

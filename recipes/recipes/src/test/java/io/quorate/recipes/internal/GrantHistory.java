@@ -31,7 +31,7 @@ public final class GrantHistory {
 
     @Override
     public String toString() {
-      return holder + " with token " + Long.toHexString(token);
+      return holder + " with token " + token;
     }
   }
 

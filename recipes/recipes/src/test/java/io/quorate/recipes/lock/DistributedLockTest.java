@@ -96,7 +96,7 @@ class DistributedLockTest extends LockTestBase {
         .hasMessageContaining(" was not granted within ")
         .hasMessageContaining("holder@host-1")
         .hasMessageContaining(Long.toHexString(holder.sessionId()))
-        .hasMessageContaining(Long.toHexString(held.fencingToken()));
+        .hasMessageContaining("token " + held.fencingToken());
 
     ensemble.await("the waiter's znode to be gone", () -> names(holder).size() == 1);
     held.close();

@@ -26,7 +26,7 @@ final class LeaderAct {
     stage.hear("STANDS", stage.apps().all().size());
     Line first = stage.hear("GRANT", 1);
     awaitLines(stage);
-    stage.say("%s leads and writes the report, epoch %s", first.who(), first.hex(0));
+    stage.say("%s leads and writes the report, epoch %s", first.who(), first.number(0));
 
     long deletedNanos = System.nanoTime();
     stage.client().delete(znodeOfLeader(stage.client()));

@@ -20,7 +20,7 @@ final class LockAct {
     Line first = stage.hear("GRANT", 1);
     stage.say(
         "%s holds /locks/invoice-7, token %s, safe for %d ms",
-        first.who(), first.hex(0), first.number(1));
+        first.who(), first.number(0), first.number(1));
     stage.hear("GRANT", TURNS);
     if (stage.store().staleTried() > 0) {
       throw new TourFailure(
@@ -70,7 +70,7 @@ final class LockAct {
     frozen.freeze();
     stage.say("SIGSTOP %s, for longer than its session lives", held.who());
     Line next = stage.hear("GRANT", grants + 1);
-    stage.say("%s is granted the lock, token %s", next.who(), next.hex(0));
+    stage.say("%s is granted the lock, token %s", next.who(), next.number(0));
     awaitWrites(stage);
 
     FencedStore store = stage.store();
@@ -79,7 +79,7 @@ final class LockAct {
     long taken = store.staleTaken();
     stage.say(
         "SIGCONT %s: it writes with token %s: %s",
-        held.who(), held.hex(0), taken == 0 ? "REFUSED" : "TAKEN, over the newer one");
+        held.who(), held.number(0), taken == 0 ? "REFUSED" : "TAKEN, over the newer one");
     stage.check(
         Mistake.FENCING,
         taken == 0,

@@ -18,10 +18,6 @@ final class Transcript {
     long number(int index) {
       return Long.parseLong(words.get(index));
     }
-
-    String hex(int index) {
-      return "0x" + Long.toHexString(number(index));
-    }
   }
 
   synchronized void add(String who, String text) {
