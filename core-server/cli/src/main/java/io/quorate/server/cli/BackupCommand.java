@@ -25,6 +25,8 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate backup}. */
 @Command(
     name = "backup",
+    header = "Save the state of a running ensemble",
+    footer = "quorate backup http://127.0.0.1:9181 monday.backup --token-file backup.token",
     description = {
       "Saves the state of a running ensemble, with all writes that were acknowledged before. It"
           + " needs the role operator. See docs/operations/backup.md.",
@@ -113,11 +115,11 @@ final class BackupCommand implements Callable<Integer> {
   }
 
   private SnapshotMeta download(OutputStream out) throws IOException {
-    BackupDownload download = BackupDownload.open(urls, quorate.client);
-    sender = download.url();
-    try (InputStream in = download.body()) {
-      try {
-        return SavedState.copy(in, "the answer of the server", out);
+    try (ProgressLine progress = new ProgressLine(quorate.context())) {
+      BackupDownload download = BackupDownload.open(urls, quorate.client, progress);
+      sender = download.url();
+      try (InputStream in = download.body()) {
+        return SavedState.copy(in, "the answer of " + sender, out, progress);
       } catch (IOException e) {
         throw new IOException("The transfer failed: " + Cli.reason(e) + ". Repeat the backup.", e);
       }
@@ -142,7 +144,10 @@ final class BackupCommand implements Callable<Integer> {
     try (FileChannel written = FileChannel.open(temporary, StandardOpenOption.WRITE);
         FileChannel names = FileChannel.open(directory)) {
       SnapshotMeta meta = download(Channels.newOutputStream(written));
-      written.force(true);
+      try (ProgressLine progress = new ProgressLine(quorate.context())) {
+        progress.begin("Waiting for the disk");
+        written.force(true);
+      }
       Files.move(temporary, target.apply(meta), StandardCopyOption.ATOMIC_MOVE);
       names.force(true);
       return meta;

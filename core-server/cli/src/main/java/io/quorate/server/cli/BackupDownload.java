@@ -2,6 +2,7 @@ package io.quorate.server.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.server.base.Progress;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -27,9 +28,10 @@ record BackupDownload(String url, InputStream body) {
    *
    * @param urls of admin ports, separated by commas
    */
-  static BackupDownload open(String urls, ClientOptions options) {
+  static BackupDownload open(String urls, ClientOptions options, Progress progress) {
     List<String> failures = new ArrayList<>();
     for (String url : urls.split("\\s*,\\s*")) {
+      var unused = progress.begin("Waiting for a backup from " + url, Progress.BYTES);
       try {
         return new BackupDownload(url, request(url, options));
       } catch (IOException e) {

@@ -22,12 +22,15 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate certificate}. It works without a server. */
 @Command(
     name = "certificate",
-    description = "Issues and renews certificates with the authority of quorate init.",
-    synopsisSubcommandLabel = "<issue|renew>")
+    header = "Issue and renew TLS certificates",
+    footer = "quorate certificate issue billing",
+    description = "Issues and renews certificates with the authority of quorate init.")
 record CertificateCommand(CliContext context) {
 
   @Command(
       name = "issue",
+      header = "Issue a certificate for an application or a server",
+      footer = {"quorate certificate issue billing", "quorate certificate issue n4 --host n4"},
       description = {
         "Writes a certificate and its key to the new subdirectory NAME.",
         "An application logs in with it as x509:CN=NAME. With --host, it is for a server."
@@ -81,6 +84,8 @@ record CertificateCommand(CliContext context) {
 
   @Command(
       name = "renew",
+      header = "Renew certificates",
+      footer = "quorate certificate renew",
       description = {
         "Replaces certificates by new ones with the same names and keys.",
         "Servers and clients use a new file without a restart, once you have copied it to them."

@@ -14,6 +14,8 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate check}. */
 @Command(
     name = "check",
+    header = "Verify the data of a stopped server",
+    footer = "quorate check /var/lib/quorate/data",
     description = {
       "Verifies the data directory of a stopped server and explains each damage. It changes"
           + " nothing. The data of a running server can look damaged while the server writes.",

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.Stack;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IParameterPreprocessor;
@@ -121,7 +122,24 @@ final class ChildProcess implements AutoCloseable {
         watchdog.killAfter(deadline.remaining().minus(KILL_MARGIN));
       }
     }
-    stop.pause();
+    awaitExit();
+  }
+
+  /** Waits for the command, or else for a process that it has left, for one check interval. */
+  private void awaitExit() throws InterruptedException {
+    if (stop.isRequested()) {
+      stop.extend(Duration.ZERO); // the command has time limits of its own
+    }
+    long nanos = StopSignal.CHECK_INTERVAL.toNanos();
+    if (process.isAlive()) {
+      process.waitFor(nanos, TimeUnit.NANOSECONDS);
+      return;
+    }
+    known.stream()
+        .filter(ChildProcess::isRunning)
+        .findFirst()
+        .ifPresent(
+            other -> other.onExit().completeOnTimeout(other, nanos, TimeUnit.NANOSECONDS).join());
   }
 
   /** Whether the safe time is over, or the watchdog has reached its deadline. */
@@ -162,7 +180,7 @@ final class ChildProcess implements AutoCloseable {
                 + findRunning()
                 + " have survived SIGKILL. They may belong to another user; end them by hand");
       }
-      stop.pause();
+      awaitExit();
     }
   }
 

@@ -23,13 +23,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.TypeConversionException;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Parses a command line, runs the command and reports its errors. */
 final class Cli {
@@ -51,7 +55,12 @@ final class Cli {
   private static final List<String> OWN_CONNECTION =
       List.of("backup", "diff", "elect", "lock", "register", "shell");
 
+  /** The options that choose the servers and the credentials. */
+  static final List<String> CONNECTION_OPTIONS =
+      List.of("--connect", "--auth", "--auth-file", "--token-file", "--tls");
+
   private final QuorateCommand quorate;
+  private final HelpText help;
   private final CliContext context;
   private final String[] args;
   private final CommandLine line;
@@ -59,15 +68,26 @@ final class Cli {
   Cli(QuorateCommand quorate, String... args) {
     this.quorate = quorate;
     this.context = quorate.context();
-    this.args = args;
-    this.line = parser(quorate, args);
-    line.registerConverter(Duration.class, Cli::duration);
+    this.help = new HelpText(quorate.client.isInShell());
+    this.args = withHelpAsOption(args);
+    this.line = parser(quorate, this.args);
+    help.applyTo(line);
+    line.setExecutionStrategy(this::execute);
+
     line.setOut(new PrintWriter(context.out(), true, StandardCharsets.UTF_8));
     line.setErr(new PrintWriter(context.err(), true, StandardCharsets.UTF_8));
     line.setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF));
     line.setExpandAtFiles(false); // data and the words of a command may start with @
     line.setExecutionExceptionHandler((failure, command, parsed) -> failed(command, failure));
     line.setParameterExceptionHandler((failure, arguments) -> refused(failure));
+  }
+
+  /** Turns {@code help COMMAND} into {@code COMMAND --help}. */
+  private static String[] withHelpAsOption(String[] args) {
+    if (args.length == 0 || !args[0].equals("help")) {
+      return args;
+    }
+    return Stream.concat(Stream.of(args).skip(1), Stream.of("--help")).toArray(String[]::new);
   }
 
   /** Runs the command and returns its exit code. Never throws. */
@@ -104,6 +124,7 @@ final class Cli {
             new RmCommand(quorate),
             new SetCommand(quorate),
             new WhoCommand(quorate),
+            new LocksCommand(quorate),
             new LeaderCommand(quorate),
             new QueueCommand(quorate),
             new ServiceCommand(quorate),
@@ -130,16 +151,23 @@ final class Cli {
             new CertificateCommand(context),
             new ServerCommand(context)));
     CommandLine line = new CommandLine(quorate);
-    if (quorate.client.isInShell()) {
+    if (quorate.shell != null) {
+      commands.addAll(
+          List.of(
+              new Shell.Cd(quorate.shell),
+              new Shell.Pwd(quorate.shell),
+              new Shell.Exit(quorate.shell)));
       commands.removeIf(each -> LOCAL.contains(name(each)) || OWN_CONNECTION.contains(name(each)));
-      hide(line.getCommandSpec(), "--connect", "--auth", "--auth-file", "--token-file", "--tls");
+      CONNECTION_OPTIONS.forEach(option -> hide(line.getCommandSpec(), option));
     }
     commands.sort(Comparator.comparing(Cli::name));
     List<Object> named =
         commands.stream().filter(each -> args.length > 0 && name(each).equals(args[0])).toList();
     (named.isEmpty() ? commands : named).forEach(line::addSubcommand);
+    line.registerConverter(Duration.class, Cli::duration);
     for (String local : LOCAL) {
-      hide(line, local, "--connect", "--timeout", "--auth", "--auth-file", "--token-file", "--tls");
+      hide(line, local, "--timeout");
+      CONNECTION_OPTIONS.forEach(option -> hide(line, local, option));
     }
     hide(line, "backup", "--connect"); // these two take the URL of an admin port
     hide(line, "diff", "--connect");
@@ -160,13 +188,38 @@ final class Cli {
     return exitCode(failure);
   }
 
+  private int execute(ParseResult parsed) {
+    // With --help, picocli ignores the words that it does not know.
+    for (CommandLine each : parsed.asCommandLineList()) {
+      if (!each.getSubcommands().isEmpty() && !each.getUnmatchedArguments().isEmpty()) {
+        throw new UnmatchedArgumentException(each, each.getUnmatchedArguments());
+      }
+    }
+    new PathArguments(quorate.shell == null ? null : quorate.shell.directory()).resolveAll(parsed);
+    return new CommandLine.RunLast().execute(parsed);
+  }
+
   private int refused(ParameterException failure) {
-    if (args.length == 0) {
-      line.usage(context.err());
+    CommandLine command = failure.getCommandLine();
+    String typo = null;
+    // An unknown word can cause other errors, so the first one counts.
+    for (CommandLine each = command; each != null; each = each.getParent()) {
+      Optional<String> explained = new Typos(help).explain(each);
+      if (explained.isPresent()) {
+        typo = explained.get();
+        command = each;
+      }
+    }
+    if (typo == null
+        && String.valueOf(failure.getMessage()).equals("Missing required subcommand")) {
+      command.usage(context.err());
     } else {
-      context.err().println("quorate: " + describe(failure));
-      CommandSpec command = failure.getCommandLine().getCommandSpec();
-      context.err().println("Try: " + command.qualifiedName() + " --help");
+      context.err().println("quorate: " + (typo == null ? describe(failure) : typo));
+      String name = command.getCommandSpec().qualifiedName();
+      context
+          .err()
+          .println(
+              "Try: " + (help.inShell() ? name.replaceFirst("quorate", "help") : name + " --help"));
     }
     return ExitCodes.USAGE;
   }

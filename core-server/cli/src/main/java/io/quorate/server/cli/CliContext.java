@@ -3,6 +3,7 @@ package io.quorate.server.cli;
 import io.quorate.server.config.Environment;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.util.function.BooleanSupplier;
 
 /**
  * The streams, environment variables and signals of the process.
@@ -11,6 +12,7 @@ import java.io.PrintStream;
  * @param err for errors and hints
  * @param in data; its end also stops the servers of {@code quorate ensemble}
  * @param terminal whether {@code in} and {@code out} are a terminal
+ * @param errIsTerminal takes a moment, so only commands that show progress ask
  * @param stop for commands that run until they are stopped
  */
 record CliContext(
@@ -19,11 +21,12 @@ record CliContext(
     InputStream in,
     Environment environment,
     boolean terminal,
+    BooleanSupplier errIsTerminal,
     StopSignal stop) {
 
   /** Returns the context for one command of a shell, with a stop signal of its own. */
   CliContext forCommand(InputStream input) {
-    return new CliContext(out, err, input, environment, terminal, new StopSignal());
+    return new CliContext(out, err, input, environment, terminal, errIsTerminal, new StopSignal());
   }
 
   /** Returns the default of {@code --connect}. */

@@ -20,6 +20,8 @@ import picocli.CommandLine.Option;
 /** {@code quorate create}. */
 @Command(
     name = "create",
+    header = "Create a znode",
+    footer = {"quorate create /greeting hello", "quorate create -p /app/eu/limit 100"},
     description = {
       "Creates a znode and prints its path.",
       "With -e, the command runs until Ctrl-C and then deletes the znode. In quorate shell, it"

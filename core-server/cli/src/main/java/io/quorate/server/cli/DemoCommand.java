@@ -5,6 +5,7 @@ import io.quorate.server.cli.launcher.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -13,6 +14,8 @@ import picocli.CommandLine.Option;
 /** {@code quorate demo}. */
 @Command(
     name = "demo",
+    header = "Try Quorate with three servers and a web shop",
+    footer = "quorate demo",
     description = {
       "Runs three servers and a small web shop on this machine, and prints the address of the"
           + " console.",
@@ -46,7 +49,7 @@ final class DemoCommand implements Callable<Integer> {
     if (servers != null) {
       var unused = ConnectString.parse(servers); // the threads of the shop would fail silently
       context.stop().arm();
-      try (DemoShop shop = new DemoShop(servers, context.out(), context.stop())) {
+      try (DemoShop shop = new DemoShop(servers, context.out(), context)) {
         shop.start();
         context
             .out()
@@ -57,20 +60,18 @@ final class DemoCommand implements Callable<Integer> {
     }
     EnsembleCommand.requireBasePort(basePort);
     Path directory = Files.createTempDirectory("quorate-demo");
-    try (LocalEnsemble ensemble = new LocalEnsemble(context)) {
+    try (LocalEnsemble ensemble = new LocalEnsemble(context, directory)) {
       ensemble.start(EnsembleLayout.prepare(directory, SERVERS, 0, basePort, context.err()));
-      context.out().println("Waiting for the servers to elect a leader.");
       if (ensemble.awaitReady()) {
-        try (DemoShop shop =
-            new DemoShop(ensemble.connectString(), context.out(), context.stop())) {
-          context.out().println("connect " + ensemble.connectString());
-          context.out().println();
-          context.out().println("Open the console: " + ensemble.consoleUrl());
-          context
-              .out()
-              .println("To see an election, kill the process of a server. Ctrl-C ends the demo.");
-          context.out().println();
+        try (DemoShop shop = new DemoShop(ensemble.connectString(), ensemble.log(), context)) {
           shop.start();
+          ensemble.advise(
+              List.of(
+                  "quorate locks",
+                  "quorate service ls",
+                  "quorate lock /locks/stock -- echo 'I hold the lock.'",
+                  "quorate shell"),
+              "Ctrl-C ends the demo and deletes its data.");
           ensemble.awaitStop();
         }
       }

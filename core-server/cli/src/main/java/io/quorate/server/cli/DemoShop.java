@@ -40,7 +40,7 @@ final class DemoShop implements AutoCloseable {
 
   private final String servers;
   private final PrintStream out;
-  private final StopSignal stop;
+  private final CliContext context;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final AtomicInteger lastOrder = new AtomicInteger(1000);
 
@@ -53,10 +53,13 @@ final class DemoShop implements AutoCloseable {
     void run(Quorate quorate, String name) throws InterruptedException;
   }
 
-  DemoShop(String servers, PrintStream out, StopSignal stop) {
+  /**
+   * @param out gets the failures that belong to the story of the shop
+   */
+  DemoShop(String servers, PrintStream out, CliContext context) {
     this.servers = servers;
     this.out = out;
-    this.stop = stop;
+    this.context = context;
   }
 
   void start() {
@@ -86,6 +89,11 @@ final class DemoShop implements AutoCloseable {
             }
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // the demo ends
+          } catch (RuntimeException e) {
+            e.printStackTrace(out);
+            if (!threads.isShutdown()) {
+              context.err().println("The application " + name + " of the shop has ended: " + e);
+            }
           }
         });
   }
@@ -240,6 +248,6 @@ final class DemoShop implements AutoCloseable {
     threads.shutdownNow();
     // The leaked sessions close one after the other, which takes a while on a busy machine.
     // The servers stop afterwards, and get the last third of the time.
-    threads.awaitTermination(stop.timeLeft().toMillis() * 2 / 3, TimeUnit.MILLISECONDS);
+    threads.awaitTermination(context.stop().timeLeft().toMillis() * 2 / 3, TimeUnit.MILLISECONDS);
   }
 }

@@ -4,6 +4,7 @@ import io.quorate.server.backup.BackupException;
 import io.quorate.server.backup.SavedState;
 import io.quorate.server.backup.StateDiff;
 import io.quorate.server.backup.Survivors;
+import io.quorate.server.base.Progress;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.storage.StorageException;
 import java.io.IOException;
@@ -18,6 +19,8 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate diff}. */
 @Command(
     name = "diff",
+    header = "Compare backups, data directories or ensembles",
+    footer = "quorate diff monday.backup tuesday.backup",
     description = {
       "Compares two states. Each is a backup file, the data directory of a stopped server, or the"
           + " URL of an admin port as for quorate backup.",
@@ -59,12 +62,12 @@ final class DiffCommand implements Callable<Integer> {
 
   private SavedState read(String source) throws IOException {
     if (BackupDownload.isUrl(source)) {
-      try (InputStream in = BackupDownload.open(source, quorate.client).body()) {
+      try (InputStream in = BackupDownload.open(source, quorate.client, Progress.NONE).body()) {
         return SavedState.read(in, "the answer of " + source);
       }
     }
     if (!Files.isDirectory(Path.of(source))) {
-      return RestoreCommand.read(source, quorate.context());
+      return RestoreCommand.read(source, quorate.context(), Progress.NONE);
     }
     Survivors server = new Survivors(List.of(Path.of(source)), List.of());
     if (server.isIncomplete()) {

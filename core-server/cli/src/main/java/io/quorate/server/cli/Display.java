@@ -51,6 +51,14 @@ final class Display {
     }
   }
 
+  /** Fails if the path of a search does not exist. With --watch it may come and go. */
+  <T> RecipeSearch<T> require(RecipeSearch<T> search) {
+    if (!search.exists() && !watch) {
+      throw new CommandFailure(ExitCodes.FAILED, "znode " + search.root() + " does not exist");
+    }
+    return search;
+  }
+
   private <V extends Record & View> void print(CliContext context, V view) {
     (json ? List.of(RecordJson.of(view)) : view.lines()).forEach(context.out()::println);
   }

@@ -19,14 +19,15 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate elect}. */
 @Command(
     name = "elect",
+    header = "Run a command only on the elected leader",
+    footer = "quorate elect /leaders/billing -- ./export-invoices.sh",
     description = {
       "Takes part in an election, and runs a command only while it leads.",
       "When the leadership ends, this process ends the command, becomes a candidate again, and"
           + " restarts the command in its next term. When the command exits, this process leaves"
           + " the election and returns the exit code of the command. The environment variable"
           + " QUORATE_ELECTION contains the path, and QUORATE_FENCING_TOKEN a number that grows"
-          + " with each term.",
-      "Example: quorate elect /leaders/billing -- ./export-invoices.sh"
+          + " with each term."
     })
 final class ElectCommand extends SupervisingCommand {
   /** The next leader waits this much longer than the grace time, for SIGKILL to take effect. */

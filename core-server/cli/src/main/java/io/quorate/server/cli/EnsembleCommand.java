@@ -2,7 +2,6 @@ package io.quorate.server.cli;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -11,6 +10,8 @@ import picocli.CommandLine.Option;
 /** {@code quorate ensemble}. */
 @Command(
     name = "ensemble",
+    header = "Run three servers on this machine, for development",
+    footer = "quorate ensemble --dir data",
     description = {
       "Runs several servers on this machine for development. Each is a process bound to loopback.",
       "The servers end with this command, even if it is killed.",
@@ -59,16 +60,15 @@ final class EnsembleCommand implements Callable<Integer> {
     requireWithin("--servers", 1, SERVERS_MAX, servers);
     requireWithin("--observers", 0, SERVERS_MAX - servers, observers);
     requireBasePort(basePort);
+    Path root = directory.toAbsolutePath().normalize();
     List<Path> directories =
-        EnsembleLayout.prepare(
-            directory.toAbsolutePath().normalize(), servers, observers, basePort, context.err());
-    try (LocalEnsemble ensemble = new LocalEnsemble(context)) {
+        EnsembleLayout.prepare(root, servers, observers, basePort, context.err());
+    try (LocalEnsemble ensemble = new LocalEnsemble(context, root)) {
       ensemble.start(directories);
-      long startNanos = System.nanoTime();
       if (ensemble.awaitReady()) {
-        long millis = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
-        context.out().println("connect " + ensemble.connectString());
-        context.out().println("ready after " + millis + " ms; Ctrl-C ends all servers");
+        ensemble.advise(
+            List.of("quorate status", "quorate create /greeting hello", "quorate shell"),
+            "Ctrl-C ends the servers. Their data stays.");
         ensemble.awaitStop();
       }
     }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The directories of a developer's ensemble, one for each server. The configuration stays as it was
@@ -55,14 +56,18 @@ final class EnsembleLayout {
   private static void write(List<Path> directories, int voters, int basePort, PrintStream err)
       throws IOException {
     Set<Integer> taken = new HashSet<>();
+    Set<Integer> busy = new TreeSet<>();
     List<PeerAddress> servers = new ArrayList<>();
     List<PeerAddress> clientAddresses = new ArrayList<>();
     List<Integer> adminPorts = new ArrayList<>();
     for (int id = 1; id <= directories.size(); id++) {
       int port = basePort + id - 1;
-      clientAddresses.add(new PeerAddress(id, address(port, taken, err)));
-      servers.add(new PeerAddress(id, address(port + PEER_PORT_OFFSET, taken, err), id > voters));
-      adminPorts.add(address(port + ADMIN_PORT_OFFSET, taken, err).port());
+      clientAddresses.add(new PeerAddress(id, address(port, taken, busy)));
+      servers.add(new PeerAddress(id, address(port + PEER_PORT_OFFSET, taken, busy), id > voters));
+      adminPorts.add(address(port + ADMIN_PORT_OFFSET, taken, busy).port());
+    }
+    if (!busy.isEmpty()) {
+      err.println("These ports are in use, so the servers take the next free ones: " + busy);
     }
     for (int id = 1; id <= directories.size(); id++) {
       ServerProcess.configure(
@@ -74,14 +79,12 @@ final class EnsembleLayout {
     }
   }
 
-  /** Returns the wanted port or the next free one, and reports a busy port. */
-  private static HostPort address(int wanted, Set<Integer> taken, PrintStream err) {
+  /** Returns the wanted port or the next free one, and notes the ports of other programs. */
+  private static HostPort address(int wanted, Set<Integer> taken, Set<Integer> busy) {
     for (int port = wanted; port <= HostPort.PORT_MAX; port++) {
-      if (!taken.contains(port) && isFree(port)) {
-        if (port != wanted) {
-          err.println("port " + wanted + " is busy, taking " + port);
-        }
-        taken.add(port);
+      if (!isFree(port)) {
+        busy.add(port);
+      } else if (taken.add(port)) {
         return new HostPort(LOOPBACK, port);
       }
     }

@@ -5,6 +5,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodePath;
+import io.quorate.server.base.Progress;
 import io.quorate.server.tree.SystemPaths;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -18,6 +19,8 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate export}. */
 @Command(
     name = "export",
+    header = "Print a subtree as text",
+    footer = {"quorate export /staging", "quorate export /staging > staging.jsonl"},
     description = {
       "Prints a subtree as text that import reads: one JSON object per znode, in name order.",
       "The paths are relative to PATH. Ephemeral znodes and /zookeeper are left out.",
@@ -46,24 +49,37 @@ final class ExportCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     CliContext context = quorate.context();
-    QuorateClient client = quorate.client.connect().spi().onIoThread();
-    client.sync();
-    Subtree.Walk walk = new Subtree(client, root).walk();
-    RequestWindow window = new RequestWindow();
-    for (String path = walk.next();
-        path != null && !context.out().checkError();
-        path = walk.next()) {
-      if (!root.equals(ZnodePath.ROOT) || !ZnodePath.isInSubtree(path, SystemPaths.ROOT)) {
-        export(client, path, window);
-      }
+    try (ProgressLine progress = new ProgressLine(context)) {
+      // On the terminal, the lines of the export show its progress.
+      exportAll(context.terminal() ? Progress.NONE : progress);
     }
-    window.drain();
+
     if (!context.out().checkError()) {
       context
           .err()
           .printf("exported %d znodes, left out %d ephemeral ones%n", exported, ephemerals);
     }
     return ExitCodes.OK;
+  }
+
+  private void exportAll(Progress progress) throws InterruptedException {
+    CliContext context = quorate.context();
+    Progress.Meter meter = progress.begin("Reading " + root + " from the servers", "znodes");
+    QuorateClient client = quorate.client.connect().spi().onIoThread();
+    client.sync();
+    long total = client.subtreeCount(root) + 1;
+    long done = 0;
+    Subtree.Walk walk = new Subtree(client, root).walk();
+    RequestWindow window = new RequestWindow();
+    for (String path = walk.next();
+        path != null && !context.out().checkError();
+        path = walk.next()) {
+      meter.update(done++, Math.max(done, total));
+      if (!root.equals(ZnodePath.ROOT) || !ZnodePath.isInSubtree(path, SystemPaths.ROOT)) {
+        export(client, path, window);
+      }
+    }
+    window.drain();
   }
 
   private void export(QuorateClient client, String path, RequestWindow window)

@@ -7,7 +7,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code quorate get}. */
-@Command(name = "get", description = "Prints the data of a znode and a line end.")
+@Command(
+    name = "get",
+    header = "Print the data of a znode",
+    footer = "quorate get /greeting",
+    description = "Prints the data of a znode and a line end.")
 final class GetCommand implements Callable<Integer> {
   private final QuorateCommand quorate;
 

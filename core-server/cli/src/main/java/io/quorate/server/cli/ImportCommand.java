@@ -2,11 +2,13 @@ package io.quorate.server.cli;
 
 import io.quorate.data.ZnodePath;
 import io.quorate.data.Zxid;
+import io.quorate.server.base.Progress;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -15,6 +17,11 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate import}, which reads either an export or the files of ZooKeeper. */
 @Command(
     name = "import",
+    header = "Import an export, or the files of ZooKeeper",
+    footer = {
+      "quorate import /production staging.jsonl",
+      "quorate import --zookeeper-data /var/lib/zookeeper --data-dir data"
+    },
     customSynopsis = {
       "quorate import [--overwrite] [OPTIONS] PATH FILE",
       "       quorate import --zookeeper-data=DIR [--zookeeper-log=DIR]",
@@ -105,16 +112,25 @@ final class ImportCommand implements Callable<Integer> {
     if (problem != null) {
       throw new IllegalArgumentException("invalid path " + root + ": " + problem);
     }
-    SubtreeImport lines;
+    List<String> report;
+    try (ProgressLine progress = new ProgressLine(context)) {
+      report =
+          read(root, name, progress)
+              .writeTo(quorate.client.connect().spi().onIoThread(), overwrite, progress);
+    }
+    report.forEach(context.err()::println);
+  }
+
+  private SubtreeImport read(String root, String name, Progress progress) {
+    String source = name.equals("-") ? "standard input" : name;
     try (InputStream input =
-        name.equals("-") ? context.in() : Files.newInputStream(Path.of(name))) {
-      lines = new SubtreeImport(root, input, name.equals("-") ? "standard input" : name);
+        name.equals("-")
+            ? progress.reading(context.in(), source, Progress.UNKNOWN)
+            : progress.open(Path.of(name))) {
+      return new SubtreeImport(root, input, source);
     } catch (IOException e) {
       throw new CommandFailure(ExitCodes.USAGE, name + ": " + Cli.reason(e));
     }
-    lines
-        .writeTo(quorate.client.connect().spi().onIoThread(), overwrite)
-        .forEach(context.err()::println);
   }
 
   private void importZooKeeper(Path source) throws IOException {
@@ -122,9 +138,17 @@ final class ImportCommand implements Callable<Integer> {
     if (target == null && !dryRun) {
       throw new IllegalArgumentException("--data-dir or --dry-run is needed");
     }
-    long newest =
-        new ZooKeeperVolume(source, zooKeeperLog)
-            .importInto(target, acceptGaps, context.out()::println);
+    long newest;
+    try (ProgressLine progress = new ProgressLine(context)) {
+      Consumer<String> remarks =
+          remark -> {
+            progress.end();
+            context.out().println(remark);
+          };
+      newest =
+          new ZooKeeperVolume(source, zooKeeperLog)
+              .importInto(target, acceptGaps, remarks, progress);
+    }
     context
         .out()
         .println(

@@ -29,6 +29,8 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate init}. Its templates are the resources in {@code init}. */
 @Command(
     name = "init",
+    header = "Write the files for a secure ensemble",
+    footer = {"quorate init n1 n2 n3", "quorate init --kubernetes quorate"},
     customSynopsis = {
       "quorate init [--dir=DIR] [--days=N] HOST...",
       "       quorate init [--dir=DIR] [--days=N] --kubernetes=NAME [--namespace=NS]"

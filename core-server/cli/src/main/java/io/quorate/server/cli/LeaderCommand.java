@@ -1,7 +1,5 @@
 package io.quorate.server.cli;
 
-import io.quorate.Quorate;
-import io.quorate.data.ZnodePath;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.leader.Participant;
 import java.util.ArrayList;
@@ -14,8 +12,9 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate leader}. */
 @Command(
     name = "leader",
-    description = "Shows and changes the leaders that applications have elected.",
-    synopsisSubcommandLabel = "<ls|depose>")
+    header = "List the elected leaders, or depose one",
+    footer = "quorate leader ls",
+    description = "Shows and changes the leaders that applications have elected.")
 record LeaderCommand(QuorateCommand quorate) {
 
   /** The leader and its token are empty during a lock delay, and while a lock is held. */
@@ -29,34 +28,40 @@ record LeaderCommand(QuorateCommand quorate) {
     }
   }
 
-  record Elections(List<Election> elections) implements Display.View {
+  record Elections(List<Election> elections, List<String> unreadable) implements Display.View {
     @Override
     public List<String> lines() {
-      return TextTable.lines(
-          List.of("PATH", "LEADER", "TOKEN", "CANDIDATES"), elections, Election::row);
+      return RecipeSearch.withWarnings(
+          TextTable.lines(
+              List.of("PATH", "LEADER", "TOKEN", "CANDIDATES"), elections, Election::row),
+          unreadable);
     }
   }
 
   @Command(
       name = "ls",
+      header = "List the elections with their leaders",
+      footer = {"quorate leader ls", "quorate leader ls --watch /leaders"},
       description = "Prints the leader and the candidates of each election at or below a path.")
-  void ls(@Parameters(paramLabel = "PATH") String path, @Mixin Display display)
+  void ls(
+      @Parameters(paramLabel = "PATH", defaultValue = "/", description = QuorateCommand.ROOT)
+          String path,
+      @Mixin Display display)
       throws InterruptedException {
-    display.show(quorate.context(), () -> elections(path));
+    display.show(
+        quorate.context(),
+        () -> {
+          RecipeSearch<Election> search = display.require(search(path));
+          return new Elections(search.found(), search.unreadable());
+        });
   }
 
-  private Elections elections(String root) throws InterruptedException {
-    Quorate recipes = quorate.recipes();
-    List<Election> found = new ArrayList<>();
-    Subtree.Walk walk = new Subtree(recipes.client(), root).walk();
-    String before = walk.next();
-    for (String path = walk.next(); before != null && path != null; path = walk.next()) {
-      if (ZnodePath.parent(path).equals(before)) { // only a znode with children can be an election
-        election(before, recipes.requests(before)).ifPresent(found::add);
-      }
-      before = path;
-    }
-    return new Elections(found);
+  private RecipeSearch<Election> search(String root) throws InterruptedException {
+    return RecipeSearch.of(
+        quorate.client.connect(),
+        root,
+        RecipeSearch.Among.PARENTS,
+        (tree, path) -> election(path, LocksCommand.requestsAt(tree, path)));
   }
 
   private static Optional<Election> election(String path, List<LockRequest> requests) {
@@ -84,6 +89,8 @@ record LeaderCommand(QuorateCommand quorate) {
 
   @Command(
       name = "depose",
+      header = "Ask a leader to step down",
+      footer = "quorate leader depose /leaders/billing",
       description = {
         "Asks the leader of an election to step down, and prints its id. It becomes a candidate"
             + " again.",
@@ -105,6 +112,6 @@ record LeaderCommand(QuorateCommand quorate) {
             leader ->
                 "the leader of %s uses another library (%s), which cannot be asked to step down; stop it in its application instead"
                     .formatted(path, leader.library()))
-        .orElse("nobody leads " + path);
+        .orElse("nobody leads " + path + search(path).hint("Elections", Election::path));
   }
 }

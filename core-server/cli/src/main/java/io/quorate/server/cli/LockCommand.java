@@ -14,13 +14,17 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate lock}. */
 @Command(
     name = "lock",
+    header = "Run a command while holding a lock",
+    footer = {
+      "quorate lock /locks/backup -- ./backup.sh --full",
+      "quorate lock --wait 10s /locks/backup -- ./backup.sh"
+    },
     description = {
       "Runs a command while it holds a lock, and ends the command when the lock is lost.",
       "The environment variable QUORATE_LOCK contains the path of the lock, and"
           + " QUORATE_FENCING_TOKEN a number that grows with each holder. The exit code is that"
           + " of the command, or 1 if the lock was not available in time, was lost, or was"
-          + " released by --yield.",
-      "Example: quorate lock /locks/backup -- ./backup.sh --full"
+          + " released by --yield."
     })
 final class LockCommand extends SupervisingCommand {
   @Parameters(index = "0", paramLabel = "PATH", description = "Path of the lock.")

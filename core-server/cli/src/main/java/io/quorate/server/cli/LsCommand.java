@@ -11,6 +11,8 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate ls}. */
 @Command(
     name = "ls",
+    header = "List the children of a znode",
+    footer = {"quorate ls", "quorate ls -R /config"},
     description = {
       "Lists the names of the children of a znode, one per line, in name order.",
       "With -R, lists the paths of the znode and its whole subtree, parents first.",

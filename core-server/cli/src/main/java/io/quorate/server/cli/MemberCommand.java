@@ -21,6 +21,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -34,12 +36,13 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
     name = "member",
+    header = "List, add, replace and remove servers",
+    footer = {"quorate member list", "quorate member replace 3 4@n4:2888"},
     description = {
       "Lists and changes the servers of a running ensemble.",
       "A change needs the role admin, or a connection through loopback to a server without"
           + " auth.required, roles or a super digest. See docs/operations/members.md."
-    },
-    synopsisSubcommandLabel = "<list|add|promote|remove|replace>")
+    })
 record MemberCommand(QuorateCommand quorate) {
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -47,13 +50,19 @@ record MemberCommand(QuorateCommand quorate) {
   private static final String CLIENT =
       "Address at which clients reach the new server. Required if the members have one.";
 
-  @Command(name = "list", description = "Prints the members with their roles and progress.")
+  @Command(
+      name = "list",
+      header = "List the members",
+      footer = "quorate member list",
+      description = "Prints the members with their roles and progress.")
   void list(@Mixin Display display) throws InterruptedException {
-    display.show(quorate.context(), () -> await(read(), now -> true).table());
+    display.show(quorate.context(), () -> current(read()).table());
   }
 
   @Command(
       name = "add",
+      header = "Add a server",
+      footer = "quorate member add 4@n4:2888",
       description = {
         "Adds a server as a learner. It begins to vote when it has caught up.",
         "The server may be started before or after this command."
@@ -71,6 +80,8 @@ record MemberCommand(QuorateCommand quorate) {
 
   @Command(
       name = "promote",
+      header = "Make a server a voter, and wait until it votes",
+      footer = "quorate member promote 4 --timeout 10m",
       description = {
         "Makes an observer a voter, and waits until it votes.",
         "For a learner, it only waits. Give a server with much data a longer --timeout."
@@ -80,17 +91,20 @@ record MemberCommand(QuorateCommand quorate) {
     ServerLine server = require(before, id);
     ServerList wanted =
         write(before, before.with(server.with(new PeerAddress(id, server.peer().address()))));
-    MemberComparison members = await(wanted, now -> now.votes(id) && !now.hasSurplusVoters());
+    MemberComparison members =
+        await(wanted, new Goal(id, "to vote", now -> now.votes(id) && !now.hasSurplusVoters()));
     quorate.print("Server " + id + " votes. " + members.summary());
   }
 
   @Command(
       name = "remove",
+      header = "Remove a server",
+      footer = "quorate member remove 3",
       description =
           "Removes a server, and waits until it has left. The server then stops by itself.")
   void remove(@Parameters(paramLabel = "ID") int id) throws InterruptedException {
     ServerList before = read();
-    MemberComparison members = await(before, now -> true);
+    MemberComparison members = current(before);
     if (!members.contains(id)) { // else an earlier removal may still be under way
       require(before, id);
     }
@@ -103,13 +117,16 @@ record MemberCommand(QuorateCommand quorate) {
     ServerList wanted = write(before, before.without(id));
     // The server that answers may be the one that stops.
     boolean askedItself = members.status().serverId() == id;
-    MemberComparison after = poll(wanted, now -> !now.contains(id), askedItself);
+    MemberComparison after =
+        await(wanted, new Goal(id, "to leave", now -> !now.contains(id)), askedItself);
     quorate.print("Server " + id + " is removed." + (after == null ? "" : " " + after.summary()));
     printSettings(wanted, "Update the configuration of the remaining servers:");
   }
 
   @Command(
       name = "replace",
+      header = "Replace a server, or change its address",
+      footer = "quorate member replace 3 4@n4:2888",
       description = {
         "Adds a server in place of another one, and with its role.",
         "A voter is removed when the new server has caught up and votes.",
@@ -127,7 +144,7 @@ record MemberCommand(QuorateCommand quorate) {
       move(before, given.address(), id, client);
       return;
     }
-    if (before.server(given.id()) != null && await(before, now -> true).votes(given.id())) {
+    if (before.server(given.id()) != null && current(before).votes(given.id())) {
       throw new CommandFailure(
           ExitCodes.FAILED,
           "server %d votes already, so it cannot replace server %d. Use a new id, or member remove"
@@ -191,7 +208,8 @@ record MemberCommand(QuorateCommand quorate) {
 
   /** Waits until a new server is a member, and says how to start it. */
   private void announce(int id, ServerList before, ServerList wanted) throws InterruptedException {
-    MemberComparison members = await(wanted, now -> now.contains(id));
+    MemberComparison members =
+        await(wanted, new Goal(id, "to become a member", now -> now.contains(id)));
     ServerLine server = require(wanted, id);
     if (members.hasJoined(id)) {
       quorate.print("Server " + id + " is a member. Keep its data directory.");
@@ -263,18 +281,46 @@ record MemberCommand(QuorateCommand quorate) {
     }
   }
 
-  private MemberComparison await(ServerList wanted, Predicate<MemberComparison> done)
+  private MemberComparison current(ServerList wanted) throws InterruptedException {
+    return Objects.requireNonNull(poll(wanted, now -> true, false, problems -> {}));
+  }
+
+  /** What a change waits for, as in "server 4 to vote". */
+  private record Goal(int id, String text, Predicate<MemberComparison> isReached) {}
+
+  private MemberComparison await(ServerList wanted, Goal goal) throws InterruptedException {
+    return Objects.requireNonNull(await(wanted, goal, false));
+  }
+
+  /** Like {@link #poll}, and shows the progress. */
+  private @Nullable MemberComparison await(ServerList wanted, Goal goal, boolean endsWithSilence)
       throws InterruptedException {
-    return Objects.requireNonNull(poll(wanted, done, false));
+    AtomicReference<String> state = new AtomicReference<>("");
+    try (ProgressLine progress = new ProgressLine(quorate.context())) {
+      progress.begin(
+          "Waiting for server " + goal.id() + " " + goal.text(), () -> String.valueOf(state.get()));
+      return poll(
+          wanted,
+          now -> {
+            state.set(now.progressOf(goal.id()));
+            return goal.isReached().test(now);
+          },
+          endsWithSilence,
+          state::set);
+    }
   }
 
   /**
    * Waits until a server that serves reports the expected members.
    *
    * @param endsWithSilence whether to return null if no server answers, or only a removed one
+   * @param onProblems gets the reasons whenever no server serves
    */
   private @Nullable MemberComparison poll(
-      ServerList wanted, Predicate<MemberComparison> done, boolean endsWithSilence)
+      ServerList wanted,
+      Predicate<MemberComparison> done,
+      boolean endsWithSilence,
+      Consumer<String> onProblems)
       throws InterruptedException {
     long endNanos = System.nanoTime() + quorate.client.timeout.toNanos();
     while (true) {
@@ -287,6 +333,9 @@ record MemberCommand(QuorateCommand quorate) {
           status != null && status.serving() ? new MemberComparison(wanted, status) : null;
       if (members != null && done.test(members)) {
         return members;
+      }
+      if (members == null) {
+        onProblems.accept(String.join("; ", problems));
       }
       if (System.nanoTime() - endNanos >= 0) {
         throw new CommandFailure(

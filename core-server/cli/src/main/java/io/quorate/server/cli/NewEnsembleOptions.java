@@ -58,7 +58,7 @@ final class NewEnsembleOptions {
    *
    * @param knownEpoch the highest epoch that the old ensemble is known to have begun
    */
-  void create(StateMachine state, long knownEpoch, PrintStream out) {
+  void create(StateMachine state, long knownEpoch, CliContext context) {
     Path directory = Objects.requireNonNull(dataDir);
     long epoch =
         NewEnsemble.epochAfter(
@@ -70,7 +70,10 @@ final class NewEnsembleOptions {
         "ended %d sessions with %d ephemeral znodes"
             .formatted(state.sessionCount(), state.ephemeralCount());
     NewEnsemble.begin(state, epoch);
-    NewEnsemble.write(state, directory);
+    try (ProgressLine progress = new ProgressLine(context)) {
+      NewEnsemble.write(state, directory, progress);
+    }
+    PrintStream out = context.out();
     out.println(ended);
     out.println(
         "wrote %s with digest %016x; zxids continue above %s"

@@ -37,8 +37,14 @@ import picocli.CommandLine.ScopeType;
  */
 @Command(
     name = "quorate",
-    description = "Runs Quorate servers and works with their data.",
-    synopsisSubcommandLabel = "<command>",
+    footer = {
+      "quorate demo                                # try it, with a web console",
+      "quorate lock /locks/backup -- ./backup.sh   # run a command under a lock",
+      "quorate locks                               # list all locks and their holders",
+      "quorate config set /config/limit 100        # store a value with its history",
+      "quorate status --connect n1:2181            # check the servers",
+      "quorate shell                               # explore, with Tab completion"
+    },
     addMethodSubcommands = false, // Cli.parser sorts them among the classes
     versionProvider = QuorateCommand.Version.class,
     exitCodeListHeading = "%nExit codes:%n",
@@ -56,7 +62,7 @@ final class QuorateCommand {
   /** How often a command that waits for Ctrl-C checks its output. */
   private static final Duration OUTPUT_CHECK_INTERVAL = Duration.ofMillis(100);
 
-  static final String ROOT = "Default: ${DEFAULT-VALUE}";
+  static final String ROOT = "Default: /, or the current directory in the shell.";
   static final String STAT = "Also print an empty line and the stat.";
   static final String LINEARIZABLE = "Include every write that was acknowledged before.";
   static final String VERSION = "Expected version of the znode. The exit code is 1 if it differs.";
@@ -84,11 +90,15 @@ final class QuorateCommand {
 
   @Mixin final ClientOptions client;
 
+  /** The shell that runs this command; null outside a shell. */
+  final @Nullable Shell shell;
+
   QuorateCommand(CliContext context) {
-    this(context, new ClientOptions(context));
+    this(context, new ClientOptions(context), null);
   }
 
-  QuorateCommand(CliContext context, ClientOptions client) {
+  QuorateCommand(CliContext context, ClientOptions client, @Nullable Shell shell) {
+    this.shell = shell;
     this.context = context;
     this.client = client;
   }
@@ -105,6 +115,8 @@ final class QuorateCommand {
 
   @Command(
       name = "completion",
+      header = "Print a completion script for bash and zsh",
+      footer = "quorate completion > ~/.quorate-completion.sh",
       description = {
         "Prints a script that completes commands and options in bash and zsh.",
         "Add this to ~/.bashrc or ~/.zshrc: source <(quorate completion)"
@@ -113,7 +125,11 @@ final class QuorateCommand {
     print(AutoComplete.bash("quorate", Cli.parser(new QuorateCommand(context))));
   }
 
-  @Command(name = "count", description = "Prints the number of znodes below a path.")
+  @Command(
+      name = "count",
+      header = "Count the znodes below a path",
+      footer = "quorate count /config",
+      description = "Prints the number of znodes below a path.")
   void count(@Parameters(paramLabel = "PATH", defaultValue = "/", description = ROOT) String path)
       throws InterruptedException {
     print(Long.toString(client.connect().subtreeCount(path)));
@@ -121,6 +137,8 @@ final class QuorateCommand {
 
   @Command(
       name = "get-acl",
+      header = "Print the access control list of a znode",
+      footer = "quorate get-acl /config",
       description = {
         "Prints the access control list of a znode, one entry SCHEME:ID:PERMISSIONS per line.",
         "Permissions: c create children, d delete children, r read, w write, a replace this list.",
@@ -142,6 +160,8 @@ final class QuorateCommand {
 
   @Command(
       name = "recall",
+      header = "Ask the holder of a lock to release it",
+      footer = "quorate recall /locks/backup",
       description = {
         "Asks the holder of a lock to release it, and prints the holder. The holder may keep it.",
         "quorate lock --yield ends its command. The exit code is 1 if the lock is free."
@@ -150,13 +170,19 @@ final class QuorateCommand {
       throws InterruptedException {
     List<LockHolder> asked = recipes().lock(path).recall();
     if (asked.isEmpty()) {
-      throw new CommandFailure(ExitCodes.FAILED, "nobody holds lock " + path);
+      throw new CommandFailure(
+          ExitCodes.FAILED,
+          "nobody holds lock "
+              + path
+              + LocksCommand.search(recipes(), path).hint("Locks", LocksCommand.Lock::path));
     }
     print(TextTable.printable("asked " + asked.get(0)));
   }
 
   @Command(
       name = "set-acl",
+      header = "Replace the access control list of a znode",
+      footer = "quorate set-acl /config world:anyone:r,user:ann:cdrwa",
       description = "Replaces the access control list of a znode and prints its new version.")
   void setAcl(
       @Parameters(index = "0", paramLabel = "PATH") String path,
@@ -201,7 +227,11 @@ final class QuorateCommand {
     }
   }
 
-  @Command(name = "stat", description = "Prints the stat of a znode, one field per line.")
+  @Command(
+      name = "stat",
+      header = "Print the versions, times and size of a znode",
+      footer = "quorate stat /greeting",
+      description = "Prints the stat of a znode, one field per line.")
   void stat(
       @Parameters(paramLabel = "PATH") String path,
       @Option(names = "--linearizable", description = LINEARIZABLE) boolean linearizable,
@@ -221,9 +251,11 @@ final class QuorateCommand {
 
   @Command(
       name = "shell",
+      header = "Run many commands, with completion and cd",
+      footer = {"quorate shell", "quorate shell < setup.txt"},
       description = {
-        "Runs commands in one session. Tab completes commands, options and paths, Ctrl-C ends a"
-            + " command, and Ctrl-D or exit ends the shell.",
+        "Runs commands in one session, with cd and relative paths. Tab completes commands, options"
+            + " and paths, Ctrl-C ends a command, and Ctrl-D or exit ends the shell.",
         "With piped input, it ends at the first command that fails, with the exit code of that"
             + " command."
       })
@@ -233,6 +265,8 @@ final class QuorateCommand {
 
   @Command(
       name = "sync",
+      header = "Wait until the server has all earlier writes",
+      footer = "quorate sync",
       description = {
         "Waits until the server has applied every write that was acknowledged before.",
         "The exit code is 69 if there is no quorum in time."
@@ -243,6 +277,8 @@ final class QuorateCommand {
 
   @Command(
       name = "watch",
+      header = "Print the changes of a znode or a subtree",
+      footer = "quorate watch -R /config",
       description = {
         "Prints the changes of a znode until Ctrl-C. The znode does not need to exist.",
         "Each line is ZXID EVENT PATH. EVENT is CREATED, DELETED, DATA_CHANGED,"
@@ -268,6 +304,8 @@ final class QuorateCommand {
 
   @Command(
       name = "whoami",
+      header = "Print your identities",
+      footer = {"quorate whoami", "quorate whoami --token-file billing.token"},
       description =
           "Prints the identities that the server sees for this command, one SCHEME:ID per line.")
   void whoami() throws InterruptedException {

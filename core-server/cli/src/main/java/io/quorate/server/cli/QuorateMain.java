@@ -3,10 +3,13 @@ package io.quorate.server.cli;
 import io.quorate.server.config.Environment;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.security.Security;
+import org.jline.terminal.spi.SystemStream;
+import org.jline.terminal.spi.TerminalProvider;
 
 /** The main class of the distribution's {@code bin/quorate}. */
 public final class QuorateMain {
@@ -22,7 +25,13 @@ public final class QuorateMain {
 
     CliContext context =
         new CliContext(
-            out, err, System.in, Environment.ofProcess(), System.console() != null, stop);
+            out,
+            err,
+            System.in,
+            Environment.ofProcess(),
+            System.console() != null,
+            QuorateMain::errIsTerminal,
+            stop);
     int result = new Cli(new QuorateCommand(context), args).run();
     out.flush();
     // A server that is asked to end may find that the reader of its output has ended first.
@@ -39,6 +48,16 @@ public final class QuorateMain {
   private static void disableNameCache() {
     Security.setProperty("networkaddress.cache.ttl", "0");
     Security.setProperty("networkaddress.cache.negative.ttl", "0");
+  }
+
+  /** Java can only tell whether standard input and standard output are both a terminal. */
+  private static boolean errIsTerminal() {
+    try {
+      return !"dumb".equals(System.getenv("TERM"))
+          && TerminalProvider.load("exec").isSystemStream(SystemStream.Error);
+    } catch (IOException e) {
+      return false; // plain lines work everywhere
+    }
   }
 
   /** Writes UTF-8 on every platform, and each line at once. */

@@ -23,15 +23,18 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
     name = "quota",
+    header = "Limit the size of a subtree",
+    footer = "quorate quota set /app --count-hard 10000",
     description = {
       "Limits the number of znodes and the amount of data in a subtree.",
       "Quotas are stored below /zookeeper/quota. Servers refuse writes that exceed a hard limit."
-    },
-    synopsisSubcommandLabel = "<ls|set|rm>")
+    })
 record QuotaCommand(QuorateCommand quorate) {
 
   @Command(
       name = "ls",
+      header = "List limits and usage",
+      footer = "quorate quota ls",
       description = {
         "Prints limits and usage of one subtree or of all subtrees with limits.",
         "- means no limit, or a usage that you may not read. The exit code is 1 if PATH has no"
@@ -84,6 +87,8 @@ record QuotaCommand(QuorateCommand quorate) {
 
   @Command(
       name = "set",
+      header = "Set limits",
+      footer = "quorate quota set /app --count-hard 10000",
       description = "Sets limits of a subtree. Other limits are not changed. -1 removes a limit.")
   void set(
       @Parameters(paramLabel = "PATH") String path,
@@ -170,7 +175,11 @@ record QuotaCommand(QuorateCommand quorate) {
     return ops;
   }
 
-  @Command(name = "rm", description = "Removes all limits of a subtree.")
+  @Command(
+      name = "rm",
+      header = "Remove all limits of a subtree",
+      footer = "quorate quota rm /app",
+      description = "Removes all limits of a subtree.")
   void rm(@Parameters(paramLabel = "PATH") String path) throws InterruptedException {
     String quota = quotaOf(path);
     QuorateClient client = quorate.client.connectAtRoot();
@@ -218,8 +227,8 @@ record QuotaCommand(QuorateCommand quorate) {
     }
   }
 
-  /** An operator can limit a subtree that it cannot read. */
-  private static boolean exists(QuorateClient client, String path) throws InterruptedException {
+  /** Returns whether a znode exists, even if the user cannot read it. */
+  static boolean exists(QuorateClient client, String path) throws InterruptedException {
     try {
       return client.exists(path).isPresent();
     } catch (NoAuthException e) {

@@ -18,6 +18,11 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate recover}. */
 @Command(
     name = "recover",
+    header = "Create an ensemble after the loss of a majority",
+    footer = {
+      "quorate recover old-data",
+      "quorate recover old-data --data-dir data --accept-data-loss"
+    },
     description = {
       "Creates the data directory of a new ensemble from the remaining servers, after a majority"
           + " is lost for good. Acknowledged writes can be lost. See docs/operations/backup.md.",
@@ -53,8 +58,11 @@ final class RecoverCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     ensemble.check(accepted);
-    Survivors survivors =
-        new Survivors(directories, ensemble.archives, at == null ? Moment.END : Moment.parse(at));
+    Moment target = at == null ? Moment.END : Moment.parse(at);
+    Survivors survivors;
+    try (ProgressLine progress = new ProgressLine(context)) {
+      survivors = new Survivors(directories, ensemble.archives, target, progress);
+    }
     PrintStream out = context.out();
     survivors.describe().forEach(out::println);
     out.println(survivors.saved());
@@ -71,7 +79,7 @@ final class RecoverCommand implements Callable<Integer> {
           "Nothing was written. If the other servers cannot come back, repeat the command with"
               + " --accept-data-loss.");
     }
-    ensemble.create(state, survivors.epoch(), out);
+    ensemble.create(state, survivors.epoch(), context);
     return ExitCodes.OK;
   }
 }

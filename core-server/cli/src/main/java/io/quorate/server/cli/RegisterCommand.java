@@ -23,12 +23,13 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate register}. */
 @Command(
     name = "register",
+    header = "Run a command and register it as a service",
+    footer = "quorate register pay --port 80 --check http://localhost/up -- ./pay",
     description = {
       "Runs a command, and registers it as an instance of a service once its check passes.",
       "After three failed checks in a row the instance is DOWN, until two pass in a row. On SIGTERM"
           + " the instance drains before the command is ended. When the command exits, the instance"
-          + " is removed, and this process returns the exit code of the command.",
-      "Example: quorate register pay --port 80 --check http://localhost/up -- ./pay"
+          + " is removed, and this process returns the exit code of the command."
     })
 final class RegisterCommand extends SupervisingCommand {
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the service.")

@@ -2,6 +2,7 @@ package io.quorate.server.cli;
 
 import io.quorate.server.backup.Moment;
 import io.quorate.server.backup.SavedState;
+import io.quorate.server.base.Progress;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -16,6 +17,11 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate restore}. */
 @Command(
     name = "restore",
+    header = "Create an ensemble from a backup",
+    footer = {
+      "quorate restore monday.backup --dry-run",
+      "quorate restore monday.backup --data-dir /var/lib/quorate/data"
+    },
     description = {
       "Creates the data directory of a new ensemble from a backup. All sessions end, and zxids"
           + " continue above those of the old ensemble. See docs/operations/backup.md.",
@@ -57,9 +63,14 @@ final class RestoreCommand implements Callable<Integer> {
           "--at needs --archive, because a backup has only one state");
     }
     ensemble.check(!dryRun);
-    SavedState saved = read(chosenFile(), context);
-    String ofBackup = saved.position();
-    saved.rollForward(ensemble.archives, target);
+    String file = chosenFile();
+    SavedState saved;
+    String ofBackup;
+    try (ProgressLine progress = new ProgressLine(context)) {
+      saved = read(file, context, progress);
+      ofBackup = saved.position();
+      saved.rollForward(ensemble.archives, target, progress);
+    }
     context.out().println(saved);
     String limit =
         at != null
@@ -69,7 +80,7 @@ final class RestoreCommand implements Callable<Integer> {
         .out()
         .println("%s at %s. Later writes are not restored.".formatted(limit, saved.position()));
     if (!dryRun) {
-      ensemble.create(saved.state(), 0, context.out());
+      ensemble.create(saved.state(), 0, context);
     }
     return ExitCodes.OK;
   }
@@ -85,9 +96,10 @@ final class RestoreCommand implements Callable<Integer> {
   }
 
   /** Loads a backup from a file, or from standard input for {@code -}. */
-  static SavedState read(String file, CliContext context) throws IOException {
+  static SavedState read(String file, CliContext context, Progress progress) throws IOException {
     if (file.equals("-")) {
-      return SavedState.read(context.in(), "standard input");
+      return SavedState.read(
+          progress.reading(context.in(), "standard input", Progress.UNKNOWN), "standard input");
     }
     if (Files.isDirectory(Path.of(file))) {
       throw new IllegalArgumentException(
@@ -95,7 +107,7 @@ final class RestoreCommand implements Callable<Integer> {
               + ": expected a backup file, found a directory; quorate recover reads data"
               + " directories");
     }
-    try (InputStream in = Files.newInputStream(Path.of(file))) {
+    try (InputStream in = progress.open(Path.of(file))) {
       return SavedState.read(in, file);
     }
   }

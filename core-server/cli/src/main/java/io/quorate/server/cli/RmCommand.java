@@ -10,6 +10,8 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate rm}. */
 @Command(
     name = "rm",
+    header = "Delete a znode or a subtree",
+    footer = {"quorate rm /greeting", "quorate rm -r /staging"},
     description = {
       "Deletes a znode without children, or a whole subtree with -r.",
       "-r deletes the subtree in batches. After an error, repeat the command."

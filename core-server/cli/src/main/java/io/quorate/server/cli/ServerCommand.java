@@ -32,6 +32,11 @@ import picocli.CommandLine.Option;
 /** {@code quorate server}. */
 @Command(
     name = "server",
+    header = "Run one server",
+    footer = {
+      "quorate server --config /etc/quorate/quorate.conf",
+      "quorate server --zoo-cfg zoo.cfg"
+    },
     description = {
       "Runs a server until SIGTERM or Ctrl-C.",
       "Variables such as QUORATE_CLIENT_PORT replace the settings of the file, or the whole file.",

@@ -15,8 +15,9 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate service}. */
 @Command(
     name = "service",
-    description = "Shows the services that applications have registered.",
-    synopsisSubcommandLabel = "<ls>")
+    header = "List the instances of services",
+    footer = "quorate service ls",
+    description = "Shows the services that applications have registered.")
 record ServiceCommand(QuorateCommand quorate) {
 
   record Endpoint(
@@ -64,6 +65,8 @@ record ServiceCommand(QuorateCommand quorate) {
 
   @Command(
       name = "ls",
+      header = "List the instances with their health",
+      footer = {"quorate service ls", "quorate service ls pay"},
       description =
           "Prints the instances with their health, then one line for each service with data that"
               + " cannot be read.")
@@ -81,7 +84,10 @@ record ServiceCommand(QuorateCommand quorate) {
     for (String name : only == null ? quorate.recipes().services() : List.of(only)) {
       try (Discovery service = quorate.recipes().discover(name).start()) {
         // The recipe would wait for a missing permission until the timeout.
-        quorate.recipes().client().exists(service.path());
+        if (quorate.recipes().client().exists(service.path()).isEmpty() && only != null) {
+          problems.add(
+              "There is no service " + only + ", because " + service.path() + " does not exist.");
+        }
         service.await(quorate.client.timeout);
         service.instances().list().forEach(each -> instances.add(Endpoint.of(name, each)));
         service.problem().ifPresent(problem -> problems.add(String.valueOf(problem.getMessage())));

@@ -12,7 +12,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code quorate set}. */
-@Command(name = "set", description = "Replaces the data of a znode and prints its new version.")
+@Command(
+    name = "set",
+    header = "Replace the data of a znode",
+    footer = {"quorate set /greeting hello", "quorate set /logo --file logo.png"},
+    description = "Replaces the data of a znode and prints its new version.")
 final class SetCommand implements Callable<Integer> {
   private final QuorateCommand quorate;
 

@@ -3,6 +3,7 @@ package io.quorate.server.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.client.Subscription;
+import io.quorate.data.ZnodePath;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,9 +13,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
@@ -27,6 +28,8 @@ import org.jline.reader.impl.history.DefaultHistory;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
 
 /** {@code quorate shell}: runs one command after the other, all in the same session. */
 final class Shell {
@@ -43,9 +46,27 @@ final class Shell {
   /** The exit code of the last command. */
   private int exitCode;
 
+  private String directory = ZnodePath.ROOT;
+  private boolean ended;
+
+  /** Null with piped input. */
+  private @Nullable Terminal terminal;
+
   Shell(CliContext context, ClientOptions client) {
     this.context = context;
     this.client = client;
+  }
+
+  String directory() {
+    return directory;
+  }
+
+  @Nullable Terminal terminal() {
+    return terminal;
+  }
+
+  static Terminal openTerminal() throws IOException {
+    return TerminalBuilder.builder().graphemeCluster(false).build();
   }
 
   int run() throws IOException, InterruptedException {
@@ -69,13 +90,17 @@ final class Shell {
   }
 
   private int runInTerminal() throws IOException, InterruptedException {
-    try (Terminal terminal = TerminalBuilder.builder().graphemeCluster(false).build()) {
+    try (Terminal opened = openTerminal()) {
+      terminal = opened;
       LineReader reader =
           LineReaderBuilder.builder()
-              .terminal(terminal)
+              .terminal(opened)
               .parser(parser)
               .completer(
-                  new ShellCompleter(Cli.parser(nextCommand()).getCommandSpec(), client.connect()))
+                  new ShellCompleter(
+                      Cli.parser(nextCommand()).getCommandSpec(),
+                      client.connect(),
+                      this::directory))
               .history(new HistoryWithoutSecrets())
               .variable(LineReader.HISTORY_FILE, historyFile())
               .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true) // data may contain !
@@ -84,7 +109,7 @@ final class Shell {
               .build();
       // The reader handles Ctrl-C itself while it waits for a line.
       Thread commands = Thread.currentThread();
-      terminal.handle(Terminal.Signal.INT, signal -> commands.interrupt());
+      opened.handle(Terminal.Signal.INT, signal -> commands.interrupt());
       context.err().println("Servers: " + client.servers + ". Type help, or press Tab.");
       while (execute(read(reader))) {
         Thread.interrupted(); // a Ctrl-C that came too late for its command
@@ -96,9 +121,9 @@ final class Shell {
     return ExitCodes.OK;
   }
 
-  private static String read(LineReader reader) {
+  private String read(LineReader reader) {
     try {
-      return reader.readLine("quorate> ");
+      return reader.readLine("quorate " + TextTable.printable(directory).replace("%", "%%") + "> ");
     } catch (UserInterruptException e) {
       return "";
     } catch (EndOfFileException e) {
@@ -114,21 +139,15 @@ final class Shell {
     }
     List<String> words;
     try {
-      words = new ArrayList<>(parser.parse(line, 0, Parser.ParseContext.ACCEPT_LINE).words());
+      words = parser.parse(line, 0, Parser.ParseContext.ACCEPT_LINE).words();
     } catch (SyntaxError e) {
       context.err().println("quorate shell: a closing quote is missing");
       exitCode = ExitCodes.USAGE;
       return true;
     }
-    if (words.equals(List.of("exit")) || words.equals(List.of("quit"))) {
-      return false;
-    }
-    if (words.indexOf("help") == 0) {
-      words.remove(0);
-      words.add("--help");
-    }
+
     exitCode = new Cli(nextCommand(), words.toArray(String[]::new)).run();
-    return true;
+    return !ended;
   }
 
   private QuorateCommand nextCommand() {
@@ -145,7 +164,7 @@ final class Shell {
             return read();
           }
         };
-    return new QuorateCommand(context.forCommand(refused), client.forCommand());
+    return new QuorateCommand(context.forCommand(refused), client.forCommand(), this);
   }
 
   /** Returns a file that only its owner can read; null if there can be none. */
@@ -166,6 +185,57 @@ final class Shell {
           .err()
           .println("quorate shell: cannot keep a history in " + file + ": " + Cli.reason(e));
       return null;
+    }
+  }
+
+  @Command(
+      name = "cd",
+      header = "Change the current directory",
+      footer = {"quorate cd /config", "quorate cd .."},
+      description = "Changes the znode at which relative paths begin.")
+  static final class Cd implements Callable<Integer> {
+    private final Shell shell;
+
+    @Parameters(paramLabel = "PATH", arity = "0..1", description = "Default: /")
+    private String path = ZnodePath.ROOT;
+
+    Cd(Shell shell) {
+      this.shell = shell;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+      // A user who cannot read a znode may still be allowed to read its children.
+      if (!QuotaCommand.exists(shell.client.connect(), path)) {
+        throw new CommandFailure(ExitCodes.FAILED, "znode " + path + " does not exist");
+      }
+      shell.directory = path;
+      return ExitCodes.OK;
+    }
+  }
+
+  @Command(
+      name = "pwd",
+      header = "Print the current directory",
+      footer = "quorate pwd",
+      description = "Prints the znode at which relative paths begin.")
+  record Pwd(Shell shell) implements Runnable {
+    @Override
+    public void run() {
+      shell.context.out().println(shell.directory);
+    }
+  }
+
+  @Command(
+      name = "exit",
+      aliases = "quit",
+      header = "End the shell",
+      footer = "quorate exit",
+      description = "Ends the shell and its session, as Ctrl-D does.")
+  record Exit(Shell shell) implements Runnable {
+    @Override
+    public void run() {
+      shell.ended = true;
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jline.reader.Candidate;
 import org.jline.reader.Completer;
 import org.jline.reader.LineReader;
@@ -19,13 +20,16 @@ import org.jline.reader.ParsedLine;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
  * Completes commands, options and the paths of znodes.
  *
  * @param root the commands of the shell
+ * @param directory returns the current directory of the shell
  */
-record ShellCompleter(CommandSpec root, QuorateClient client) implements Completer {
+record ShellCompleter(CommandSpec root, QuorateClient client, Supplier<String> directory)
+    implements Completer {
   private static final int PATHS_MAX = 50;
 
   /** The terminal does not react to keys while it waits for the servers. */
@@ -34,26 +38,34 @@ record ShellCompleter(CommandSpec root, QuorateClient client) implements Complet
   @Override
   public void complete(LineReader reader, ParsedLine line, List<Candidate> candidates) {
     CommandSpec command = root;
-    OptionSpec option = null;
+    boolean isValue = false;
+    int position = 0;
     for (String before : line.words().subList(0, line.wordIndex())) {
       CommandLine below = command.subcommands().get(before);
-      command = below == null ? command : below.getCommandSpec();
-      option = command.optionsMap().get(before);
+      OptionSpec option = command.optionsMap().get(before);
+      if (below != null) {
+        command = below.getCommandSpec();
+      } else if (!isValue && !before.startsWith("-") && command.subcommands().isEmpty()) {
+        position++;
+      }
+      isValue = option != null && option.arity().min() > 0;
     }
-    if (option != null && option.arity().min() > 0) {
-      return; // the word is the value of the option
+    if (isValue) {
+      return;
     }
     String word = line.word().substring(0, line.wordCursor());
+    List<PositionalParamSpec> parameters = command.positionalParameters();
     if (word.startsWith("-")) {
       command.optionsMap().keySet().forEach(name -> candidates.add(new Candidate(name)));
     } else if (!command.subcommands().isEmpty()) {
       command.subcommands().keySet().forEach(name -> candidates.add(new Candidate(name)));
       if (line.wordIndex() == 0) {
-        candidates.addAll(List.of(new Candidate("exit"), new Candidate("help")));
+        candidates.add(new Candidate("help"));
       }
-    } else if (command.positionalParameters().stream()
-        .anyMatch(parameter -> parameter.paramLabel().equals("PATH"))) {
-      candidates.addAll(paths(word.isEmpty() ? ZnodePath.ROOT : word));
+    } else if (position < parameters.size()
+        && PathArguments.isPath(parameters.get(position))
+        && !line.words().get(0).equals("help")) {
+      candidates.addAll(paths(word));
     }
   }
 
@@ -66,12 +78,15 @@ record ShellCompleter(CommandSpec root, QuorateClient client) implements Complet
   }
 
   /** Reads one page, which starts at the typed name. So the number of children does not matter. */
-  private static List<Candidate> paths(QuorateClient client, String word)
-      throws InterruptedException {
-    String parent = word.equals(ZnodePath.ROOT) ? word : ZnodePath.parent(word);
-    String prefix = ZnodePath.name(word);
+  private List<Candidate> paths(QuorateClient client, String word) throws InterruptedException {
+    String typedParent = word.substring(0, word.lastIndexOf('/') + 1);
+    String prefix = word.substring(typedParent.length());
+    if (prefix.equals("..")) {
+      return List.of(candidate(typedParent, prefix, true));
+    }
+    String parent = new PathArguments(directory.get()).resolve(typedParent + ".");
     List<String> names = new ArrayList<>();
-    if (!prefix.isEmpty() && ZnodePath.isValid(word)) {
+    if (!prefix.isEmpty() && ZnodePath.isValid(ZnodePath.child(parent, prefix))) {
       names.add(prefix); // a page starts after the name
     }
     List<String> matches =
@@ -86,7 +101,7 @@ record ShellCompleter(CommandSpec root, QuorateClient client) implements Complet
     for (String name : names) {
       client
           .join(Objects.requireNonNull(stats.get(name)))
-          .ifPresent(stat -> candidates.add(candidate(parent, name, stat.numChildren() > 0)));
+          .ifPresent(stat -> candidates.add(candidate(typedParent, name, stat.numChildren() > 0)));
     }
     if (matches.size() > PATHS_MAX) {
       // Otherwise the reader would insert a prefix that only the names of this page have in common.
@@ -96,9 +111,10 @@ record ShellCompleter(CommandSpec root, QuorateClient client) implements Complet
   }
 
   /** The reader removes the slash again if the user does not continue the path. */
-  private static Candidate candidate(String parent, String name, boolean hasChildren) {
+  private static Candidate candidate(String typedParent, String name, boolean hasChildren) {
     String slash = hasChildren ? "/" : "";
-    String path = ZnodePath.child(parent, name) + slash;
+    boolean looksLikeOption = typedParent.isEmpty() && name.startsWith("-");
+    String path = (looksLikeOption ? "./" : typedParent) + name + slash;
     String shown = TextTable.printable(name) + slash;
     return new Candidate(path, shown, null, null, hasChildren ? slash : null, null, !hasChildren);
   }

@@ -12,6 +12,8 @@ import picocli.CommandLine.Option;
 /** {@code quorate status}. It needs no session, so it also works without a quorum. */
 @Command(
     name = "status",
+    header = "Show all servers and their problems",
+    footer = {"quorate status", "quorate status --connect n1:2181,n2:2181,n3:2181"},
     description = {
       "Prints one line for each member of the ensemble, then one line for each problem.",
       "The exit code is 0 if all members serve clients, one of them leads, and their states"

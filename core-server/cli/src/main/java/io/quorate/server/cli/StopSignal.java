@@ -15,7 +15,8 @@ final class StopSignal {
   /** The last part of that time, in which a command kills its processes and deletes its files. */
   private static final Duration CLEAN_UP = Duration.ofMillis(500);
 
-  private static final long POLL_MILLIS = 20;
+  /** How often a command checks what it cannot wait for, such as the safe time of a session. */
+  static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
 
   private final CountDownLatch requested = new CountDownLatch(1);
   private final CountDownLatch finished = new CountDownLatch(1);
@@ -55,15 +56,9 @@ final class StopSignal {
     extensionNanos = System.nanoTime() - requestedNanos + time.toNanos();
   }
 
-  /**
-   * Sleeps between two checks of a child process. The process has time limits of its own, so this
-   * time does not count towards {@link #CLOSE_MAX}.
-   */
+  /** Waits between two checks of a condition. A request to stop ends the wait. */
   void pause() throws InterruptedException {
-    if (isRequested()) {
-      extend(Duration.ZERO);
-    }
-    Thread.sleep(POLL_MILLIS);
+    var unused = await(CHECK_INTERVAL);
   }
 
   boolean isRequested() {
@@ -93,8 +88,9 @@ final class StopSignal {
   int requestAndAwait(Duration atMost) throws InterruptedException {
     request();
     long begin = System.nanoTime();
-    while (!finished.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-      if (System.nanoTime() - begin > atMost.toNanos() + extensionNanos) {
+    for (long left = atMost.toNanos(); !finished.await(left, TimeUnit.NANOSECONDS); ) {
+      left = atMost.toNanos() + extensionNanos - (System.nanoTime() - begin);
+      if (left <= 0) {
         return ExitCodes.INTERNAL;
       }
     }

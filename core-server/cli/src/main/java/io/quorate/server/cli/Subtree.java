@@ -1,6 +1,7 @@
 package io.quorate.server.cli;
 
 import io.quorate.client.ChildrenPage;
+import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.NotEmptyException;
 import io.quorate.client.QuorateClient;
@@ -9,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,13 +21,31 @@ record Subtree(QuorateClient client, String root) {
   /** Number of requests that are sent at once. */
   private static final int BATCH = 256;
 
+  /** Returns a walk that fails at the first znode that the client may not read. */
   Walk walk() {
-    return new Walk();
+    return new Walk(null);
+  }
+
+  /** Returns a walk that skips the subtrees below the root that the client may not read. */
+  Walk walk(Consumer<String> unreadable) {
+    return new Walk(unreadable);
   }
 
   /** The paths of the subtree in name order, parents first. */
   final class Walk {
     private final Deque<Listing> stack = new ArrayDeque<>(List.of(list(root, "")));
+
+    private final @Nullable Consumer<String> unreadable;
+    private boolean hasChildren;
+
+    private Walk(@Nullable Consumer<String> unreadable) {
+      this.unreadable = unreadable;
+    }
+
+    /** Returns whether the znode that {@link #next} has returned last has children. */
+    boolean hasChildren() {
+      return hasChildren;
+    }
 
     /** Returns the next path; null after the last. */
     @Nullable String next() throws InterruptedException {
@@ -37,6 +57,12 @@ record Subtree(QuorateClient client, String root) {
         } catch (NoNodeException e) {
           requireBelowRoot(listing.path(), e);
           continue;
+        } catch (NoAuthException e) {
+          if (unreadable == null || listing.path().equals(root)) {
+            throw e;
+          }
+          unreadable.accept(listing.path());
+          continue;
         }
         if (page.more()) {
           stack.push(list(listing.path(), page.last()));
@@ -45,6 +71,7 @@ record Subtree(QuorateClient client, String root) {
           stack.push(list(ZnodePath.child(listing.path(), page.names().get(i)), ""));
         }
         if (listing.after().isEmpty()) {
+          hasChildren = !page.names().isEmpty();
           return listing.path();
         }
       }

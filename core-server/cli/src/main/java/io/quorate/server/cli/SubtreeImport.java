@@ -10,6 +10,7 @@ import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodePath;
 import io.quorate.server.access.Access;
+import io.quorate.server.base.Progress;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -127,24 +128,37 @@ final class SubtreeImport {
    * @param overwrite whether to update existing znodes that differ
    * @throws CommandFailure if an existing znode is in the way, or the servers refuse a write
    */
-  List<String> writeTo(QuorateClient client, boolean overwrite) throws InterruptedException {
+  List<String> writeTo(QuorateClient client, boolean overwrite, Progress progress)
+      throws InterruptedException {
+    Progress.Meter compared = progress.begin("Comparing with the servers", "znodes");
     client.sync();
     findParents(client);
     if (client.exists(root).isPresent()) {
-      compare(client, overwrite);
+      compare(client, overwrite, compared);
     }
     long created = targets.values().stream().filter(target -> target.needsCreate).count();
     long updated = targets.values().stream().filter(Target::differs).count();
     List<Identity> identities = client.whoAmI();
+    Progress.Meter meter = progress.begin("Writing to the servers", "znodes");
+    long done = 0;
     for (Target target : targets.values()) {
+      meter.update(done++, targets.size());
       writeData(client, target, identities);
     }
     window.drain();
-    for (Target target : targets.values()) {
+    List<Target> unfinished =
+        targets.values().stream().filter(target -> target.needsExpiry || target.needsAcl).toList();
+    meter =
+        (unfinished.isEmpty() ? Progress.NONE : progress)
+            .begin("Setting expiries and access control lists", "steps");
+    done = 0;
+    for (Target target : unfinished) {
+      meter.update(done++, 2L * unfinished.size());
       writeExpiry(client, target);
     }
     // The lists come last, because they can forbid the other writes.
-    for (Target target : targets.values()) {
+    for (Target target : unfinished) {
+      meter.update(done++, 2L * unfinished.size());
       if (target.needsAcl) {
         send(client, target, () -> client.setAclAsync(target.path, target.acl));
       }
@@ -184,9 +198,12 @@ final class SubtreeImport {
     }
   }
 
-  private void compare(QuorateClient client, boolean overwrite) throws InterruptedException {
+  private void compare(QuorateClient client, boolean overwrite, Progress.Meter meter)
+      throws InterruptedException {
+    long done = 0;
     List<String> conflicts = new ArrayList<>();
     for (Target target : targets.values()) {
+      meter.update(done++, targets.size());
       CompletableFuture<ZnodeContent> existing = ZnodeContent.read(client, target.path);
       window.add(
           RequestWindow.READ_BYTES,

@@ -32,11 +32,12 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
     name = "tenant",
+    header = "Give an application a subtree of its own",
+    footer = "quorate tenant add billing --owner user:billing",
     description = {
       "Gives each application a subtree of its own, with owners, readers and a quota.",
       "These commands need the role admin."
-    },
-    synopsisSubcommandLabel = "<add|list|show|remove>")
+    })
 record TenantCommand(QuorateCommand quorate) {
   private static final String JSON = "Print a JSON object for each tenant.";
 
@@ -53,6 +54,8 @@ record TenantCommand(QuorateCommand quorate) {
 
   @Command(
       name = "add",
+      header = "Create a tenant",
+      footer = "quorate tenant add billing --owner user:billing --reader user:reports",
       description = {
         "Creates the znode /NAME with its access control list and its quota, in one transaction.",
         "An identity is SCHEME:ID, for example user:billing or x509:CN=billing."
@@ -109,7 +112,11 @@ record TenantCommand(QuorateCommand quorate) {
     warnIfRootIsOpen(client);
   }
 
-  @Command(name = "list", description = "Prints all tenants with their usage and limits.")
+  @Command(
+      name = "list",
+      header = "List the tenants",
+      footer = "quorate tenant list",
+      description = "Prints all tenants with their usage and limits.")
   void list(@Option(names = "--json", description = JSON) boolean json)
       throws InterruptedException {
     QuorateClient client = connectAsAdmin();
@@ -138,7 +145,11 @@ record TenantCommand(QuorateCommand quorate) {
     warnIfRootIsOpen(client);
   }
 
-  @Command(name = "show", description = "Prints the owners, readers, usage and limits of a tenant.")
+  @Command(
+      name = "show",
+      header = "Show one tenant",
+      footer = "quorate tenant show billing",
+      description = "Prints the owners, readers, usage and limits of a tenant.")
   void show(
       @Parameters(paramLabel = "NAME") String name,
       @Option(names = "--json", description = JSON) boolean json)
@@ -155,7 +166,11 @@ record TenantCommand(QuorateCommand quorate) {
     }
   }
 
-  @Command(name = "remove", description = "Deletes the znode of a tenant and its quotas.")
+  @Command(
+      name = "remove",
+      header = "Delete a tenant",
+      footer = "quorate tenant remove billing",
+      description = "Deletes the znode of a tenant and its quotas.")
   void remove(
       @Parameters(paramLabel = "NAME") String name,
       @Option(

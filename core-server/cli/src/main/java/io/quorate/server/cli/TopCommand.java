@@ -2,19 +2,30 @@ package io.quorate.server.cli;
 
 import io.quorate.data.ServerStatus;
 import io.quorate.data.Zxid;
+import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jline.terminal.Attributes;
+import org.jline.terminal.Attributes.ControlChar;
+import org.jline.terminal.Attributes.LocalFlag;
+import org.jline.terminal.Terminal;
+import org.jline.utils.NonBlockingReader;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
 /** {@code quorate top}. Like {@code status}, it also works without a quorum. */
 @Command(
     name = "top",
-    description = "Shows the load and the problems of all members each second, until Ctrl-C.")
+    header = "Show the load of all servers each second",
+    footer = "quorate top",
+    description =
+        "Shows the load and the problems of all members each second, until you press q or Ctrl-C.")
 final class TopCommand implements Callable<Integer> {
   private static final String CLEAR_SCREEN = "\033[H\033[J";
   private static final List<String> HEADINGS =
@@ -40,22 +51,61 @@ final class TopCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws InterruptedException {
+  public Integer call() throws IOException, InterruptedException {
     CliContext context = quorate.context();
     context.stop().arm();
-    do {
-      // A server that hangs must not freeze the rows of the others.
-      Survey survey =
-          Survey.take(
-              quorate.client.builder().requestTimeout(Duration.ofSeconds(2)),
-              quorate.client.connectString().addresses());
-      List<String> lines = new ArrayList<>(survey.table(HEADINGS, this::row));
-      lines.addAll(survey.alarms());
-      // One write, so that the screen does not flicker.
-      String frame = String.join("\n", lines) + "\n";
-      context.out().print(context.terminal() ? CLEAR_SCREEN + frame : frame + "\n");
-    } while (!context.out().checkError() && !context.stop().await(Display.INTERVAL));
+    Terminal ofShell = quorate.shell == null ? null : quorate.shell.terminal();
+    if (ofShell != null) {
+      showUntilQ(ofShell);
+    } else if (context.terminal()) {
+      try (Terminal terminal = Shell.openTerminal()) {
+        terminal.handle(Terminal.Signal.INT, signal -> context.stop().request());
+        showUntilQ(terminal);
+      }
+    } else {
+      do {
+        context.out().println(frame());
+      } while (!context.out().checkError() && !context.stop().await(Display.INTERVAL));
+    }
     return ExitCodes.OK;
+  }
+
+  private void showUntilQ(Terminal terminal) throws IOException, InterruptedException {
+    CliContext context = quorate.context();
+    Attributes before = terminal.getAttributes();
+    Attributes singleKeys = new Attributes(before);
+    singleKeys.setLocalFlags(EnumSet.of(LocalFlag.ICANON, LocalFlag.ECHO), false);
+    singleKeys.setControlChar(ControlChar.VMIN, 1);
+    terminal.setAttributes(singleKeys);
+    try {
+      do {
+        // One write, so that the screen does not flicker.
+        context.out().print(CLEAR_SCREEN + frame() + "Press q to quit.\n");
+      } while (!context.out().checkError() && !awaitQ(terminal) && !context.stop().isRequested());
+    } finally {
+      terminal.setAttributes(before);
+    }
+  }
+
+  /** Returns false after one interval, or after another key. */
+  private static boolean awaitQ(Terminal terminal) throws IOException {
+    try {
+      int key = terminal.reader().read(Display.INTERVAL.toMillis());
+      return key == 'q' || key == 'Q' || key == NonBlockingReader.EOF;
+    } catch (InterruptedIOException e) {
+      return true; // Ctrl-C in the shell
+    }
+  }
+
+  private String frame() throws InterruptedException {
+    // A server that hangs must not freeze the rows of the others.
+    Survey survey =
+        Survey.take(
+            quorate.client.builder().requestTimeout(Duration.ofSeconds(2)),
+            quorate.client.connectString().addresses());
+    List<String> lines = new ArrayList<>(survey.table(HEADINGS, this::row));
+    lines.addAll(survey.alarms());
+    return String.join("\n", lines) + "\n";
   }
 
   private List<String> row(String server, ServerStatus status) {

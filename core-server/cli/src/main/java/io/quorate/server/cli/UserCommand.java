@@ -19,6 +19,8 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate user}. It works without a server. */
 @Command(
     name = "user",
+    header = "Print a line for the users file",
+    footer = "quorate user backup --new-token backup.token >> users",
     description = {
       "Prints a line for auth.users.file, with the hash of a password or a token.",
       "Asks for the password, or reads it from standard input."

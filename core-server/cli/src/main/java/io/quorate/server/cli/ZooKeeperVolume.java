@@ -1,6 +1,7 @@
 package io.quorate.server.cli;
 
 import io.quorate.server.backup.NewEnsemble;
+import io.quorate.server.base.Progress;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.storage.file.RealDisk;
 import io.quorate.server.zookeeper.migration.StateImport;
@@ -66,7 +67,7 @@ record ZooKeeperVolume(Path data, @Nullable Path log) {
               .formatted(data, logDirectory(), target));
     }
     output.info("Importing the data of ZooKeeper from " + data + ". Its files stay unchanged.");
-    var unused = importInto(target, false, output::info);
+    var unused = importInto(target, false, output::info, Progress.NONE);
   }
 
   /**
@@ -75,18 +76,20 @@ record ZooKeeperVolume(Path data, @Nullable Path log) {
    * @param target null to only read
    * @return the zxid of ZooKeeper's newest transaction
    */
-  long importInto(@Nullable Path target, boolean acceptsGaps, Consumer<String> remarks)
+  long importInto(
+      @Nullable Path target, boolean acceptsGaps, Consumer<String> remarks, Progress progress)
       throws IOException {
     if (target != null) {
       NewEnsemble.requireEmpty(target);
     }
     String fingerprint = ZooKeeperData.fingerprint(logDirectory());
-    ZooKeeperData read = ZooKeeperData.read(data, log, acceptsGaps);
+    ZooKeeperData read = ZooKeeperData.read(data, log, acceptsGaps, progress);
     read.remarks().forEach(remarks);
+    var unused = progress.begin("Converting the znodes", "znodes");
     StateImport.Result imported = StateImport.of(read, System.currentTimeMillis());
     imported.remarks().forEach(remarks);
     if (target != null) {
-      NewEnsemble.write(imported.state(), target);
+      NewEnsemble.write(imported.state(), target, progress);
       record(target, fingerprint);
       remarks.accept("new fencing tokens are greater than " + imported.state().appliedZxid());
     }

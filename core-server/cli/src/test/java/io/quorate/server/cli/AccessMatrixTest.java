@@ -524,6 +524,9 @@ class AccessMatrixTest {
       OWNER      lock /billing/job -- true
       OWNER      elect /billing/leader -- true
       READERS    who /billing/lock
+      READERS    locks /billing
+      READERS    queue ls /billing
+      READERS    config ls /billing
       OWNER    ! recall /billing/lock
       READERS    leader ls /billing/election
       OWNER    ! leader depose /billing/election
@@ -567,7 +570,13 @@ class AccessMatrixTest {
   Stream<DynamicTest> everyCommand() throws Exception {
     CliContext none =
         new CliContext(
-            System.out, System.err, System.in, Environment.EMPTY, false, new StopSignal());
+            System.out,
+            System.err,
+            System.in,
+            Environment.EMPTY,
+            false,
+            () -> false,
+            new StopSignal());
     assertThat(leaves("", Cli.parser(new QuorateCommand(none))))
         .filteredOn(name -> !Cli.LOCAL.contains(name.split(" ", 2)[0]))
         .allSatisfy(name -> assertThat(COMMANDS).containsPattern("(?m)^.{11}" + name + "( |$)"));
@@ -626,7 +635,7 @@ class AccessMatrixTest {
     List<String> options =
         new ArrayList<>(List.of("--tls", directory.resolve(actor.tls).toString()));
     options.addAll(
-        List.of(line.startsWith("lock") ? "--wait" : "--timeout", patience.toMillis() + "ms"));
+        List.of(line.startsWith("lock ") ? "--wait" : "--timeout", patience.toMillis() + "ms"));
     if (actor == Actor.VIEWER) {
       options.addAll(List.of("--token-file", token().toString()));
     }

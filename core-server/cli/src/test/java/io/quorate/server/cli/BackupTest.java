@@ -12,14 +12,18 @@ import io.quorate.data.CreateMode;
 import io.quorate.data.WriteOp;
 import io.quorate.data.Zxid;
 import io.quorate.server.QuorateServer;
+import io.quorate.server.backup.SavedState;
 import io.quorate.server.embedded.CertificateAuthority;
 import io.quorate.server.node.CapturedState;
 import io.quorate.server.statemachine.StateDefect;
 import io.quorate.server.status.NodeStatus;
 import io.quorate.server.transport.Await;
+import java.io.ByteArrayInputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -59,12 +63,37 @@ class BackupTest extends BackupFixture {
     CommandRun restore = run(OK, "restore", file, "--data-dir", path("old-1"));
     startEnsemble("old", 3);
 
-    assertThat(restore.out()).contains(digestText(before.digest()));
+    assertThat(restore.out())
+        .contains(digestText(before.digest()))
+        .containsPattern("fencing tokens are greater than \\d+\\.");
+    assertThat(restore.err().lines())
+        .contains("Reading " + file + "...", "Writing " + path("old-1") + "...");
     NodeStatus after = awaitEqualStates();
     assertThat(after.digest()).isEqualTo(before.digest());
     assertThat(Zxid.epoch(after.appliedZxid())).isGreaterThan(Zxid.epoch(lastToken));
     assertThat(asOperator(OK, "diff", file, url(3)).out()).isEmpty();
     assertThat(client(3).exists("/later")).isEmpty();
+  }
+
+  @Test
+  void backup_countsItsZnodesWhileTheyPass() throws Exception {
+    startEnsemble("old", 1);
+    createMany(client(1), "/orders", 600);
+    client(1).create("/over-several-blocks", new byte[700_000]);
+    long znodes = client(1).subtreeCount("/") + 1;
+    CommandRun backup = asOperator(OK, "backup", url(1), "-");
+    List<List<Long>> amounts = new ArrayList<>();
+
+    SavedState.copy(
+        new ByteArrayInputStream(backup.outBytes()),
+        "the backup",
+        OutputStream.nullOutputStream(),
+        (phase, unit) -> (done, total) -> amounts.add(List.of(done, total)));
+
+    assertThat(backup.err())
+        .containsSubsequence("Waiting for a backup from " + url(1), "Receiving ");
+    assertThat(amounts).hasSizeGreaterThan(2).endsWith(List.of(znodes, znodes));
+    assertThat(amounts.get(0).get(0)).isLessThan(znodes);
   }
 
   @Test

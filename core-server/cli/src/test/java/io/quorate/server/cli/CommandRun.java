@@ -83,6 +83,7 @@ public final class CommandRun {
                         new ByteArrayInputStream(input),
                         environment,
                         false,
+                        () -> false,
                         stop)),
                 args)
             .run();
@@ -105,6 +106,11 @@ public final class CommandRun {
 
   byte[] outBytes() {
     return out.toByteArray();
+  }
+
+  /** Returns standard error without the lines of a {@link ProgressLine}. */
+  String messages() {
+    return err().replaceAll("(?m)^[A-Z].*(\\.\\.\\.|\\(\\d+[sm](, no change for \\w+)?\\))\n", "");
   }
 
   public String err() {

@@ -90,6 +90,7 @@ class CommandTextsTest {
             new ByteArrayInputStream(new byte[0]),
             new Environment(Map.of("QUORATE_AUTH", "digest:env:3"), ""),
             false,
+            () -> false,
             new StopSignal());
     QuorateCommand quorate = new QuorateCommand(context);
     Cli.parser(quorate).parseArgs(arguments);

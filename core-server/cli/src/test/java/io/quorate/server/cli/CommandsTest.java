@@ -204,7 +204,7 @@ class CommandsTest {
   void noCommand_printsTheHelpAsAnError() {
     CommandRun help = CommandRun.of(NOBODY);
     assertThat(help.exitCode()).isEqualTo(64);
-    assertThat(help.err()).startsWith("Usage: quorate").contains("create ");
+    assertThat(help.err()).startsWith("Examples:").contains("create ");
   }
 
   @Test
@@ -264,9 +264,9 @@ class CommandsTest {
               create --ttl 0s /x              | 64 | --ttl: expected 1ms or more
               create --acl world:anyone:z /x  | 64 | expected permissions out of cdrwa, found "z"
               set-acl / nobody                | 64 | expected SCHEME:ID:PERMISSIONS, found "nobody"
-              quota                           | 64 | Missing required subcommand
+              quota                           | 64 | Usage: quorate quota
               quota set --count-hard 3 x      | 64 | x
-              quota set --count-hard 3 /x/    | 64 | /x/
+              quota set --count-hard 3 /x//   | 64 | /x//
               quota set --count-hard 3 /zookeeper/quota | 64 | nothing below /zookeeper is limited
               quota set --count-hard 1000000000000000000 /x | 64 | expected 0 to 999999999999999999
               quota rm x                      | 64 | x

@@ -107,7 +107,7 @@ class DamagedFilesTest extends BackupFixture {
           CommandRun run = restore();
           return run.exitCode() == OK
               ? run.out().contains(digest)
-              : !run.err().isEmpty() && run.exitCode() != ExitCodes.INTERNAL;
+              : !run.messages().isEmpty() && run.exitCode() != ExitCodes.INTERNAL;
         };
     BooleanSupplier hasAllOrIsNotSound =
         () ->

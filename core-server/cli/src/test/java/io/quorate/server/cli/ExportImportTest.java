@@ -75,11 +75,12 @@ class ExportImportTest {
             {"path":"/text/empty","data":"","acl":["world:anyone:cdrwa"]}
             {"path":"/text-2","base64":"AAE="}
             """);
-    assertThat(export.err()).isEqualTo("exported 7 znodes, left out 1 ephemeral ones\n");
-    assertThat(importText(export.out(), "/b", "-").err())
+    assertThat(export.err()).startsWith("Reading ").contains(" from the servers...\n");
+    assertThat(export.messages()).isEqualTo("exported 7 znodes, left out 1 ephemeral ones\n");
+    assertThat(importText(export.out(), "/b", "-").messages())
         .isEqualTo("created 7 znodes, updated 0, left 0 unchanged\n");
     assertThat(run("export", "/b").out()).isEqualTo(export.out());
-    assertThat(importText(export.out(), "/b", "-").err())
+    assertThat(importText(export.out(), "/b", "-").messages())
         .isEqualTo("created 0 znodes, updated 0, left 7 unchanged\n");
   }
 
@@ -117,7 +118,7 @@ class ExportImportTest {
     Await.until("the expiry", () -> run("ls", "/expiring").out().isEmpty());
     String export = run("export", "/expiring").out();
     assertThat(export).contains("\"expiresAt\":\"" + Instant.ofEpochMilli(stored));
-    assertThat(importText(text.lines().findFirst().orElseThrow(), "/expiring", "-").err())
+    assertThat(importText(text.lines().findFirst().orElseThrow(), "/expiring", "-").messages())
         .contains("left 1 unchanged");
   }
 
@@ -131,7 +132,8 @@ class ExportImportTest {
       text.append(line.formatted("/old/" + i));
     }
 
-    assertThat(importText(text.toString(), "/expired", "-").err()).contains("created 2002 znodes");
+    assertThat(importText(text.toString(), "/expired", "-").messages())
+        .contains("created 2002 znodes");
 
     Await.until("the expiry", () -> run("ls", "/expired").out().isEmpty());
   }
@@ -150,13 +152,25 @@ class ExportImportTest {
     assertThat(run("export", "/guarded", "--auth", ANN).out()).isEqualTo(text);
     CommandRun unreadable = run("export", "/guarded/secret");
     assertThat(unreadable.exitCode()).isEqualTo(ExitCodes.FAILED);
-    assertThat(unreadable.err()).contains("/guarded/secret");
+    assertThat(unreadable.messages()).contains("/guarded/secret");
 
     run("set-acl", "/guarded/secret", "world:anyone:r", "--auth", ANN);
     CommandRun masked = run("export", "/guarded");
     assertThat(masked.exitCode()).isEqualTo(ExitCodes.FAILED);
-    assertThat(masked.err()).contains("/guarded: the server hides the password hashes");
+    assertThat(masked.messages()).contains("/guarded: the server hides the password hashes");
     run("set-acl", "/guarded", "world:anyone:r", "--auth", ANN);
+  }
+
+  @Test
+  void import_showsItsPhasesOnStandardError() {
+    CommandRun run = importText("{\"path\":\"/\"}", "/phases", "-");
+
+    assertThat(run.out()).isEmpty();
+    assertThat(run.err().lines())
+        .containsSubsequence(
+            "Reading standard input...",
+            "Comparing with the servers...",
+            "Writing to the servers...");
   }
 
   @Test
@@ -178,18 +192,19 @@ class ExportImportTest {
     CommandRun refused = importText(text, "/e", "-");
 
     assertThat(refused.exitCode()).isEqualTo(ExitCodes.FAILED);
-    assertThat(refused.err())
+    assertThat(refused.messages())
         .contains("3 existing znodes differ")
         .contains("input:2: /e/acl has another access control list")
         .contains("input:3: /e/data has other data")
         .contains("input:4: /e/expiry has another expiry");
     assertThat(client.exists("/e/a-new")).isEmpty();
 
-    assertThat(importText(text, "--overwrite", "/e", "-").err())
+    assertThat(importText(text, "--overwrite", "/e", "-").messages())
         .isEqualTo("created 1 znodes, updated 3, left 0 unchanged\n");
     assertThat(run("export", "/e").out())
         .isEqualTo("{\"path\":\"/\"}\n" + text + "{\"path\":\"/other\"}\n");
-    assertThat(importText("{\"path\":\"/\",\"container\":true}", "--overwrite", "/e", "-").err())
+    assertThat(
+            importText("{\"path\":\"/\",\"container\":true}", "--overwrite", "/e", "-").messages())
         .contains("/e is persistent instead of container");
   }
 
@@ -204,8 +219,8 @@ class ExportImportTest {
     CommandRun refused = importText(text.formatted("auth::r"), "/r", "-");
 
     assertThat(refused.exitCode()).isEqualTo(ExitCodes.FAILED);
-    assertThat(refused.err()).contains("standard input:2: ", "The import is incomplete");
-    assertThat(importText(text.formatted("world:anyone:r"), "--overwrite", "/r", "-").err())
+    assertThat(refused.messages()).contains("standard input:2: ", "The import is incomplete");
+    assertThat(importText(text.formatted("world:anyone:r"), "--overwrite", "/r", "-").messages())
         .contains("created 1 znodes, updated 1", "warning: /r/n-0000000007 looks sequential");
     assertThat(client.getAcl("/r").acl()).isEqualTo(Acl.READ_ONLY);
   }
@@ -221,7 +236,7 @@ class ExportImportTest {
     }
     Path file = Files.writeString(directory.resolve("large.jsonl"), text);
 
-    assertThat(run("import", "/large", file.toString()).err()).contains("created 1201 znodes");
+    assertThat(run("import", "/large", file.toString()).messages()).contains("created 1201 znodes");
 
     assertThat(run("export", "/large").out().contentEquals(text)).isTrue();
     run("rm", "-r", "/large");
@@ -234,7 +249,7 @@ class ExportImportTest {
     String text = run("export", "/").out();
 
     assertThat(text).contains("\"/zookeeper-not\"").doesNotContain("\"/zookeeper\"", "/quota");
-    assertThat(importText(text, "/", "-").err()).contains("created 0 znodes, updated 0");
+    assertThat(importText(text, "/", "-").messages()).contains("created 0 znodes, updated 0");
   }
 
   @ParameterizedTest
@@ -269,7 +284,7 @@ class ExportImportTest {
       throws InterruptedException {
     CommandRun run = importText("{\"path\":\"/\"}\n\n" + line + "\n", "/bad", "-");
 
-    assertThat(run.err()).contains("standard input:3: " + message).hasLineCount(1);
+    assertThat(run.messages()).contains("standard input:3: " + message).hasLineCount(1);
     assertThat(run.exitCode()).isEqualTo(ExitCodes.FAILED);
     assertThat(client.exists("/bad")).isEmpty();
   }

@@ -28,7 +28,13 @@ class ManualPageTest {
   void page_describesEachCommand() throws IOException {
     CliContext context =
         new CliContext(
-            System.out, System.err, System.in, Environment.EMPTY, false, new StopSignal());
+            System.out,
+            System.err,
+            System.in,
+            Environment.EMPTY,
+            false,
+            () -> false,
+            new StopSignal());
     CommandSpec quorate = Cli.parser(new QuorateCommand(context)).getCommandSpec();
     String page = Files.readString(PAGE);
     text.append(page, 0, page.indexOf(BEGIN)).append(BEGIN).append(".SH OPTIONS\n");

@@ -35,8 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class ProcessesTest {
-  private static final Pattern CHILD =
-      Pattern.compile("server (\\d+): clients (\\S+), peers \\S+, admin \\S+, pid (\\d+), .*");
+  private static final Pattern CHILD = Pattern.compile("  kill -9 (\\d+) +# server (\\d+), .*");
   private static final Pattern CLIENTS = Pattern.compile("clients ([^,]+),");
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -176,13 +175,13 @@ class ProcessesTest {
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
       Matcher child = CHILD.matcher(line);
       if (child.matches()) {
-        ProcessHandle process = ProcessHandle.of(Long.parseLong(child.group(3))).orElseThrow();
+        ProcessHandle process = ProcessHandle.of(Long.parseLong(child.group(1))).orElseThrow();
         started.add(process);
-        children.add(new Child(Integer.parseInt(child.group(1)), child.group(2), process));
-      } else if (line.startsWith("connect ")) {
-        connect = line.substring("connect ".length());
-      } else if (line.startsWith("ready ")) {
-        System.out.println("[processes] three server processes and an observer " + line);
+        int id = Integer.parseInt(child.group(2));
+        children.add(new Child(id, connect.split(",", -1)[id - 1], process));
+      } else if (line.startsWith("Connect string:")) {
+        connect = line.substring("Connect string:".length()).strip();
+      } else if (line.startsWith("Ctrl-C ends")) {
         return connect;
       }
     }

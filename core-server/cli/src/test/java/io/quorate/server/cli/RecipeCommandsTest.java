@@ -3,6 +3,7 @@ package io.quorate.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
+import io.quorate.client.Op;
 import io.quorate.data.CreateMode;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Decision;
@@ -19,7 +20,9 @@ import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +47,8 @@ class RecipeCommandsTest {
   @Test
   @Tag("smoke")
   void who_showsTheHolderThenTheWaiters() throws InterruptedException {
+    assertThat(succeed("who", "/lock")).startsWith("/lock does not exist.");
+    succeed("create", "/lock");
     assertThat(succeed("who", "/lock")).isEqualTo("Nobody holds or waits for /lock.\n");
     Grant grant = ann.lock("/lock").acquire();
     enqueue(bob.lock("/lock"), "/lock", 2);
@@ -54,6 +59,98 @@ class RecipeCommandsTest {
         .hasLineCount(1)
         .contains("{\"holds\":true,\"kind\":\"lock\",\"client\":\"ann\"")
         .contains("\"token\":\"" + grant.fencingToken() + "\"");
+  }
+
+  @Test
+  void locks_listsEachKind_andNamesWhatItCannotRead() throws InterruptedException {
+    long token = ann.lock("/all/z/lock").acquire().fencingToken();
+    enqueue(bob.lock("/all/z/lock"), "/all/z/lock", 2);
+    ann.leader("/all/election", "a").start().await(PATIENCE);
+    ann.semaphore("/all/pool", 3).permits(2).acquire();
+    bob.semaphore("/all/pool", 3).acquire();
+    ann.readWriteLock("/all/rw").readLock().acquire();
+    ann.queue("/all/queue", Codec.TEXT).put("item");
+    ann.client()
+        .multi(IntStream.range(0, 600).mapToObj(i -> Op.create("/all/leaf-" + i, null)).toList());
+    succeed("create", "/all/hidden", "--acl", "world:anyone:c");
+
+    assertThat(
+            succeed("locks", "/all/")
+                .replaceAll(" +\\d+ +up to \\w+", "")
+                .replaceAll(" +", " ")
+                .lines())
+        .containsExactly(
+            "PATH KIND HOLDER TOKEN HELD-FOR WAITERS",
+            "/all/election election a 0",
+            "/all/pool semaphore ann (2 permits) 0",
+            "/all/pool semaphore bob (1 permit) 0",
+            "/all/rw read-write lock ann (read) 0",
+            "/all/z/lock lock ann 1",
+            "Warning: The list can be incomplete. You may not read all of /all/hidden.");
+    assertThat(succeed("locks", "--json", "/all"))
+        .hasLineCount(1)
+        .contains("\"token\":\"" + token + "\"", "\"unreadable\":[\"/all/hidden\"]");
+    for (String list : List.of("who", "leader ls", "queue ls", "config ls")) {
+      assertThat(succeed((list + " /all").split(" ")))
+          .as(list)
+          .contains("not read all of /all/hidden");
+    }
+    for (String list : List.of("locks", "leader ls", "queue ls", "config ls")) {
+      assertThat(run((list + " /absent").split(" ")).err())
+          .as(list)
+          .contains("/absent does not exist");
+    }
+  }
+
+  @Test
+  void commandsOnAParent_nameTheRecipesBelowIt() throws InterruptedException {
+    ann.lock("/parent/lock").acquire();
+    ann.leader("/parent/election", "a").start().await(PATIENCE);
+    succeed("queue", "put", "/parent/queue", "item");
+    succeed("config", "set", "/parent/config", "value");
+
+    assertThat(succeed("who", "/parent"))
+        .containsPattern("\n/parent/lock +lock +ann ")
+        .doesNotContain("Nobody");
+    assertThat(succeed("queue", "ls", "/parent")).containsPattern("\n/parent/queue +1 +0 +0 +0\n$");
+    assertThat(succeed("config", "ls", "/parent"))
+        .containsPattern("\n/parent/config +0 +5 ")
+        .doesNotContain(".history");
+    assertThat(succeed("service", "ls", "absent")).contains("There is no service absent");
+    Map.of(
+            "recall /parent",
+            "/parent/lock",
+            "leader depose /parent",
+            "/parent/election",
+            "queue stat /parent",
+            "/parent/queue",
+            "queue dead /parent",
+            "/parent/queue",
+            "queue put /parent item",
+            "/parent/queue",
+            "config get /parent",
+            "/parent/config",
+            "config history /parent",
+            "/parent/config",
+            "config diff /parent",
+            "/parent/config")
+        .forEach(
+            (line, below) -> {
+              CommandRun run = run(line.split(" "));
+              assertThat(run.exitCode()).as(line).isEqualTo(ExitCodes.FAILED);
+              assertThat(run.err()).as(line).contains("below it: ", below);
+            });
+  }
+
+  @Test
+  void who_showsAPersistentChildThatBlocksTheLock() {
+    succeed("create", "-p", "--sequential", "/blocked/report-");
+
+    assertThat(run("lock", "--wait", "0s", "/blocked", "--", "true").exitCode())
+        .isEqualTo(ExitCodes.FAILED);
+    assertThat(succeed("who", "/blocked"))
+        .contains("each one blocks all requests", "\n  /blocked/report-0000000000\n")
+        .doesNotContain("Nobody");
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -46,6 +47,57 @@ class ShellTest {
     assertThat(run.err()).isEqualTo("quorate get: get /script/none: no such znode\n");
     assertThat(run.exitCode()).isEqualTo(ExitCodes.FAILED);
     assertThat(ensemble.client("test").children("/script").names()).isEmpty();
+  }
+
+  @Test
+  void paths_areRelativeToTheCurrentDirectory() {
+    CommandRun run =
+        shell(
+            """
+            create -p /cd/a/b 1
+            cd /cd/a/
+            pwd
+            ls
+            count
+            get ./b/
+            create --sequential b/
+            config set ../limit 5
+            cd ..
+            config get limit
+            cd
+            pwd
+            cd missing
+            """);
+
+    assertThat(run.out().lines())
+        .containsExactly(
+            "/cd/a/b", "/cd/a", "b", "1", "1", "/cd/a/b/0000000000", "version = 0", "5", "/");
+    assertThat(run.err()).isEqualTo("quorate cd: znode /missing does not exist\n");
+  }
+
+  @Test
+  void helpAndSuggestions_fitTheShell() {
+    assertThat(shell("help").out())
+        .startsWith("Examples:\n  locks ")
+        .contains("\n  cd ")
+        .doesNotContain("Run servers", "--connect");
+    assertThat(shell("help ls").out()).startsWith("Usage: ls ").contains("\n  ls -R /config\n");
+    assertThat(shell("config wacth").err())
+        .contains("Did you mean 'config watch'?\nTry: help config\n");
+    assertThat(shell("lock /a true").err()).contains("run 'quorate lock'");
+  }
+
+  @Test
+  @Tag("slow")
+  @EnabledOnOs(OS.LINUX)
+  void top_endsWithQ_andRestoresTheTerminal(@TempDir Path home) throws Exception {
+    try (Terminal terminal = new Terminal(home, "top", "--connect", ensemble.connectString())) {
+      terminal.expect("Press q to quit.");
+      terminal.type("q");
+
+      assertThat(terminal.process.waitFor()).isZero();
+      assertThat(terminal.settings()).contains(" icanon ", " echo ");
+    }
   }
 
   @Test
@@ -83,7 +135,7 @@ class ShellTest {
             .toList());
 
     try (Terminal terminal = new Terminal(home, "shell", "--connect", ensemble.connectString())) {
-      terminal.expect("quorate> ");
+      terminal.expect("quorate /> ");
       terminal.enter("cre\t--ephem\t/mine\r", "/mine\r\n");
       terminal.enter("get /ma\tn-1987\t\r", "value 1987");
       // The first page has only names with n-10. Tab must not insert that prefix.
@@ -94,7 +146,18 @@ class ShellTest {
       terminal.type("rm /mine");
       terminal.expect("rm /mine");
       terminal.enter(Terminal.CTRL_C, "");
-      terminal.enter("get /mine --auth digest:ann:secret\r", "Unknown option");
+      terminal.enter("get /mine --auth digest:ann:secret\r", "when you start the shell");
+
+      terminal.enter("count /ma\t\r", "1000\r\n");
+      terminal.enter("cd ma\t\r", "\r\n");
+      terminal.enter("get n-1986\t\r", "value 1986");
+      terminal.enter("get ../ma\tn-1985\t\r", "value 1985");
+      assertThat(terminal.output()).contains("quorate /many> ");
+
+      terminal.type("top\r");
+      terminal.expect("Press q to quit.");
+      terminal.enter("q", "");
+      terminal.enter("pwd\r", "/many\r\n");
       assertThat(client.exists("/mine")).isPresent();
 
       terminal.type(CTRL_D);

@@ -104,7 +104,9 @@ class SuccessionTest {
                 .formatted(dataDir, dataDir));
     CommandRun imported =
         run("import", "--zookeeper-data", dataDir, "--data-dir", dataDir.resolve("quorate"));
-    assertThat(imported.err()).isEmpty();
+    assertThat(imported.messages()).isEmpty();
+    assertThat(imported.err())
+        .containsSubsequence("Reading ", "snapshot.", "Reading ", "log.", "Writing ");
     assertThat(imported.out()).contains("kept 1 sessions with 1 ephemeral znodes");
     assertThat(run("check", dataDir.resolve("quorate")).exitCode()).isZero();
 

@@ -26,7 +26,10 @@ final class Terminal implements AutoCloseable {
             .collect(Collectors.joining(" "));
     screen = home.resolve("screen");
     // A build in the background ignores SIGINT, and its children would inherit that.
-    String command = "stty cols 120 rows 40; exec env --default-signal=INT " + words;
+    String command =
+        "stty cols 120 rows 40; trap : INT; env --default-signal=INT "
+            + words
+            + "; code=$?; stty -a >\"$HOME/settings\"; exit $code";
     ProcessBuilder builder = new ProcessBuilder("script", "-qefc", command, "/dev/null");
     builder.environment().put("HOME", home.toString());
     builder.environment().put("SHELL", "/bin/sh");
@@ -43,12 +46,18 @@ final class Terminal implements AutoCloseable {
   void enter(String keys, String answer) throws IOException {
     type(keys);
     expect(answer);
-    expect("quorate> ");
+    expect("quorate /");
+    expect("> ");
   }
 
   void expect(String text) {
     Await.until(() -> text + " in " + output(), () -> output().indexOf(text, seen) >= 0);
     seen = output().indexOf(text, seen) + text.length();
+  }
+
+  /** Returns the settings that the command has left in the terminal. */
+  String settings() throws IOException {
+    return Files.readString(screen.resolveSibling("settings"));
   }
 
   String output() {

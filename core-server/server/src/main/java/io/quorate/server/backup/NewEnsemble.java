@@ -1,8 +1,10 @@
 package io.quorate.server.backup;
 
 import io.quorate.data.Zxid;
+import io.quorate.server.base.Progress;
 import io.quorate.server.base.XxHash64;
 import io.quorate.server.codec.SnapshotCodec;
+import io.quorate.server.codec.SnapshotMeter;
 import io.quorate.server.replication.ClusterId;
 import io.quorate.server.replication.EpochBoundary;
 import io.quorate.server.replication.EpochClock;
@@ -15,11 +17,13 @@ import io.quorate.server.statemachine.StateView;
 import io.quorate.server.storage.file.ImportedHistory;
 import io.quorate.server.storage.file.RealDisk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.StreamSupport;
 
 /**
  * Creates the data directory of the server that founds a new ensemble with a saved state.
@@ -105,7 +109,7 @@ public final class NewEnsemble {
    *
    * @throws StorageException if the directory is in use, has data or cannot be written
    */
-  public static void write(StateMachine state, Path directory) {
+  public static void write(StateMachine state, Path directory, Progress progress) {
     long clusterId =
         ClusterId.create(System.currentTimeMillis(), new SecureRandom().nextLong(), true);
     long hash = XxHash64.mix(state.digest(), clusterId);
@@ -121,7 +125,12 @@ public final class NewEnsemble {
             state.digest());
     try (RealDisk disk = RealDisk.open(directory);
         StateView view = state.view()) {
-      ImportedHistory.write(disk, meta, SnapshotCodec.blocks(view));
+      SnapshotMeter meter = new SnapshotMeter(progress, "Writing " + directory);
+      Iterable<ByteBuffer> blocks = () -> SnapshotCodec.blocks(view);
+      ImportedHistory.write(
+          disk,
+          meta,
+          StreamSupport.stream(blocks.spliterator(), false).map(meter::count).iterator());
     }
   }
 }

@@ -1,8 +1,10 @@
 package io.quorate.server.backup;
 
 import io.quorate.data.Zxid;
+import io.quorate.server.base.Progress;
 import io.quorate.server.codec.CommandCodec;
 import io.quorate.server.codec.SnapshotLoader;
+import io.quorate.server.codec.SnapshotMeter;
 import io.quorate.server.replication.EntryKind;
 import io.quorate.server.replication.EpochBoundary;
 import io.quorate.server.replication.LogEntry;
@@ -75,13 +77,14 @@ public final class SavedState {
    * @param name of the source, for messages
    * @throws BackupException if the backup is damaged or incomplete
    */
-  public static SnapshotMeta copy(InputStream in, String name, OutputStream out)
+  public static SnapshotMeta copy(InputStream in, String name, OutputStream out, Progress progress)
       throws IOException {
     try {
       SnapshotReader reader = new SnapshotReader(in);
+      SnapshotMeter meter = new SnapshotMeter(progress, "Receiving " + name);
       SnapshotWriter writer = new SnapshotWriter(out, reader.meta());
       for (ByteBuffer block = reader.next(); block != null; block = reader.next()) {
-        writer.write(block);
+        writer.write(meter.count(block));
       }
       writer.finish();
       return reader.meta();
@@ -104,7 +107,8 @@ public final class SavedState {
    * @param archives values of {@code log.archive.dir}, or copies of these directories
    * @throws BackupException if the moment is before this state, or the archives do not reach it
    */
-  public void rollForward(List<Path> archives, Moment target) throws IOException {
+  public void rollForward(List<Path> archives, Moment target, Progress progress)
+      throws IOException {
     if (!target.includes(state.appliedZxid(), state.logTimeMillis())) {
       throw new BackupException(
           "%s is before the backup, which has the state at %s. Use an older backup."
@@ -116,7 +120,7 @@ public final class SavedState {
           "Expected log segments in %s, found none. Leave out --archive to restore the backup alone."
               .formatted(archives));
     }
-    if (replay(logs, target)) {
+    if (replay(logs, target, archives.isEmpty() ? Progress.NONE : progress)) {
       return;
     }
     if (isContinuedIn(logs)) {
@@ -166,7 +170,9 @@ public final class SavedState {
    * @param logs in the order of preference. A later log only fills the gaps of the earlier ones
    * @return whether the target was reached
    */
-  boolean replay(List<HistoryReader> logs, Moment target) throws IOException {
+  boolean replay(List<HistoryReader> logs, Moment target, Progress progress) throws IOException {
+    Progress.Meter meter = progress.begin("Applying the log", "entries");
+    long applied = 0;
     while (state.appliedZxid() != target.zxid()) {
       List<HistoryReader> logsWithGap = new ArrayList<>();
       List<LogEntry> entries = List.of();
@@ -184,6 +190,7 @@ public final class SavedState {
         if (!apply(entry, target)) {
           return true;
         }
+        meter.update(++applied, Progress.UNKNOWN);
         if (state.appliedZxid() == target.zxid()) {
           return true; // the next entry may be one that cannot even be decoded
         }

@@ -1,6 +1,7 @@
 package io.quorate.server.backup;
 
 import io.quorate.data.Zxid;
+import io.quorate.server.base.Progress;
 import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.HardState;
 import io.quorate.server.replication.Membership;
@@ -10,7 +11,6 @@ import io.quorate.server.storage.file.RealDisk;
 import io.quorate.server.storage.file.StoreChecker;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -51,22 +51,23 @@ public final class Survivors {
    * @throws BackupException if a directory is in use, has no data, or belongs to another ensemble
    */
   public Survivors(List<Path> directories, List<Path> archives) throws IOException {
-    this(directories, archives, Moment.END);
+    this(directories, archives, Moment.END, Progress.NONE);
   }
 
   /** Loads the state at a moment, and ignores later snapshots and entries. */
-  public Survivors(List<Path> directories, List<Path> archives, Moment target) throws IOException {
+  public Survivors(List<Path> directories, List<Path> archives, Moment target, Progress progress)
+      throws IOException {
     servers =
         directories.stream()
-            .map(Survivors::inspect)
+            .map(directory -> inspect(directory, progress))
             .sorted(Comparator.comparingLong(Server::lastZxid).reversed())
             .toList();
     requireOneEnsemble(servers);
-    saved = newestSnapshot(servers, target);
+    saved = newestSnapshot(servers, target, progress);
     // Archives come first, because their entries were certainly committed.
     List<HistoryReader> logs = saved.archivedLogs(archives);
     servers.forEach(server -> logs.add(server.history()));
-    endsAtTarget = saved.replay(logs, target);
+    endsAtTarget = saved.replay(logs, target, progress);
     if (saved.state().appliedZxid() == Zxid.NONE) {
       throw new BackupException(
           "Expected an intact snapshot or the beginning of the log in %s, found neither."
@@ -75,10 +76,11 @@ public final class Survivors {
     endsAtGap = !endsAtTarget && saved.isContinuedIn(logs);
   }
 
-  private static Server inspect(Path directory) {
+  private static Server inspect(Path directory, Progress progress) {
     if (RealDisk.isInUse(directory)) {
       throw new BackupException(directory + " is in use by a running server. Stop it first.");
     }
+    var unused = progress.begin("Verifying the files in " + directory, Progress.BYTES);
     CheckReport report = StoreChecker.check(directory);
     HardState hardState = report.summary().hardState();
     if (hardState == null || hardState.clusterId() == 0) {
@@ -105,7 +107,8 @@ public final class Survivors {
     }
   }
 
-  private static SavedState newestSnapshot(List<Server> servers, Moment target) throws IOException {
+  private static SavedState newestSnapshot(List<Server> servers, Moment target, Progress progress)
+      throws IOException {
     TreeMap<Long, Path> files = new TreeMap<>();
     for (Server server : servers) {
       for (CheckReport.Snapshot snapshot : server.report().summary().snapshots()) {
@@ -115,7 +118,7 @@ public final class Survivors {
       }
     }
     for (Path file : files.headMap(target.zxid(), true).descendingMap().values()) {
-      try (InputStream in = Files.newInputStream(file)) {
+      try (InputStream in = progress.open(file)) {
         SavedState saved = SavedState.read(in, file.toString());
         if (target.includes(saved.state().appliedZxid(), saved.state().logTimeMillis())) {
           return saved;

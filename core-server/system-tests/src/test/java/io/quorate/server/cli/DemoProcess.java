@@ -22,6 +22,7 @@ final class DemoProcess implements AutoCloseable {
 
   private final Process process;
   private final Path output;
+  private final List<Server> servers;
 
   /** One of the three servers. */
   record Server(String url, long pid, Path data) {}
@@ -44,8 +45,9 @@ final class DemoProcess implements AutoCloseable {
             .redirectOutput(output.toFile())
             .start();
     ServerProcesses.await(
-        "the demo", () -> !process.isAlive() || output().contains("Open the console: "));
-    assertThat(servers()).as(output()).hasSize(3);
+        "the demo", () -> !process.isAlive() || output().contains("Ctrl-C ends the demo"));
+    servers = readServers();
+    assertThat(servers).as(output()).hasSize(3);
   }
 
   String output() {
@@ -56,8 +58,23 @@ final class DemoProcess implements AutoCloseable {
     }
   }
 
+  /** Reads the log that the advice names. */
+  private String log() {
+    Matcher directory = Pattern.compile("Logs: +(.*)").matcher(output());
+    assertThat(directory.find()).as(output()).isTrue();
+    try {
+      return Files.readString(Path.of(directory.group(1), LocalEnsemble.LOG_FILE));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   List<Server> servers() {
-    return output()
+    return servers;
+  }
+
+  private List<Server> readServers() {
+    return log()
         .lines()
         .map(SERVER::matcher)
         .filter(Matcher::matches)

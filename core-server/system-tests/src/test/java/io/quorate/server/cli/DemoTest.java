@@ -1,6 +1,8 @@
 package io.quorate.server.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.server.embedded.FreePorts;
@@ -12,20 +14,36 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Goal: the demo ends quietly. {@code BrowserTest} looks at what it shows. */
+/**
+ * Goal: the demo's advice stays on the screen, and the demo ends quietly. {@code BrowserTest} looks
+ * at what it shows.
+ */
 @Tag("slow")
 class DemoTest {
   @Test
   @EnabledOnOs(OS.LINUX)
-  void ctrlC_closesTheClientsBeforeTheServers(@TempDir Path home) throws Exception {
+  void advice_isFollowedOnlyByFailures(@TempDir Path home) throws Exception {
     try (Terminal terminal =
         new Terminal(home, "demo", "--base-port=" + FreePorts.find(1).get(0))) {
       terminal.expect("Ctrl-C ends the demo");
-      String servers = terminal.output().replaceAll("(?s).*\\nconnect (\\S+).*", "$1");
+      String servers = terminal.output().replaceAll("(?s).*\\nConnect string: +(\\S+).*", "$1");
       try (QuorateClient client = QuorateClient.connect(servers)) {
         ServerProcesses.await(
             "the shop", () -> client.existsAsync("/locks/invoices").join().isPresent());
       }
+
+      // The shop logs a warning for its first dead letter.
+      Path log =
+          Path.of(
+              terminal.output().replaceAll("(?s).*\\nLogs: +(\\S+).*", "$1"),
+              LocalEnsemble.LOG_FILE);
+      ServerProcesses.await(
+          "a warning in the log", () -> contentOf(log.toFile(), UTF_8).contains("dead letters"));
+      assertThat(terminal.output()).endsWith("deletes its data.\r\n");
+
+      String pid = terminal.output().replaceAll("(?s).*kill -9 (\\d+) +# server 3.*", "$1");
+      ProcessHandle.of(Long.parseLong(pid)).orElseThrow().destroyForcibly();
+      terminal.expect("Server 3 was stopped. 2 of 3 servers still run.");
 
       terminal.type(Terminal.CTRL_C);
 

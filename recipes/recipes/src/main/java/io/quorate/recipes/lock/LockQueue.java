@@ -325,6 +325,27 @@ public final class LockQueue {
   }
 
   /**
+   * Returns the persistent znodes in the queue at {@code path}. Each later request waits for them,
+   * and no end of a session removes them.
+   *
+   * @param tree the znodes to read
+   * @param path the path of the lock or election
+   * @param max how many znodes at the head of the queue to examine
+   * @return the absolute paths, in the order of the queue
+   */
+  public static List<String> blockers(ZnodeReader tree, String path, int max) {
+    return QueueView.of(tree.children(path), "", RequestNames::labelOf).contenders().stream()
+        .limit(max)
+        .map(contender -> ZnodePath.child(path, contender.name()))
+        .filter(
+            child -> {
+              ZnodeStat stat = tree.stat(child);
+              return stat != null && stat.ephemeralOwner() == 0;
+            })
+        .toList();
+  }
+
+  /**
    * Returns why a request was unsafe beside the others when the queue was read.
    *
    * @param request one of the requests that were read

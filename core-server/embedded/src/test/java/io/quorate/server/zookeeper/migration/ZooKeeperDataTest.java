@@ -9,6 +9,7 @@ import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.data.Zxid;
 import io.quorate.server.backup.NewEnsemble;
+import io.quorate.server.base.Progress;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.statemachine.Caller;
 import io.quorate.server.statemachine.Command;
@@ -182,7 +183,7 @@ class ZooKeeperDataTest {
   }
 
   private static StateImport.Result read(Path data) throws IOException {
-    return StateImport.of(ZooKeeperData.read(data, null, false), NOW);
+    return StateImport.of(ZooKeeperData.read(data, null, false, Progress.NONE), NOW);
   }
 
   private static long digest(Path data) throws IOException {
@@ -226,8 +227,9 @@ class ZooKeeperDataTest {
   void ensembleOfThree_goesOnWithWhatZooKeeperLeft() throws Exception {
     Path ensembleDirectory = directory.resolve("ensemble");
     StateImport.Result imported =
-        StateImport.of(ZooKeeperData.read(copy(), null, false), System.currentTimeMillis());
-    NewEnsemble.write(imported.state(), ensembleDirectory.resolve("server-1"));
+        StateImport.of(
+            ZooKeeperData.read(copy(), null, false, Progress.NONE), System.currentTimeMillis());
+    NewEnsemble.write(imported.state(), ensembleDirectory.resolve("server-1"), Progress.NONE);
     assertThat(imported.remarks())
         .anyMatch(line -> line.equals("kept 2 sessions with 1 ephemeral znodes"));
     try (EmbeddedEnsemble ensemble =
@@ -343,13 +345,13 @@ class ZooKeeperDataTest {
   void digest_isVerified_inTheLogAndInASnapshot() throws IOException {
     Path copy = copy();
     String verified = "verified the znodes with ZooKeeper's digest of ";
-    assertThat(ZooKeeperData.read(copy, null, false).remarks())
+    assertThat(ZooKeeperData.read(copy, null, false, Progress.NONE).remarks())
         .contains(verified + Zxid.format(lastZxid));
 
     for (Path log : files(copy, "log.")) {
       Files.delete(log);
     }
-    assertThat(ZooKeeperData.read(copy, copy, false).remarks())
+    assertThat(ZooKeeperData.read(copy, copy, false, Progress.NONE).remarks())
         .contains(verified + Zxid.format(lastZxid - 3));
   }
 
@@ -364,7 +366,7 @@ class ZooKeeperDataTest {
       log.append(id, ZooDefs.OpCode.error, new ErrorTxn(-101), null);
     }
 
-    assertThat(ZooKeeperData.read(directory, null, false).remarks())
+    assertThat(ZooKeeperData.read(directory, null, false, Progress.NONE).remarks())
         .contains("verified the znodes with ZooKeeper's digest of 0x1");
   }
 
@@ -474,7 +476,7 @@ class ZooKeeperDataTest {
     Path newest = snapshots.get(snapshots.size() - 1);
     flip(newest, Files.size(newest) / 2);
 
-    ZooKeeperData data = ZooKeeperData.read(copy, null, false);
+    ZooKeeperData data = ZooKeeperData.read(copy, null, false, Progress.NONE);
 
     assertThat(data.remarks().get(0))
         .startsWith("skipped a damaged snapshot: " + newest)
@@ -505,7 +507,7 @@ class ZooKeeperDataTest {
       bytes.setLength(end(newest) - 7);
     }
 
-    ZooKeeperData data = ZooKeeperData.read(copy, null, false);
+    ZooKeeperData data = ZooKeeperData.read(copy, null, false, Progress.NONE);
 
     assertThat(data.lastZxid()).isEqualTo(lastZxid - 1);
     assertThat(data.remarks()).anyMatch(line -> line.contains("ends within a record at offset"));
@@ -550,7 +552,7 @@ class ZooKeeperDataTest {
         .isInstanceOf(ImportException.class)
         .hasMessageContaining(
             "expected the transaction after 0x0, found " + Zxid.format(firstSnapshot + 1));
-    assertThat(ZooKeeperData.read(copy, null, true).lastZxid()).isEqualTo(lastZxid);
+    assertThat(ZooKeeperData.read(copy, null, true, Progress.NONE).lastZxid()).isEqualTo(lastZxid);
   }
 
   /** All checksums of the files are right, but the newer transactions belong to another tree. */
@@ -568,7 +570,7 @@ class ZooKeeperDataTest {
     assertThatThrownBy(() -> read(copy))
         .isInstanceOf(ImportException.class)
         .hasMessageMatching(".*expected znodes with ZooKeeper's digest 0x.*, found 0x.*");
-    assertThat(ZooKeeperData.read(copy, null, true).remarks())
+    assertThat(ZooKeeperData.read(copy, null, true, Progress.NONE).remarks())
         .anyMatch(line -> line.contains("expected znodes with ZooKeeper's digest"));
   }
 
@@ -581,9 +583,10 @@ class ZooKeeperDataTest {
     Files.move(
         file(copy, "snapshot." + hex(lastZxid - 3)), file(copy, "snapshot." + hex(lastZxid - 4)));
 
-    assertThatThrownBy(() -> ZooKeeperData.read(copy, copy, false))
+    assertThatThrownBy(() -> ZooKeeperData.read(copy, copy, false, Progress.NONE))
         .hasMessageContaining("expected a log up to " + Zxid.format(lastZxid - 3));
-    assertThat(ZooKeeperData.read(copy, copy, true).lastZxid()).isEqualTo(lastZxid - 3);
+    assertThat(ZooKeeperData.read(copy, copy, true, Progress.NONE).lastZxid())
+        .isEqualTo(lastZxid - 3);
   }
 
   @Test
@@ -603,7 +606,7 @@ class ZooKeeperDataTest {
     }
 
     assertThatThrownBy(() -> read(copy)).hasMessageContaining("--zookeeper-log");
-    ZooKeeperData data = ZooKeeperData.read(copy, directory.resolve("log"), false);
+    ZooKeeperData data = ZooKeeperData.read(copy, directory.resolve("log"), false, Progress.NONE);
     assertThat(StateImport.of(data, NOW).state().digest()).isEqualTo(wanted);
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.server.zookeeper.migration;
 
+import io.quorate.server.base.Progress;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -44,10 +45,10 @@ final class LogFileReader implements AutoCloseable {
   private @Nullable String tornTail;
 
   /** Reads the header. */
-  LogFileReader(Path file) throws IOException, DamageException {
+  LogFileReader(Path file, Progress progress) throws IOException, DamageException {
     this.file = file;
     length = Files.size(file);
-    stream = new BufferedInputStream(Files.newInputStream(file));
+    stream = new BufferedInputStream(progress.open(file));
     in = new RecordInput(stream);
     boolean read = false;
     try {

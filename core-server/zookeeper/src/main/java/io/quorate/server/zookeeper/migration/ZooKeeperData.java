@@ -3,6 +3,7 @@ package io.quorate.server.zookeeper.migration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.data.Zxid;
+import io.quorate.server.base.Progress;
 import io.quorate.server.zookeeper.migration.ZooKeeperFiles.Numbered;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class ZooKeeperData {
   private final Path directory;
   private final boolean acceptsGaps;
+  private final Progress progress;
   private final List<String> remarks = new ArrayList<>();
   private SourceTree tree = SourceTree.initial();
   private long lastZxid = Zxid.NONE;
@@ -34,7 +36,8 @@ public final class ZooKeeperData {
   /** The snapshot can contain changes up to this transaction. */
   private long snapshotEndZxid = Zxid.NONE;
 
-  private ZooKeeperData(Path directory, boolean acceptsGaps) {
+  private ZooKeeperData(Path directory, boolean acceptsGaps, Progress progress) {
+    this.progress = progress;
     this.directory = directory;
     this.acceptsGaps = acceptsGaps;
   }
@@ -71,8 +74,9 @@ public final class ZooKeeperData {
    * @throws ImportException if the data is missing or damaged
    */
   public static ZooKeeperData read(
-      Path dataDirectory, @Nullable Path logDirectory, boolean acceptsGaps) throws IOException {
-    ZooKeeperData data = new ZooKeeperData(dataDirectory, acceptsGaps);
+      Path dataDirectory, @Nullable Path logDirectory, boolean acceptsGaps, Progress progress)
+      throws IOException {
+    ZooKeeperData data = new ZooKeeperData(dataDirectory, acceptsGaps, progress);
     ZooKeeperFiles files =
         ZooKeeperFiles.find(dataDirectory, logDirectory == null ? dataDirectory : logDirectory);
     if (files.isEmpty()) {
@@ -90,6 +94,7 @@ public final class ZooKeeperData {
     data.readNewestSnapshot(files.snapshots());
     data.readLogs(files.logs());
     data.checkLogCoversSnapshot();
+    var unused = progress.begin("Verifying the digest of the znodes", "znodes");
     data.checkDigest();
     data.acceptedEpoch = ZooKeeperFiles.acceptedEpoch(dataDirectory);
     return data;
@@ -120,7 +125,7 @@ public final class ZooKeeperData {
     List<String> damaged = new ArrayList<>();
     for (Numbered snapshot : snapshots) {
       try {
-        SnapshotFileReader.Content content = SnapshotFileReader.read(snapshot.file());
+        SnapshotFileReader.Content content = SnapshotFileReader.read(snapshot.file(), progress);
         tree = content.tree();
         lastZxid = snapshot.zxid();
         SourceDigest stated = content.digest();
@@ -160,7 +165,7 @@ public final class ZooKeeperData {
   private void readLog(Path file) throws IOException {
     int before = transactions;
     Transactions applied = new Transactions(tree);
-    try (LogFileReader reader = new LogFileReader(file)) {
+    try (LogFileReader reader = new LogFileReader(file, progress)) {
       for (byte[] record = reader.next(); record != null; record = reader.next()) {
         long zxid = Transactions.zxid(record);
         if (zxid > lastZxid) {

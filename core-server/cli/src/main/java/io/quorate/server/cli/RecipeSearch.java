@@ -1,0 +1,104 @@
+package io.quorate.server.cli;
+
+import io.quorate.client.NoAuthException;
+import io.quorate.client.NoNodeException;
+import io.quorate.client.QuorateClient;
+import io.quorate.recipes.ZnodeReader;
+import io.quorate.recipes.internal.RemoteTree;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The locks, queues or configurations at and below a path. The recipes recognise their own znodes.
+ *
+ * @param exists whether the path exists
+ * @param found in the order of their paths
+ * @param unreadable the znodes that the user may not read, and below which there can be more
+ */
+record RecipeSearch<T>(String root, boolean exists, List<T> found, List<String> unreadable) {
+  private static final int NAMED_MAX = 5;
+
+  /** The znodes that can be a recipe. */
+  enum Among {
+    PARENTS,
+    ALL
+  }
+
+  /**
+   * Searches a subtree of any size, page by page.
+   *
+   * @param inspection describes the recipe at a path. It runs several times, as {@link RemoteTree}
+   *     explains
+   */
+  static <T> RecipeSearch<T> of(
+      QuorateClient client,
+      String root,
+      Among among,
+      BiFunction<ZnodeReader, String, Optional<T>> inspection)
+      throws InterruptedException {
+    List<T> found = new ArrayList<>();
+    SortedSet<String> unreadable = new TreeSet<>();
+    RequestWindow window = new RequestWindow();
+    Subtree.Walk walk = new Subtree(client, root).walk(unreadable::add);
+    try {
+      for (String next = walk.next(); next != null; next = walk.next()) {
+        if (among == Among.PARENTS && !walk.hasChildren()) {
+          continue;
+        }
+        String path = next;
+        CompletableFuture<Optional<T>> result =
+            RemoteTree.read(client, tree -> inspection.apply(tree, path));
+        window.add(
+            RequestWindow.READ_BYTES,
+            () -> {
+              try {
+                client.join(result).ifPresent(found::add);
+              } catch (NoAuthException e) {
+                unreadable.add(path);
+              }
+            });
+      }
+    } catch (NoNodeException e) {
+      return new RecipeSearch<>(root, false, List.of(), List.of());
+    }
+    window.drain();
+    return new RecipeSearch<>(root, true, found, List.copyOf(unreadable));
+  }
+
+  /** Returns the lines of a table, followed by a warning for each znode that was left out. */
+  static List<String> withWarnings(List<String> table, List<String> unreadable) {
+    return Stream.concat(
+            table.stream(),
+            unreadable.stream()
+                .map(
+                    path ->
+                        "Warning: The list can be incomplete. You may not read all of "
+                            + TextTable.printable(path)
+                            + "."))
+        .toList();
+  }
+
+  /** Returns the end of an error message about the root, which names the recipes below it. */
+  String hint(String recipes, Function<T, String> pathOf) {
+    List<String> paths = found.stream().map(pathOf).filter(path -> !path.equals(root)).toList();
+    if (paths.isEmpty()) {
+      return exists ? "" : ", which does not exist";
+    }
+    return ". %s below it: %s%s"
+        .formatted(
+            recipes,
+            paths.stream()
+                .limit(NAMED_MAX)
+                .map(TextTable::printable)
+                .collect(Collectors.joining(", ")),
+            paths.size() > NAMED_MAX ? " and " + (paths.size() - NAMED_MAX) + " more" : "");
+  }
+}
