@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One line of an export: a znode as a JSON object. Fields with default values are left out. The
- * format is described in docs/operations/command-line.md.
+ * format is described in docs/operations/internals/command-line.md.
  *
  * @param path relative to the exported znode, which is {@code /}
  */
