@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 final class ProgressLine implements Progress, AutoCloseable {
   private static final Duration REDRAW_INTERVAL = Duration.ofMillis(200);
   private static final Duration LINE_INTERVAL = Duration.ofSeconds(3);
+
+  /** A short command draws nothing, because the next command of a pipe may share the terminal. */
+  private static final Duration FIRST_DRAW = Duration.ofSeconds(1);
+
   private static final String ERASE = "\r\033[K";
 
   /** A line that wraps could not be erased, so the terminal must cut it off. */
@@ -27,10 +31,12 @@ final class ProgressLine implements Progress, AutoCloseable {
 
   private final PrintStream err;
   private final boolean redraws;
+  private final long createdNanos = System.nanoTime();
   private final CountDownLatch closed = new CountDownLatch(1);
 
   // Guarded by this.
   private @Nullable Phase phase;
+  private boolean isDrawn;
 
   private static final class Phase {
     final String name;
@@ -129,6 +135,10 @@ final class ProgressLine implements Progress, AutoCloseable {
   }
 
   private void print(String line) {
+    if (redraws && System.nanoTime() - createdNanos < FIRST_DRAW.toNanos()) {
+      return;
+    }
+    isDrawn = redraws;
     String text = TextTable.printable(line);
     err.print(redraws ? ERASE + WITHOUT_WRAPPING.formatted(text) : text + "\n");
     err.flush();
@@ -136,7 +146,8 @@ final class ProgressLine implements Progress, AutoCloseable {
 
   /** Ends the phase, so that the command can print a line of its own. */
   synchronized void end() {
-    if (phase != null && redraws) {
+    if (isDrawn) {
+      isDrawn = false;
       err.print(ERASE);
       err.flush();
     }

@@ -11,6 +11,7 @@ import java.io.PrintStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ProgressLineTest {
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
@@ -42,7 +43,6 @@ class ProgressLineTest {
   }
 
   @Test
-  @Tag("slow")
   void elsewhere_plainLinesContinueWhileNothingMoves() {
     try (ProgressLine progress = progress(false)) {
       progress.begin("Writing to the servers", "znodes").update(1_500, 6_000);
