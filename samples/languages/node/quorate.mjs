@@ -116,6 +116,36 @@ export class Quorate {
       });
     }
   }
+
+  /** Waits until an instance is registered, and keeps it so during the work. Then drains and removes it. */
+  async register(service, host, port, work) {
+    let working;
+    let stopping = false;
+    const stayRegistered = async ({ lease, ttlMillis }) => {
+      const instance = { service, id: `${host}:${port}`, lease };
+      const interval = ttlMillis / 5;
+      await this.call('/v1/services/register', { ...instance, host, port });
+      if (!working) {
+        working = Promise.resolve().then(work);
+        working.catch(() => {}).then(() => (stopping = true)); // the caller gets the failure at the end
+      }
+      for (await sleep(interval); !stopping; await sleep(interval)) {
+        const { znodes } = await this.call('/v1/leases/renew', { lease }, { patience: 4 * interval });
+        if (znodes.length === 0) return; // somebody has deleted the instance
+      }
+      await this.call('/v1/services/drain', instance, { patience: interval });
+      await sleep(interval); // callers finish their requests
+    };
+    while (!stopping) {
+      await this.lease(service, stayRegistered).catch(async (problem) => {
+        // After a crash, the old instance exists until its lease ends.
+        if (!working && !problem.temporary && problem.code !== 'already-exists') throw problem;
+        console.error(`The instance of ${service} is not registered: ${problem.message}`);
+        await sleep(1000);
+      });
+    }
+    return working;
+  }
 }
 
 /** A lock or a leadership. */

@@ -1,4 +1,5 @@
 """A client for Quorate's HTTP API. Threads can share it."""
+import concurrent.futures
 import contextlib
 import http.client
 import json
@@ -120,6 +121,45 @@ class Quorate:
                 finally:
                     grant.end("It was released.")
                 return
+
+    @contextlib.contextmanager
+    def register(self, service, host, port):
+        """Waits until an instance is registered, and keeps it so. The end of the block drains and removes it."""
+        registered, stopping = concurrent.futures.Future(), threading.Event()
+
+        def stay_registered(lease):
+            instance = {"service": service, "id": f"{host}:{port}", "lease": lease["lease"]}
+            interval = lease["ttlMillis"] / 5000
+            self.call("/v1/services/register", {**instance, "host": host, "port": port})
+            if not registered.done():
+                registered.set_result(None)
+            while not stopping.wait(interval):
+                if not self.call("/v1/leases/renew", {"lease": lease["lease"]}, patience=4 * interval)["znodes"]:
+                    return  # somebody has deleted the instance
+            self.call("/v1/services/drain", instance, patience=interval)
+            time.sleep(interval)  # callers finish their requests
+
+        def run():
+            while not stopping.is_set():
+                try:
+                    with self.lease(service) as lease:
+                        stay_registered(lease)
+                except Exception as error:
+                    # After a crash, the old instance exists until its lease ends.
+                    passes = isinstance(error, Problem) and (error.temporary or error.code == "already-exists")
+                    if not passes and not registered.done():
+                        return registered.set_exception(error)
+                    print(f"The instance of {service} is not registered: {error}", file=sys.stderr)
+                    stopping.wait(1)
+
+        thread = threading.Thread(target=run, daemon=True)
+        thread.start()
+        try:
+            registered.result()
+            yield
+        finally:
+            stopping.set()
+            thread.join()
 
 
 class Grant:

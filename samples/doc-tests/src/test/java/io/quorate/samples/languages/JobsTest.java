@@ -134,6 +134,25 @@ class JobsTest {
   }
 
   @Test
+  void sqlite_refusesAHolderWithALowerToken() throws Exception {
+    assertThat(awaitSuccess(examples.start(Language.PYTHON, "sqlite_fence")))
+        .containsExactly("the balance is 90");
+    String setToken =
+        "import sqlite3; sqlite3.connect('shop.db').executescript('UPDATE account SET token = %d')";
+
+    awaitSuccess(
+        examples.run(Language.PYTHON.interpreter, "-c", setToken.formatted(Long.MAX_VALUE)));
+    assertThat(examples.start(Language.PYTHON, "sqlite_fence").awaitEnd())
+        .last()
+        .asString()
+        .startsWith("RuntimeError: A later lock holder has written");
+
+    awaitSuccess(examples.run(Language.PYTHON.interpreter, "-c", setToken.formatted(0)));
+    assertThat(awaitSuccess(examples.start(Language.PYTHON, "sqlite_fence")))
+        .containsExactly("the balance is 80");
+  }
+
+  @Test
   void election_deposedLeadersQueueAgain_andFollowersSeeEachLeader() throws Exception {
     examples.script("export.sh", "echo with token $QUORATE_FENCING_TOKEN; exec sleep 600");
     List<Program> followers = startEach("leader");
@@ -263,6 +282,11 @@ class JobsTest {
       examples.set("QUORATE_CONNECT", secured.connectString());
       examples.set("QUORATE_TLS", directory.resolve("tls.crt"));
       awaitAll(startEach("update"), "login-required: ");
+      for (Language language : Language.values()) {
+        Program refused = examples.start(language, "register", "10.0.0.7", "1");
+        assertThat(refused.awaitEnd()).anyMatch(line -> line.contains("login-required: "));
+        assertThat(refused.exitCode()).isNotZero();
+      }
 
       examples.set("QUORATE_TOKEN_FILE", directory.resolve("token"));
       for (Program update : startEach("update")) {
