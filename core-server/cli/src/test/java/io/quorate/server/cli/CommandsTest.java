@@ -420,7 +420,7 @@ class CommandsTest {
     assertThat(json.exitCode()).isZero();
 
     CommandRun none = CommandRun.of(NOBODY, "status", "--timeout", "500ms");
-    assertThat(none.out()).endsWith("no leader serves\n");
+    assertThat(none.out()).contains("no server has answered").doesNotContain("no leader");
     assertThat(none.exitCode()).isEqualTo(ExitCodes.FAILED);
   }
 

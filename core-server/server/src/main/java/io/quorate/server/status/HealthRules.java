@@ -239,7 +239,12 @@ public final class HealthRules {
           .filter(peer -> !hasAnswered(peer))
           .forEach(this::checkMemberWithoutLeader);
     }
-    if (statuses.stream().noneMatch(ServerStatus::serving)) {
+    if (statuses.isEmpty()) {
+      addForEnsemble(
+          Kind.NO_LEADER,
+          "no server has answered, so the state of the ensemble is unknown",
+          "Name all servers in --connect or QUORATE_CONNECT, and check that they run.");
+    } else if (statuses.stream().noneMatch(ServerStatus::serving)) {
       addForEnsemble(Kind.NO_LEADER, "no leader serves", READ_RUNBOOK);
     }
   }
