@@ -82,15 +82,21 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
     }
   }
 
-  private static void lookForAnotherLeader(
+  private void lookForAnotherLeader(
       LeaderLatch election, QuorateClient client, CompletableFuture<Boolean> decided) {
     var unused =
         election
             .leaderAsync()
             .whenComplete(
                 (leader, failure) -> {
-                  if (failure != null
-                      || leader.filter(it -> it.sessionId() != client.sessionId()).isPresent()) {
+                  if (failure != null) {
+                    decided.complete(true);
+                  } else if (leader.isPresent() && leader.get().sessionId() != client.sessionId()) {
+                    LOG.info(
+                        "The leader of {} is {}. This process skips its @LeaderOnly methods until"
+                            + " it is elected.",
+                        path,
+                        leader.get().id());
                     decided.complete(true);
                   } else if (!decided.isDone()) {
                     client

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
+import io.quorate.client.LogLines;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.leader.LeaderLatch;
@@ -100,6 +101,28 @@ class LeaderOnlyTest {
         .isOne();
     assertThat(applications.start(ensemble, Tasks.class, ELECTION).getBean(Tasks.class).starts())
         .isZero();
+  }
+
+  @Test
+  void processThatDoesNotLead_logsWhoDoes(EmbeddedEnsemble ensemble, QuorateClient other)
+      throws InterruptedException {
+    try (LeaderLatch stranger = Quorate.on(other).leader(PATH, "stranger").start()) {
+      stranger.await(PATIENCE);
+      Leadership leadership =
+          applications
+              .start(
+                  ensemble,
+                  Tasks.class,
+                  ELECTION,
+                  "logging.level.io.quorate.spring.Leadership=INFO")
+              .getBean(Leadership.class);
+      leadership.stop();
+
+      try (LogLines log = new LogLines(Leadership.class)) {
+        leadership.start();
+        ensemble.await("the leader's name in the log", () -> !log.lines("is stranger.").isEmpty());
+      }
+    }
   }
 
   @Test

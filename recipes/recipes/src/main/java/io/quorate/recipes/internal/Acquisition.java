@@ -508,7 +508,7 @@ public final class Acquisition<G> {
               LockHolder holder = LockHolder.of(znode);
               String text = "held by " + holder;
               if (holder.sessionId() == client.sessionId()) {
-                text += ", which is this client itself: it waits for its own grant";
+                text += ", which is this client itself, in another thread or an enclosing call";
               } else if (holder.clientName().equals(client.clientName())) {
                 text += ", an earlier session of this client, or another client with its name";
               }
