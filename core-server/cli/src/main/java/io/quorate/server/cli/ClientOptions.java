@@ -73,8 +73,13 @@ final class ClientOptions implements AutoCloseable {
       paramLabel = "FILE",
       description =
           "File with a token to log in with. Default: the environment variable QUORATE_TOKEN_FILE,"
-              + " if no other credential is given.")
+              + " unless an option gives a credential or a client certificate.")
   private @Nullable Path tokenFile;
+
+  /** Whether {@link #tls} comes from the option instead of the environment. */
+  private boolean hasTlsOption;
+
+  private String tls;
 
   @Option(
       names = "--tls",
@@ -83,7 +88,10 @@ final class ClientOptions implements AutoCloseable {
       description =
           "Use TLS. PATH is a file with the trusted authorities, or a directory with ca.crt and"
               + " optionally tls.crt and tls.key. Default: the environment variable QUORATE_TLS.")
-  private String tls;
+  void setTls(String path) {
+    tls = path;
+    hasTlsOption = true;
+  }
 
   ClientOptions(CliContext context) {
     this.tls = context.tls();
@@ -190,8 +198,16 @@ final class ClientOptions implements AutoCloseable {
 
   private @Nullable Path tokenFile() {
     boolean takesVariable =
-        tokenFile == null && credentials().isEmpty() && !context.tokenFile().isEmpty();
+        !hasLoginOption() && context.auth().isEmpty() && !context.tokenFile().isEmpty();
     return takesVariable ? Path.of(context.tokenFile()) : tokenFile;
+  }
+
+  /** Such an option replaces the login of the environment, which is often that of the admin. */
+  private boolean hasLoginOption() {
+    return !auth.isEmpty()
+        || authFile != null
+        || tokenFile != null
+        || (hasTlsOption && !tls.isEmpty() && TlsFiles.at(Path.of(tls)).certificate() != null);
   }
 
   private static String authorization(Credential login) {
@@ -223,7 +239,7 @@ final class ClientOptions implements AutoCloseable {
           .filter(line -> !line.isBlank())
           .forEach(line -> credentials.add(credential(line.strip(), authFile.toString())));
     }
-    if (credentials.isEmpty() && !context.auth().isEmpty()) {
+    if (!hasLoginOption() && !context.auth().isEmpty()) {
       credentials.add(credential(context.auth(), "QUORATE_AUTH"));
     }
     return credentials;
