@@ -47,7 +47,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The leader has no connection to server {{ $labels.peer }}. Another failure can stop the ensemble."
-          runbook_url: https://quorate.io/docs/operations/runbook.html#no-quorum
+          runbook_url: https://quorate.io/docs/operations/runbook.html#reading-the-status
       - alert: QuorateServerHangs
         expr: quorate_server_turn_age_seconds{job="quorate"} > 10
         for: 1m

@@ -43,6 +43,16 @@ import picocli.CommandLine.Parameters;
 final class InitCommand implements Callable<Integer> {
   private static final ServerConfig DEFAULTS = ServerConfig.defaults();
   private static final List<String> USERS = List.of("admin", "backup", "monitoring");
+  private static final String START_ON_HOSTS =
+      """
+      Next, for each HOST of %s: copy its directory there, and run sudo quorate-setup HOST.
+      Without systemd, run quorate server --config HOST/quorate.conf instead.\
+      """;
+  private static final String START_HERE =
+      """
+      Next, start the servers on this machine:
+        for host in %s; do quorate server --config %s/$host/quorate.conf >$host.log 2>&1 & done\
+      """;
 
   private final CliContext context;
   private final Map<String, String> tokens = new LinkedHashMap<>();
@@ -94,6 +104,7 @@ final class InitCommand implements Callable<Integer> {
 
   private void writeForMachines() throws IOException {
     List<PeerAddress> servers = checkedServers();
+    boolean shareMachine = servers.size() > 1 && servers.get(0).address().isLoopback();
     Authority authority = files.createAuthority();
     for (PeerAddress server : servers) {
       String host = server.address().host();
@@ -104,7 +115,8 @@ final class InitCommand implements Callable<Integer> {
               .formatted(
                   server.id(),
                   PeerAddress.print(servers),
-                  server.address().isLoopback() ? "127.0.0.1" : "0.0.0.0"));
+                  shareMachine ? "data" : "/var/lib/quorate/data",
+                  server.address().isLoopback() ? host : "0.0.0.0"));
     }
     writeAdmin(authority, addresses(DEFAULTS.client().port(), ","));
     writeMonitoringLogin(authority);
@@ -113,7 +125,10 @@ final class InitCommand implements Callable<Integer> {
         template("prometheus.yml").formatted(addresses(DEFAULTS.admin().port(), "\", \"")));
     files.write("monitoring/alerts.yaml", template("alerts.yaml"));
     files.write("monitoring/dashboard.json", template("dashboard.json"));
-    context.out().print(template("machines.txt").formatted(files.root, String.join(" ", hosts)));
+    String start =
+        (shareMachine ? START_HERE : START_ON_HOSTS).formatted(String.join(" ", hosts), files.root);
+    HostPort console = new HostPort(hosts.get(0), DEFAULTS.admin().port());
+    context.out().print(template("machines.txt").formatted(files.root, start, console));
     if (hosts.size() < 3) {
       context
           .err()

@@ -79,7 +79,13 @@ final class NewEnsembleOptions {
         "wrote %s with digest %016x; zxids continue above %s"
             .formatted(directory, state.digest(), Zxid.format(state.appliedZxid())));
     out.println("New fencing tokens are greater than " + state.appliedZxid() + ".");
-    out.println("Stop all old servers. Then start the voter with the lowest id on this directory,");
-    out.println("and all other servers on empty directories.");
+    out.print(
+        """
+        Next:
+          1. Stop all old servers for good, and give the new ones a new peer.secret.
+          2. Wait until the old servers have been down for session.timeout.max (default 60s).
+             Until then, a client can still rely on a lock of the old ensemble.
+          3. Start the voter with the lowest id on this directory, and the others on empty ones.
+        """);
   }
 }

@@ -99,12 +99,15 @@ final class StatusCommand implements Callable<Integer> {
   }
 
   private static String peerLine(ServerStatus leader, ServerStatus.Peer peer) {
-    return "leader %d sees server %d (%s): link %s, %s, has %s, heard %s%s"
+    if (!peer.linkUp()) {
+      return "leader %d sees server %d (%s): link down"
+          .formatted(leader.serverId(), peer.serverId(), peer.role());
+    }
+    return "leader %d sees server %d (%s): link up, %s, has %s, heard %s%s"
         .formatted(
             leader.serverId(),
             peer.serverId(),
             peer.role(),
-            peer.linkUp() ? "up" : "down",
             peer.state(),
             Zxid.format(peer.matchZxid()),
             peer.ackAgeMillis() < 0 ? "never" : peer.ackAgeMillis() + " ms ago",

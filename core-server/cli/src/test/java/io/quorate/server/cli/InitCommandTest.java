@@ -72,6 +72,17 @@ class InitCommandTest {
     assertThat(run("init n1").err()).contains("is not empty");
   }
 
+  @Test
+  void hostsOnLoopback_shareNeitherAnAddressNorADirectory() throws IOException {
+    assertThat(succeed("init 127.0.0.11 127.0.0.12")).contains("quorate server --config");
+
+    for (String host : List.of("127.0.0.11", "127.0.0.12")) {
+      ServerConfig config = ConfigParser.read(root.resolve(host + "/quorate.conf"));
+      assertThat(List.of(config.client().bind(), config.admin().bind())).containsOnly(host);
+      assertThat(config.dataDir()).isEqualTo(root.resolve(host + "/data"));
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -166,6 +177,24 @@ class InitCommandTest {
           .isEmpty();
       assertThat(as("", port, "create /billing/a --tls " + root.resolve("billing")).err())
           .isEmpty();
+
+      // A login in an option replaces that of the environment.
+      assertThat(as("admin/token", port, "whoami --tls " + root.resolve("billing")).out())
+          .contains("x509:CN=billing")
+          .doesNotContain("user:admin");
+      assertThat(as("admin/token", port, "whoami --tls " + root.resolve("admin")).out())
+          .contains("user:admin");
+      Map<String, String> withAuth =
+          Map.of(
+              "QUORATE_CONNECT", "localhost:" + port,
+              "QUORATE_TLS", root.resolve("admin").toString(),
+              "QUORATE_AUTH", "token:" + Files.readString(root.resolve("admin/token")).strip());
+      for (String login : List.of("--tls=%s/billing", "--token-file=%s/monitoring/token")) {
+        assertThat(
+                CommandRun.in(new Environment(withAuth, ""), "whoami", login.formatted(root)).out())
+            .containsAnyOf("x509:CN=billing", "user:monitoring")
+            .doesNotContain("user:admin");
+      }
 
       Path backups = Files.createDirectory(root.resolve("backups"));
       Path old = Files.createFile(backups.resolve("quorate-20200101T000000Z-a1.backup"));

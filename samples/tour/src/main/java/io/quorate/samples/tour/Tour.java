@@ -50,6 +50,7 @@ final class Tour {
       Path directory = options.directory().resolve("ensemble-" + ports.first());
       Directories.delete(directory);
       Files.createDirectories(directory);
+      narrator.say("starting three servers and the applications");
       Stage stage = new Stage(directory, ports, options.mistakes(), narrator);
       for (Act act : options.acts()) {
         stage.begin(act);
@@ -64,7 +65,7 @@ final class Tour {
       if (options.keep()) {
         narrator.begin("next");
         narrator.say("the servers still run at %s", stage.servers().connectString());
-        narrator.say("README.md says how to build the command line; Ctrl-C ends the servers");
+        narrator.say("Ctrl-C ends the servers");
         Thread.currentThread().join();
       }
       return passed;
