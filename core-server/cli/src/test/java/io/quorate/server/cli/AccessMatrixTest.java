@@ -888,6 +888,7 @@ class AccessMatrixTest {
   @TestFactory
   Stream<DynamicTest> everyConsoleView() throws Exception {
     long changed = owner.client().get("/billing/config").stat().mzxid();
+    var unused = deadLetter("/billing/queue-" + SECRET); // a finding for the summary
     // The query of each view, and a text that only the readers of /billing may see.
     Map<String, List<String>> views = new TreeMap<>();
     views.put("me", List.of("", ""));
@@ -895,12 +896,12 @@ class AccessMatrixTest {
     views.put("sessions", List.of("", ""));
     views.put("session", List.of("id=" + owner.client().sessionId(), SECRET));
     views.put("watchers", List.of("path=/billing/config", "client-OWNER"));
-    views.put("contention", List.of("", SECRET));
+    views.put("summary", List.of("", SECRET));
     views.put("recipes", List.of("", SECRET));
     views.put("recipe", List.of("path=/billing/election", SECRET));
     views.put("znode", List.of("path=/billing/config", SECRET));
     views.put("children", List.of("path=/billing", SECRET));
-    views.put("search", List.of("path=/&q=s3c", SECRET));
+    views.put("search", List.of("q=s3c", SECRET));
     views.put("largest", List.of("path=/", "\"/billing"));
     views.put("changes", List.of("path=/billing/config", SECRET));
     views.put("change", List.of("path=/billing/config&zxid=" + changed, SECRET));

@@ -55,15 +55,16 @@ final class Api {
   private Object read(String method, Query query, ReadableTree tree) {
     Journal journal = server.recorder().journal();
     return switch (method) {
-      case "contention" -> new Recipes(tree, journal).locksWithWaiters();
+      case "summary" -> Summary.of(tree);
       case "recipes" -> new Recipes(tree, journal).all(query);
       case "recipe" -> new Recipes(tree, journal).at(query);
       case "sessions" -> new Sessions(tree, node, reports).all(query);
       case "session" -> new Sessions(tree, node, reports).one(query.number("id", 0));
       case "watchers" -> new Sessions(tree, node, reports).watching(query.path());
       case "znode" -> new Znodes(tree).one(query.path());
-      case "children" -> new Znodes(tree).children(query);
-      case "search" -> new Znodes(tree).search(query);
+      case "children" ->
+          new Znodes(tree).children(query.path(), query.text("prefix"), query.text("after"));
+      case "search" -> Search.of(tree, query);
       case "largest" -> new Znodes(tree).largest(query);
       case "changes" -> new Changes(tree, journal).all(query);
       case "change" -> new Changes(tree, journal).at(query);

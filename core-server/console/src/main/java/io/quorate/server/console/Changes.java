@@ -3,6 +3,7 @@ package io.quorate.server.console;
 import io.quorate.data.Acl;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.Zxid;
+import io.quorate.recipes.lock.LockQueue;
 import io.quorate.server.access.AclText;
 import io.quorate.server.audit.Actor;
 import io.quorate.server.audit.Journal;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** The changes of znodes in the journal, with the elections and the gaps between them. */
 record Changes(ReadableTree tree, Journal journal) {
   private static final int PAGE_MAX = 100;
+  private static final int HIGHLIGHTS_MAX = 3;
 
   /** A page skips the remaining changes of a longer transaction, and says so. */
   private static final int ROWS_MAX = 500;
@@ -28,6 +30,8 @@ record Changes(ReadableTree tree, Journal journal) {
    * @param session empty for a change by the servers
    * @param before the beginning of the old data; null if it was not kept
    * @param after the beginning of the new data; null if it was not kept
+   * @param highlights the first places where a write has changed a text
+   * @param places the number of all such places
    */
   record Row(
       long timeMillis,
@@ -40,7 +44,9 @@ record Changes(ReadableTree tree, Journal journal) {
       List<String> identities,
       String detail,
       @Nullable String before,
-      @Nullable String after) {}
+      @Nullable String after,
+      List<Highlight> highlights,
+      int places) {}
 
   /**
    * @param more whether there are older rows
@@ -57,7 +63,8 @@ record Changes(ReadableTree tree, Journal journal) {
   /**
    * Returns the newest changes. The filters are {@code path} (a subtree, or a part of a path),
    * {@code who}, {@code operation}, {@code minutes} and {@code before} (a zxid). With {@code
-   * traffic=hidden}, the requests of locks, the items of queues and histories are left out.
+   * traffic=hidden}, the requests of locks, the items of queues and histories are left out. The
+   * aliases of requests appear only with {@code traffic=aliases}.
    */
   Rows all(Query query) {
     String root = query.text("path").strip().replaceFirst("(?<=.)/$", "");
@@ -66,6 +73,7 @@ record Changes(ReadableTree tree, Journal journal) {
             ? path -> ZnodePath.isInSubtree(path, root)
             : path -> query.matches("path", path);
     boolean hidesTraffic = query.text("traffic").equals("hidden");
+    boolean showsAliases = query.text("traffic").equals("aliases");
     long before = query.number("before", Long.MAX_VALUE);
     long minutes = query.number("minutes", 0);
     long fromMillis =
@@ -78,7 +86,9 @@ record Changes(ReadableTree tree, Journal journal) {
                 path -> {
                   tree.budget().checkTime();
                   return path.isEmpty()
-                      || (isWanted.test(path) && !(hidesTraffic && Recipes.isTraffic(tree, path)));
+                      || (isWanted.test(path)
+                          && (showsAliases || !LockQueue.isAlias(ZnodePath.name(path)))
+                          && !(hidesTraffic && Recipes.isTraffic(tree, path)));
                 })
             .takeWhile(entry -> entry.timeMillis() >= fromMillis)
             .filter(entry -> entry.zxid() < before)
@@ -91,6 +101,7 @@ record Changes(ReadableTree tree, Journal journal) {
     List<Row> rows = new ArrayList<>();
     long lastZxid = 0;
     while (entries.hasNext()) {
+      tree.budget().checkTime();
       JournalEntry entry = entries.next();
       // The next page begins at an older zxid, so this one finishes its last transaction.
       if (rows.size() >= PAGE_MAX && entry.zxid() != lastZxid) {
@@ -163,6 +174,12 @@ record Changes(ReadableTree tree, Journal journal) {
   static Row row(JournalEntry entry) {
     Actor actor = entry.actor();
     JournalEntry.Change change = entry.change();
+    byte[] before = change == null ? null : change.before();
+    byte[] after = change == null ? null : change.after();
+    List<Highlight> highlights =
+        before != null && after != null && entry.operation().equals("set")
+            ? Highlight.between(before, after)
+            : List.of();
     return new Row(
         entry.timeMillis(),
         Zxid.format(entry.zxid()),
@@ -175,11 +192,9 @@ record Changes(ReadableTree tree, Journal journal) {
         !entry.changesData() && !entry.acl().isEmpty()
             ? entry.acl().stream().map(AclText::of).collect(Collectors.joining(", "))
             : entry.detail(),
-        change == null || change.before() == null
-            ? null
-            : Value.preview(change.before(), change.after()),
-        change == null || change.after() == null
-            ? null
-            : Value.preview(change.after(), change.before()));
+        before == null ? null : Value.preview(before),
+        after == null ? null : Value.preview(after),
+        highlights.stream().limit(HIGHLIGHTS_MAX).toList(),
+        highlights.size());
   }
 }

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,15 +32,41 @@ record Overview(
     long znodes,
     List<Server> servers,
     List<Warning> warnings) {
+  private static final int MEMORY_PERCENT = 80;
+  private static final long DISK_BYTES = 1L << 30;
 
   /**
+   * @param server -1 if no single server is at fault
    * @param next what the operator should do
    */
-  record Warning(String text, String next) {
+  record Warning(int server, boolean severe, String text, String next) {
     static Warning of(HealthFinding finding) {
       String text = finding.text();
       return new Warning(
-          Character.toUpperCase(text.charAt(0)) + text.substring(1) + ".", finding.advice());
+          finding.serverId(),
+          finding.isAtLeast(HealthFinding.Severity.PROBLEM),
+          Character.toUpperCase(text.charAt(0)) + text.substring(1) + ".",
+          finding.advice());
+    }
+
+    /** Warns before a server runs out of memory or disk space, and raises its alarm. */
+    static Stream<Warning> ofResources(ServerReport report) {
+      int id = report.status().serverId();
+      List<Warning> warnings = new ArrayList<>();
+      long budget = report.memoryBudgetBytes();
+      long percent = budget == 0 ? 0 : 100 * report.stateBytes() / budget;
+      if (percent >= MEMORY_PERCENT) {
+        String text = "Server %d uses %d%% of its memory budget.".formatted(id, percent);
+        warnings.add(
+            new Warning(id, false, text, "Delete data, or give the server a larger heap."));
+      }
+      if (report.usableBytes() >= 0 && report.usableBytes() < DISK_BYTES) {
+        String text =
+            "Server %d has only %d MiB of free disk space."
+                .formatted(id, report.usableBytes() >> 20);
+        warnings.add(new Warning(id, false, text, "Free some space, or enlarge the disk."));
+      }
+      return warnings.stream();
     }
   }
 
@@ -99,7 +126,13 @@ record Overview(
         best.sessions(),
         best.znodes(),
         ids.stream().map(id -> row(id, reports.get(id), best)).toList(),
-        findings.stream().map(Warning::of).toList());
+        Stream.concat(
+                findings.stream().map(Warning::of),
+                ids.stream()
+                    .map(reports::get)
+                    .filter(Objects::nonNull)
+                    .flatMap(Warning::ofResources))
+            .toList());
   }
 
   private static Server row(int id, @Nullable ServerReport report, ServerStatus best) {

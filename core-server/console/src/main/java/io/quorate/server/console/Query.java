@@ -1,7 +1,9 @@
 package io.quorate.server.console;
 
 import io.quorate.data.ZnodePath;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The parameters of a request. An invalid one is an {@link ApiException}. */
 record Query(Map<String, String> parameters) {
@@ -26,6 +28,17 @@ record Query(Map<String, String> parameters) {
   /** Returns the parameter {@code path}, or the root. */
   String path() {
     return valid(parameters.getOrDefault("path", ZnodePath.ROOT));
+  }
+
+  /** Returns the parameter {@code kind}; null if it is missing. */
+  @Nullable RecipeKind kind() {
+    try {
+      return text("kind").isEmpty() ? null : RecipeKind.valueOf(text("kind"));
+    } catch (IllegalArgumentException e) {
+      throw new ApiException(
+          "Expected one of %s for kind, found %s."
+              .formatted(List.of(RecipeKind.values()), text("kind")));
+    }
   }
 
   static String valid(String path) {

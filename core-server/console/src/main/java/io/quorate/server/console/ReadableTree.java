@@ -1,5 +1,6 @@
 package io.quorate.server.console;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.client.Znode;
 import io.quorate.data.Acl;
 import io.quorate.data.OpResult;
@@ -14,6 +15,7 @@ import io.quorate.server.tree.ZnodeCursor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The state at one zxid, without the znodes that a user may not read. */
@@ -99,25 +101,33 @@ record ReadableTree(StateView state, User user, Budget budget)
    * Visits the readable znodes at and below a path, parents first.
    *
    * @param visitor returns whether it wants to see the children of the znode
+   * @return false if it has skipped a znode that the user may not read
    */
-  void walk(String root, BiPredicate<String, FoundZnode> visitor) {
+  @CanIgnoreReturnValue
+  boolean walk(String root, BiPredicate<String, FoundZnode> visitor) {
+    return walk(root, () -> true, visitor);
+  }
+
+  /** As above, but asks before each znode whether to go on. */
+  boolean walk(String root, BooleanSupplier goesOn, BiPredicate<String, FoundZnode> visitor) {
+    boolean isAllReadable = true;
     ZnodeCursor cursor = state.tree().cursor();
-    for (boolean more = cursor.next(); more; ) {
+    for (boolean more = cursor.next(); more && goesOn.getAsBoolean(); ) {
       checkLimits();
       String path = cursor.path();
       boolean descends;
       if (ZnodePath.isInSubtree(path, root)) {
         FoundZnode znode = cursor.znode();
+        boolean isReadable = user.may(Acl.READ, znode.acl());
+        isAllReadable &= isReadable;
         // A closed root must not hide the subtrees that the user may read.
-        descends =
-            user.may(Acl.READ, znode.acl())
-                ? visitor.test(path, znode)
-                : path.equals(ZnodePath.ROOT);
+        descends = isReadable ? visitor.test(path, znode) : path.equals(ZnodePath.ROOT);
       } else {
         descends = ZnodePath.isInSubtree(root, path);
       }
       more = descends ? cursor.next() : cursor.skipSubtree();
     }
+    return isAllReadable;
   }
 
   private void checkLimits() {

@@ -8,6 +8,7 @@ import io.quorate.data.Zxid;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.config.ConfigZnodes;
+import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.ServiceZnodes;
 import io.quorate.recipes.lock.LockQueue;
@@ -17,7 +18,9 @@ import io.quorate.recipes.queue.ReadyItem;
 import io.quorate.server.audit.Journal;
 import io.quorate.server.audit.JournalEntry;
 import io.quorate.server.tree.FoundZnode;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -25,34 +28,24 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds locks, elections, services, queues and configurations in the tree. The recipes read their
- * own znodes.
- */
+/** Describes locks, elections, services, queues and configurations. */
 record Recipes(ReadableTree tree, Journal journal) {
   /** The longest list of recipes of one kind, and of the parts of one recipe. */
   private static final int LIST_MAX = 100;
 
-  private static final int INSTANCES_NAMED_MAX = 8;
+  private static final int INSTANCES_NAMED_MAX = 4;
   private static final int VERSIONS_MAX = 1_001;
   private static final int DIFFERENCES_MAX = 20;
-  private static final String CONFIG_ROOT = "/config";
-
-  private enum Kind {
-    LOCK,
-    SERVICE,
-    QUEUE,
-    CONFIG
-  }
+  private static final Duration LONG_WAIT = Duration.ofSeconds(15);
 
   /**
+   * @param candidate whether it asks for leadership
    * @param idle whether the holder only caches the lock
    * @param heldSinceMillis 0 if it waits, or if the journal does not reach back so far
    */
@@ -60,6 +53,7 @@ record Recipes(ReadableTree tree, Journal journal) {
       Timeline.Owner owner,
       String mode,
       String library,
+      boolean candidate,
       boolean holds,
       boolean idle,
       long requestedMillis,
@@ -69,6 +63,7 @@ record Recipes(ReadableTree tree, Journal journal) {
    * A lock, a semaphore or an election.
    *
    * @param delayedUntilMillis the end of the lock delay after a lost holder; otherwise 0
+   * @param blocks whether a client has waited long
    * @param warnings about requests that do not exclude each other
    */
   record Lock(
@@ -76,12 +71,17 @@ record Recipes(ReadableTree tree, Journal journal) {
       LockQueue.Kind kind,
       List<Request> requests,
       int waiters,
+      boolean blocks,
       long delayedUntilMillis,
       List<String> warnings) {}
 
   record Member(String path, Instance instance, String session, long sinceMillis) {}
 
-  record Service(String path, int count, List<Member> instances) {}
+  /**
+   * @param health how many of the first 100 instances are in each state
+   * @param instances the unhealthy ones first
+   */
+  record Service(String path, int count, Map<Health, Integer> health, List<Member> instances) {}
 
   record Item(String path, long sinceMillis, int attempts, String reason, String preview) {}
 
@@ -107,10 +107,15 @@ record Recipes(ReadableTree tree, Journal journal) {
       byte @Nullable [] data) {}
 
   record Config(
-      String path, int version, long modifiedMillis, String preview, List<Version> versions) {}
+      String path,
+      int version,
+      long modifiedMillis,
+      String preview,
+      boolean isBroken,
+      List<Version> versions) {}
 
   /**
-   * @param truncated whether a list has reached its limit
+   * @param gaps says where recipes may be missing
    */
   record Listing(
       List<Lock> locks,
@@ -118,43 +123,56 @@ record Recipes(ReadableTree tree, Journal journal) {
       List<Queue> queues,
       List<Config> configs,
       Timeline.Chart timeline,
-      boolean truncated) {}
+      Set<String> gaps) {}
 
-  /** Returns the paths of the locks that have waiters. */
-  List<String> locksWithWaiters() {
-    return find(path -> true).getOrDefault(Kind.LOCK, List.of()).stream()
-        .filter(
-            path -> {
-              LockQueue queue = LockQueue.inspect(tree, path);
-              return queue.kind() != LockQueue.Kind.ELECTION
-                  && queue.size() > queue.holders().size();
-            })
-        .toList();
-  }
-
-  /** Returns the recipes whose path contains {@code q}. */
+  /** Returns the recipes whose path contains {@code q}, of one {@code kind} or of all. */
   Listing all(Query query) {
     Predicate<String> wanted = path -> query.matches("q", path);
-    return listing(find(wanted), wanted, query, false);
+    RecipeKind only = query.kind();
+    Map<RecipeKind, List<String>> found = new EnumMap<>(RecipeKind.class);
+    Set<String> gaps =
+        new RecipeFinder(tree)
+            .find(
+                wanted,
+                (kind, path) -> {
+                  if (only == null || kind == only) {
+                    found.computeIfAbsent(kind, any -> new ArrayList<>()).add(path);
+                  }
+                });
+    found.values().stream()
+        .filter(paths -> paths.size() > LIST_MAX)
+        .forEach(
+            paths ->
+                gaps.add(
+                    "The list has %d of %d entries. Use the filter to find the others."
+                        .formatted(LIST_MAX, paths.size())));
+    return listing(found, wanted, query, gaps, false);
   }
 
   /** Returns the recipe at {@code path}, if there is one, with all details. */
   Listing at(Query query) {
     String path = query.path();
-    Kind kind = kindOf(path);
-    if (kind == null && !ConfigZnodes.storedVersions(tree, path).isEmpty()) {
-      kind = Kind.CONFIG;
-    }
+    RecipeFinder finder = new RecipeFinder(tree);
+    // A configuration can have children that make it another recipe as well.
+    RecipeKind kind =
+        query.kind() == RecipeKind.CONFIG && finder.isConfig(path)
+            ? RecipeKind.CONFIG
+            : finder.kindAt(path);
     return listing(
-        kind == null ? Map.of() : Map.of(kind, List.of(path)), path::equals, query, true);
+        kind == null ? Map.of() : Map.of(kind, List.of(path)), path::equals, query, Set.of(), true);
   }
 
   private Listing listing(
-      Map<Kind, List<String>> found, Predicate<String> wanted, Query query, boolean inDetail) {
-    Function<Kind, Stream<String>> first =
-        kind -> found.getOrDefault(kind, List.of()).stream().limit(LIST_MAX);
+      Map<RecipeKind, List<String>> found,
+      Predicate<String> wanted,
+      Query query,
+      Set<String> gaps,
+      boolean inDetail) {
+    Function<RecipeKind, Stream<String>> all = kind -> found.getOrDefault(kind, List.of()).stream();
+    Function<RecipeKind, Stream<String>> first = kind -> all.apply(kind).sorted().limit(LIST_MAX);
     List<String> locks =
-        found.getOrDefault(Kind.LOCK, List.of()).stream()
+        Stream.of(RecipeKind.LOCK, RecipeKind.ELECTION)
+            .flatMap(all)
             .map(path -> Map.entry(path, tree.childCount(path)))
             .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())
             .limit(LIST_MAX)
@@ -164,48 +182,21 @@ record Recipes(ReadableTree tree, Journal journal) {
     long fromMillis =
         System.currentTimeMillis() - TimeUnit.MINUTES.toMillis(query.number("minutes", 5));
     Timeline timeline = new Timeline(tree, journal, fromMillis, locks, wanted);
+    RecipeKind only = inDetail ? null : query.kind();
     return new Listing(
         locks.stream().map(path -> lock(path, timeline)).toList(),
         first
-            .apply(Kind.SERVICE)
+            .apply(RecipeKind.SERVICE)
             .map(path -> service(path, inDetail ? LIST_MAX : INSTANCES_NAMED_MAX))
             .toList(),
-        first.apply(Kind.QUEUE).map(path -> queue(path, inDetail)).toList(),
-        first.apply(Kind.CONFIG).map(path -> config(path, inDetail)).toList(),
-        timeline.chart(),
-        found.values().stream().anyMatch(paths -> paths.size() > LIST_MAX));
-  }
-
-  // ---- search
-
-  /** Walks only over znodes with children, so a million leaves cost nothing. */
-  private Map<Kind, List<String>> find(Predicate<String> wanted) {
-    Map<Kind, List<String>> found = new EnumMap<>(Kind.class);
-    Set<String> configs = new TreeSet<>();
-    tree.walk(
-        ZnodePath.ROOT,
-        (path, znode) -> {
-          if (znode.childCount() == 0 || path.length() > ReadableTree.PATH_CHARS_MAX) {
-            return false;
-          }
-          boolean isHistory = ConfigZnodes.isHistory(path);
-          if (configs.size() <= LIST_MAX
-              && (isHistory || ZnodePath.isInSubtree(path, CONFIG_ROOT))) {
-            ConfigZnodes.namedIn(tree, path, VERSIONS_MAX)
-                .filter(config -> config.length() <= ReadableTree.PATH_CHARS_MAX)
-                .filter(wanted)
-                .limit(Math.max(0, LIST_MAX + 1 - configs.size()))
-                .forEach(configs::add);
-          }
-          Kind kind = isHistory ? null : kindOf(path);
-          if (kind != null && wanted.test(path)) {
-            tree.budget().spend(path.length());
-            found.computeIfAbsent(kind, any -> new ArrayList<>()).add(path);
-          }
-          return !isHistory && kind != Kind.QUEUE && znode.descendants() > znode.childCount();
-        });
-    found.put(Kind.CONFIG, List.copyOf(configs));
-    return found;
+        first.apply(RecipeKind.QUEUE).map(path -> queue(path, inDetail)).toList(),
+        first.apply(RecipeKind.CONFIG).map(path -> config(path, inDetail)).toList(),
+        timeline.chart(
+            row ->
+                only == null
+                    || locks.contains(row.path())
+                    || RecipeFinder.kindOf(row.kind()) == only),
+        gaps);
   }
 
   /** Whether a znode is a request for a lock or its alias, a part of a queue, or in a history. */
@@ -216,16 +207,6 @@ record Recipes(ReadableTree tree, Journal journal) {
         || LockQueue.isAlias(name)
         || ConfigZnodes.isHistory(path.substring(0, slash + 1))
         || QueueZnodes.isTraffic(tree, path);
-  }
-
-  private @Nullable Kind kindOf(String path) {
-    if (new QueueZnodes(tree, path).exists()) {
-      return Kind.QUEUE;
-    }
-    if (LockQueue.isAt(tree, path)) {
-      return Kind.LOCK;
-    }
-    return ServiceZnodes.inspect(tree, path, 1).isEmpty() ? null : Kind.SERVICE;
   }
 
   // ---- locks and elections
@@ -243,38 +224,79 @@ record Recipes(ReadableTree tree, Journal journal) {
               ZnodePath.child(path, request.name()),
               mode,
               request.library(),
+              request.kind() == LockQueue.Kind.ELECTION,
               holds,
               heldSinceMillis));
     }
     queue.turns().stream()
         .limit(LIST_MAX)
-        .forEach(turn -> requests.add(request(turn, "by policy", LockRequest.QUORATE, false, 0)));
+        .forEach(
+            turn -> requests.add(request(turn, "by policy", LockRequest.QUORATE, false, false, 0)));
     int waiters = queue.size() - holders.size();
     return new Lock(
-        path, queue.kind(), requests, waiters, queue.delayedUntilMillis(), queue.warnings());
+        path,
+        queue.kind(),
+        requests,
+        waiters,
+        longWaitSinceMillis(tree, path, queue) > 0,
+        queue.delayedUntilMillis(),
+        queue.warnings());
+  }
+
+  /** Returns when the first waiter came, if that is long ago; otherwise 0. Candidates may wait. */
+  static long longWaitSinceMillis(ReadableTree tree, String path, LockQueue queue) {
+    Set<LockQueue.Request> holders = Set.copyOf(queue.holders());
+    Stream<String> waiters =
+        queue.first(queue.size()).stream()
+            .filter(each -> each.kind() != LockQueue.Kind.ELECTION && !holders.contains(each))
+            .map(each -> ZnodePath.child(path, each.name()));
+    return Stream.concat(waiters.limit(1), queue.turns().stream().limit(1))
+        .map(tree::stat)
+        .filter(Objects::nonNull)
+        .mapToLong(ZnodeStat::ctimeMillis)
+        .filter(millis -> System.currentTimeMillis() - millis >= LONG_WAIT.toMillis())
+        .min()
+        .orElse(0);
   }
 
   private Request request(
-      String path, String mode, String library, boolean holds, long heldSinceMillis) {
+      String path,
+      String mode,
+      String library,
+      boolean candidate,
+      boolean holds,
+      long heldSinceMillis) {
     Znode znode = tree.get(path);
     long requestedMillis = znode == null ? 0 : znode.stat().ctimeMillis();
     boolean idle = znode != null && LockHolder.of(znode).idle();
     return new Request(
-        Timeline.ownerOf(tree, path), mode, library, holds, idle, requestedMillis, heldSinceMillis);
+        Timeline.ownerOf(tree, path),
+        mode,
+        library,
+        candidate,
+        holds,
+        idle,
+        requestedMillis,
+        heldSinceMillis);
   }
 
   // ---- services
 
   private Service service(String path, int instancesMax) {
+    List<ServiceZnodes.Entry> entries =
+        new ArrayList<>(ServiceZnodes.inspect(tree, path, LIST_MAX));
+    entries.sort(Comparator.comparing(entry -> entry.instance().health() == Health.UP));
+    Map<Health, Integer> health = new EnumMap<>(Health.class);
+    entries.forEach(entry -> health.merge(entry.instance().health(), 1, Integer::sum));
     List<Member> members = new ArrayList<>();
-    for (ServiceZnodes.Entry entry : ServiceZnodes.inspect(tree, path, instancesMax)) {
+    for (ServiceZnodes.Entry entry : entries.subList(0, Math.min(entries.size(), instancesMax))) {
       ZnodeStat stat = entry.stat();
       tree.budget().spend((long) entry.path().length() + stat.dataLength());
       String session = stat.ephemeralOwner() == 0 ? "" : Zxid.format(stat.ephemeralOwner());
       members.add(new Member(entry.path(), entry.instance(), session, stat.ctimeMillis()));
     }
     int children = tree.childCount(path);
-    return new Service(path, children > instancesMax ? children : members.size(), members);
+    return new Service(path, children > LIST_MAX ? children : entries.size(), health, members);
   }
 
   // ---- queues
@@ -309,18 +331,19 @@ record Recipes(ReadableTree tree, Journal journal) {
         stat.version(),
         stat.mtimeMillis(),
         Value.preview(ReadableTree.dataOf(znode)),
+        Value.isBrokenJson(ReadableTree.dataOf(znode)),
         withVersions ? versions(path, znode) : List.of());
   }
 
   /** Returns the newest versions first. */
   private List<Version> versions(String path, FoundZnode present) {
     NavigableMap<Long, ConfigZnodes.Version> kept = ConfigZnodes.inspect(tree, path);
-    TreeMap<Long, Changes.Row> writes = new TreeMap<>();
+    TreeMap<Long, JournalEntry> writes = new TreeMap<>();
     journal
         .newestFirst(path::equals)
         .filter(entry -> storesValue(entry) && Changes.isVisible(tree, entry))
         .limit(VERSIONS_MAX)
-        .forEach(entry -> writes.putIfAbsent(entry.zxid(), Changes.row(entry)));
+        .forEach(entry -> writes.putIfAbsent(entry.zxid(), entry));
     List<Version> versions = new ArrayList<>();
     for (Map.Entry<Long, ConfigZnodes.Version> entry :
         kept.descendingMap().entrySet().stream().limit(DIFFERENCES_MAX).toList()) {
@@ -334,13 +357,13 @@ record Recipes(ReadableTree tree, Journal journal) {
         // The plain set is the last write before the one that saved its value.
         zxid = Objects.requireNonNullElse(writes.lowerKey(version.stat().mzxid()), 0L);
       }
-      Changes.Row write = writes.get(zxid);
+      JournalEntry write = writes.get(zxid);
       long storedMillis = version.isPlain() ? 0 : version.stat().mtimeMillis();
       versions.add(
           new Version(
               entry.getKey(),
               write == null ? storedMillis : write.timeMillis(),
-              write,
+              write == null ? null : Changes.row(write),
               before == null ? null : Difference.of(before, data),
               data.length <= Value.SHOWN_BYTES_MAX ? data : null));
     }

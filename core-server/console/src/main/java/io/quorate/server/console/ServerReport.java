@@ -4,14 +4,19 @@ import io.quorate.data.ServerStatus;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.audit.JournalEntry;
 import io.quorate.server.base.NodeClock;
+import io.quorate.server.config.Need;
 import io.quorate.server.status.NodeStatus;
 import io.quorate.server.status.Vitals;
+import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a server tells the consoles about itself.
  *
  * @param usableBytes free space on its disk; -1 if it was not measured
+ * @param memoryBudgetBytes 0 from an older release
+ * @param console null if the server has none, and from an older release
  * @param electionMillis when the last election ended, since 1970; 0 if the server does not know
  */
 record ServerReport(
@@ -19,8 +24,30 @@ record ServerReport(
     Vitals vitals,
     String release,
     long usableBytes,
+    long stateBytes,
+    long memoryBudgetBytes,
+    @Nullable Address console,
     long electionMillis,
     String election) {
+
+  /**
+   * Where the console of a server listens. The browser works out how to reach it.
+   *
+   * @param host empty if it listens on all addresses
+   * @param local whether it accepts connections only from its own machine
+   */
+  record Address(String host, int port, boolean local, Need tls) {
+    static @Nullable Address of(QuorateServer server) {
+      InetSocketAddress bound = server.adminAddress();
+      return bound == null
+          ? null
+          : new Address(
+              bound.getAddress().isAnyLocalAddress() ? "" : server.config().admin().bind(),
+              bound.getPort(),
+              bound.getAddress().isLoopbackAddress(),
+              server.config().tls().adminMode());
+    }
+  }
 
   static ServerReport of(QuorateServer server, LoadHistory history) {
     NodeStatus status = server.status();
@@ -35,6 +62,9 @@ record ServerReport(
             .with(certificateDays, server.recorder().lostLines(), history.samples()),
         QuorateServer.release(),
         status.more().usableBytes(),
+        status.more().stateBytes(),
+        server.config().memoryBudgetBytes(),
+        Address.of(server),
         election == null ? 0 : election.timeMillis(),
         election == null ? "" : election.detail());
   }

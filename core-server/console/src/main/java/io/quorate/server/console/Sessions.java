@@ -3,6 +3,7 @@ package io.quorate.server.console;
 import io.quorate.data.OpResult;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.Zxid;
+import io.quorate.recipes.discovery.ServiceZnodes;
 import io.quorate.recipes.lock.LockQueue;
 import io.quorate.server.session.SessionInfo;
 import java.util.ArrayList;
@@ -62,9 +63,10 @@ record Sessions(ReadableTree tree, LocalNode node, Reports reports) {
   /**
    * An ephemeral znode.
    *
-   * @param role what it means in a recipe, for example "holds lock"; may be empty
+   * @param role what it means in a recipe, for example "holds"; may be empty
+   * @param recipe the kind of its parent; null without a role
    */
-  record Owned(String path, String role) {}
+  record Owned(String path, String role, @Nullable RecipeKind recipe) {}
 
   /**
    * @param truncated whether a list has reached its limit
@@ -120,26 +122,33 @@ record Sessions(ReadableTree tree, LocalNode node, Reports reports) {
     return new Detail(
         session(info, connection),
         ephemerals.paths().stream()
-            .filter(path -> tree.at(path) != null)
-            .map(path -> new Owned(path, roleOf(path, queues)))
+            .filter(path -> tree.at(path) != null && !LockQueue.isAlias(ZnodePath.name(path)))
+            .map(path -> owned(path, queues))
             .toList(),
         watching.paths().stream().distinct().filter(tree::reveals).toList(),
         ephemerals.more()
             || (connection != null && connection.watches() > watching.paths().size()));
   }
 
-  private String roleOf(String path, Map<String, LockQueue> queues) {
-    String name = ZnodePath.name(path);
-    if (LockQueue.Request.parse(name) == null || tree.at(ZnodePath.parent(path)) == null) {
-      return "";
+  private Owned owned(String path, Map<String, LockQueue> queues) {
+    String parent = ZnodePath.parent(path);
+    LockQueue.Request request = LockQueue.Request.parse(ZnodePath.name(path));
+    if (tree.at(parent) == null) {
+      return new Owned(path, "", null);
     }
-    LockQueue queue =
-        queues.computeIfAbsent(ZnodePath.parent(path), parent -> LockQueue.inspect(tree, parent));
-    boolean holds = queue.holders().stream().anyMatch(holder -> holder.name().equals(name));
-    if (queue.kind() == LockQueue.Kind.ELECTION) {
-      return holds ? "leads" : "is a candidate in";
+    if (request == null) {
+      return ServiceZnodes.inspect(tree, parent, 1).isEmpty()
+          ? new Owned(path, "", null)
+          : new Owned(path, "is an instance of", RecipeKind.SERVICE);
     }
-    return holds ? "holds" : "waits for";
+    LockQueue queue = queues.computeIfAbsent(parent, any -> LockQueue.inspect(tree, parent));
+    boolean holds = queue.holders().contains(request);
+    // Locks and elections share one queue, so the role depends on the request.
+    String role =
+        request.kind() == LockQueue.Kind.ELECTION
+            ? (holds ? "leads" : "is a candidate in")
+            : (holds ? "holds" : "waits for");
+    return new Owned(path, role, RecipeFinder.kindOf(queue.kind()));
   }
 
   /** Returns the sessions that watch a znode. */

@@ -46,7 +46,7 @@ final class Timeline {
    * The client behind a request.
    *
    * @param name what the client has written about itself, or the name of its session
-   * @param token empty if it is unknown
+   * @param token the fencing token in decimal; empty if it is unknown
    */
   record Owner(String name, String session, String token) {}
 
@@ -139,13 +139,13 @@ final class Timeline {
     return Objects.requireNonNull(histories.get(path)).heldSince.getOrDefault(holder, 0L);
   }
 
-  /** Returns the rows with the most changes of the holder, in the order of their paths. */
-  Chart chart() {
+  /** Returns the wanted rows with the most changes of the holder, in the order of their paths. */
+  Chart chart(Predicate<Row> wanted) {
     return new Chart(
         fromMillis,
         histories.values().stream()
             .map(History::row)
-            .filter(row -> !row.spans().isEmpty())
+            .filter(row -> !row.spans().isEmpty() && wanted.test(row))
             .sorted(
                 Comparator.comparingInt((Row row) -> -row.spans().size()).thenComparing(Row::path))
             .limit(ROWS_MAX)
@@ -172,7 +172,7 @@ final class Timeline {
     return new Owner(
         data == null || data.length == 0 ? clientName : Value.preview(data),
         session == 0 ? "" : Zxid.format(session),
-        token == 0 ? "" : Zxid.format(token));
+        token == 0 ? "" : Long.toString(token));
   }
 
   /** The past of one path. */

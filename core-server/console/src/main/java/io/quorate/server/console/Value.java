@@ -13,7 +13,6 @@ import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
@@ -36,6 +35,7 @@ record Value(
   /** Deep JSON grows a lot when it is indented. Beyond this length, it counts as text. */
   private static final int INDENTED_CHARS_MAX = 4 * SHOWN_BYTES_MAX;
 
+  private static final Pattern JSON_OBJECT = Pattern.compile("\\s*+\\{\\s*+\"");
   private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,30}(\\.[0-9]{1,30})?");
 
   static Value of(byte[] data) {
@@ -66,6 +66,25 @@ record Value(
     return new Value(format, "", text, data.length, true, whole);
   }
 
+  /** Returns the beginning of a long text. */
+  static String shortened(String text) {
+    return text.length() > PREVIEW_CHARS_MAX ? text.substring(0, PREVIEW_CHARS_MAX) + "…" : text;
+  }
+
+  /** Whether data begins like a JSON object with a field, but is none. */
+  static boolean isBrokenJson(byte[] data) {
+    String start = textOf(data, PREVIEW_CHARS_MAX);
+    if (start == null || !JSON_OBJECT.matcher(start).lookingAt()) {
+      return false;
+    }
+    try (JsonParser parser = ConsoleJson.MAPPER.createParser(data)) {
+      parser.nextToken();
+      return parser.skipChildren().nextToken() != null;
+    } catch (IOException e) {
+      return true;
+    }
+  }
+
   /** Returns one short line. */
   static String preview(byte[] data) {
     String summary =
@@ -81,20 +100,8 @@ record Value(
         : text.replaceAll("\\s+", " ") + (data.length > PREVIEW_CHARS_MAX ? "…" : "");
   }
 
-  /** Returns one short line that shows where a text begins to differ from another one. */
-  static String preview(byte[] data, byte @Nullable [] other) {
-    int from = other == null ? 0 : Arrays.mismatch(data, other) - PREVIEW_CHARS_MAX / 2;
-    if (from <= 0 || textOf(data, PREVIEW_CHARS_MAX) == null) {
-      return preview(data);
-    }
-    while (from > 0 && (data[from] & 0xC0) == 0x80) { // inside a character of UTF-8
-      from--;
-    }
-    return "…" + plainPreview(Arrays.copyOfRange(data, from, data.length));
-  }
-
   /** Decodes the first bytes as UTF-8. Returns null if they are no text. */
-  private static @Nullable String textOf(byte[] data, int bytesMax) {
+  static @Nullable String textOf(byte[] data, int bytesMax) {
     int length = Math.min(data.length, bytesMax);
     CharBuffer text = CharBuffer.allocate(length);
     boolean isUtf8 =

@@ -4,6 +4,7 @@ import io.quorate.data.OpResult;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
+import io.quorate.recipes.lock.LockQueue;
 import io.quorate.server.access.Access;
 import io.quorate.server.access.AclText;
 import io.quorate.server.session.SessionInfo;
@@ -17,7 +18,7 @@ import java.util.PriorityQueue;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The tree: single znodes, pages of children, search, and the largest subtrees. */
+/** The tree: single znodes, pages of children, and the largest subtrees. */
 record Znodes(ReadableTree tree) {
   private static final int PAGE_MAX = 100;
   private static final int LARGEST_MAX = 30;
@@ -25,6 +26,7 @@ record Znodes(ReadableTree tree) {
   /**
    * @param znodes in its subtree, with itself
    * @param bytes of data in its subtree
+   * @param alias whether it only shows a request for a lock to other libraries
    * @param preview the beginning of its data; null if the user may not read it
    */
   record Row(
@@ -34,6 +36,7 @@ record Znodes(ReadableTree tree) {
       long bytes,
       long modifiedMillis,
       boolean ephemeral,
+      boolean alias,
       @Nullable String preview) {}
 
   record Rows(List<Row> rows, boolean more) {}
@@ -62,7 +65,8 @@ record Znodes(ReadableTree tree) {
       List<String> acl,
       List<Quota> quotas,
       @Nullable String owner,
-      String ownerName) {}
+      String ownerName,
+      @Nullable RecipeKind recipe) {}
 
   Detail one(String path) {
     FoundZnode znode = tree.require(path);
@@ -84,7 +88,8 @@ record Znodes(ReadableTree tree) {
         Access.masked(znode.acl()).stream().map(AclText::of).toList(),
         quotasAbove(path),
         owner == null ? null : Zxid.format(owner.id()),
-        owner == null ? "" : owner.clientName());
+        owner == null ? "" : owner.clientName(),
+        new RecipeFinder(tree).kindAt(path));
   }
 
   private List<Quota> quotasAbove(String path) {
@@ -101,11 +106,8 @@ record Znodes(ReadableTree tree) {
   }
 
   /** Returns the children that begin with {@code prefix}, from the name {@code after} on. */
-  Rows children(Query query) {
-    String path = query.path();
+  Rows children(String path, String prefix, String after) {
     FoundZnode parent = tree.require(path);
-    String prefix = query.text("prefix");
-    String after = query.text("after");
     List<String> names = new ArrayList<>();
     if (after.isEmpty()
         && !prefix.isEmpty()
@@ -123,25 +125,7 @@ record Znodes(ReadableTree tree) {
 
   private Row child(String path) {
     FoundZnode znode = tree.at(path);
-    return znode == null ? new Row(path, 0, 0, 0, 0, false, null) : row(path, znode);
-  }
-
-  /**
-   * Finds the znodes below a path whose name contains {@code q}, or whose path does if it has a
-   * slash.
-   */
-  Rows search(Query query) {
-    boolean inPath = query.text("q").contains("/");
-    List<Row> found = new ArrayList<>();
-    tree.walk(
-        query.path(),
-        (path, znode) -> {
-          if (found.size() <= PAGE_MAX && query.matches("q", inPath ? path : znode.name())) {
-            found.add(row(path, znode));
-          }
-          return found.size() <= PAGE_MAX;
-        });
-    return new Rows(found.subList(0, Math.min(found.size(), PAGE_MAX)), found.size() > PAGE_MAX);
+    return znode == null ? new Row(path, 0, 0, 0, 0, false, false, null) : row(path, znode);
   }
 
   /** Finds the largest subtrees below a path, by {@code bytes} or by their number of znodes. */
@@ -171,7 +155,7 @@ record Znodes(ReadableTree tree) {
         largest.stream().sorted(ascending.reversed().thenComparing(Row::path)).toList(), false);
   }
 
-  private Row row(String path, FoundZnode znode) {
+  Row row(String path, FoundZnode znode) {
     tree.budget().spend(path.length());
     return new Row(
         path,
@@ -180,6 +164,7 @@ record Znodes(ReadableTree tree) {
         znode.subtreeBytes(),
         znode.stat().mtimeMillis(),
         znode.owner() != 0,
+        LockQueue.isAlias(znode.name()),
         Value.preview(ReadableTree.dataOf(znode)));
   }
 }

@@ -168,6 +168,18 @@ class AccessTest extends ConsoleFixture {
   }
 
   @Test
+  void unreadableZnodes_areNamedAsAGap() throws Exception {
+    startWithUsers();
+    admin().create("/vault", null, acl(CreateMode.PERSISTENT, "user:otto:r"));
+    List<String> views = List.of("summary", "recipes", "search?q=x");
+
+    signIn("vera", "secret");
+    assertThat(views).allMatch(view -> get(view).path("gaps").toString().contains("may not read"));
+    signIn("ada", "secret");
+    assertThat(views).allMatch(view -> get(view).path("gaps").isEmpty());
+  }
+
+  @Test
   void edit_needsTheRoleAndThePermission() throws Exception {
     Path audit = directory.resolve("audit.log");
     startWithUsers("audit.file", audit);

@@ -47,6 +47,9 @@ abstract class ConsoleFixture {
   private final List<String> faults = new CopyOnWriteArrayList<>();
   final AtomicLong skippedNanos = new AtomicLong();
 
+  /** How far the wall clock of the servers is behind, so that their znodes look old. */
+  volatile long earlierMillis;
+
   /** Further header lines of each request. */
   String headers = "Host: localhost\r\n";
 
@@ -75,7 +78,7 @@ abstract class ConsoleFixture {
 
           @Override
           public long wallMillis() {
-            return System.currentTimeMillis();
+            return System.currentTimeMillis() - earlierMillis;
           }
         };
     for (int id = 1; id <= count; id++) {

@@ -80,6 +80,7 @@ class HostileDataTest extends ConsoleFixture {
     }
 
     assertThat(get("recipe?path=/deep").toString()).hasSizeLessThan(ANSWER_CHARS_MAX);
+    assertThat(get("changes").toString()).hasSizeLessThan(ANSWER_CHARS_MAX);
     assertThat(get("znode?path=/deep").at("/value/format").asText()).isEqualTo("text");
   }
 
@@ -92,6 +93,8 @@ class HostileDataTest extends ConsoleFixture {
     }
 
     assertThat(request("recipe?path=/l", null).problem()).contains("too much data");
+    assertThat(get("summary").path("gaps").toString()).contains("ended early");
+    assertThat(get("search?q=l").path("gaps").toString()).contains("ended early");
   }
 
   @Test
@@ -142,6 +145,32 @@ class HostileDataTest extends ConsoleFixture {
     }
 
     assertThat(request("search?q=missing", null).problem()).isEmpty();
+  }
+
+  @Test
+  void searchInAHugeTree_saysThatItIsIncomplete_butFindsAPath() throws InterruptedException {
+    QuorateClient client = client();
+    for (int from = 0; from < 100_000; from += 4_000) {
+      client.multi(
+          IntStream.range(from, from + 4_000).mapToObj(i -> Op.create("/" + i, null)).toList());
+    }
+    client.create("/needle", null);
+
+    assertThat(get("search?q=needle").path("gaps").toString()).contains("first 100000 znodes");
+    assertThat(each(get("search?q=/need").path("znodes"), "/path")).containsExactly("/needle");
+  }
+
+  @Test
+  void highlightsOfLongValues_areShort() {
+    String name = "n".repeat(10_000);
+    for (String form :
+        List.of("{\"" + name + "\":%s}", "[\"%s" + name + "\"]", name + "%s" + name)) {
+      assertThat(Highlight.between(bytes(form.formatted(1)), bytes(form.formatted(2))))
+          .singleElement()
+          .satisfies(place -> assertThat(place.before()).isNotEqualTo(place.after()))
+          .asString()
+          .hasSizeLessThan(400);
+    }
   }
 
   @Test

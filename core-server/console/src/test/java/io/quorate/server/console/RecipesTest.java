@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
-import io.quorate.data.Zxid;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Decision;
 import io.quorate.recipes.Grant;
@@ -94,7 +93,6 @@ class RecipesTest extends ConsoleFixture {
     var unused = enqueue("/l", connect("third").lock("/l"));
     assertThat(each(requests("/l"), "/owner/name")).containsExactly("first", "second", "third");
     assertThat(each(requests("/l"), "/holds")).containsExactly("true", "false", "false");
-    assertThat(each(get("contention"), "")).containsExactly("/l");
 
     first.close();
     long token = second.join().fencingToken();
@@ -102,7 +100,7 @@ class RecipesTest extends ConsoleFixture {
     JsonNode spans = get("recipes").at("/timeline/rows/0/spans");
     assertThat(each(spans, "/owner/name")).containsExactly("second", "first");
     assertThat(each(spans, "/owner/token"))
-        .containsExactly(Zxid.format(token), Zxid.format(earlier.fencingToken()));
+        .containsExactly(Long.toString(token), Long.toString(earlier.fencingToken()));
     assertThat(spans.at("/0/toMillis").asLong()).isZero();
     assertThat(requests("/l").at("/0/heldSinceMillis"))
         .isEqualTo(spans.at("/1/toMillis"))
@@ -121,7 +119,7 @@ class RecipesTest extends ConsoleFixture {
     Await.until(
         "one holder, one waiter",
         () -> each(requests("/l"), "/holds").equals(List.of("true", "false")));
-    assertThat(each(get("contention"), "")).containsExactly("/l");
+    assertThat(get("recipe?path=/l").at("/locks/0/waiters").asInt()).isOne();
   }
 
   @Test
@@ -134,7 +132,7 @@ class RecipesTest extends ConsoleFixture {
         "the delay", () -> get("recipe?path=/l").at("/locks/0/delayedUntilMillis").asLong() > 0);
 
     assertThat(each(requests("/l"), "/holds")).containsExactly("false");
-    assertThat(each(get("contention"), "")).containsExactly("/l");
+    assertThat(get("recipe?path=/l").at("/locks/0/waiters").asInt()).isOne();
     assertThat(each(get("recipes").at("/timeline/rows/0/spans"), "/owner/name"))
         .containsExactly("first");
     assertThat(each(get("changes?traffic=hidden").path("rows"), "/path"))
@@ -176,7 +174,7 @@ class RecipesTest extends ConsoleFixture {
     assertThat(each(requests(path), "/holds"))
         .isEqualTo(who.stream().map(request -> String.valueOf(request.granted())).toList());
     assertThat(each(requests(path), "/owner/token"))
-        .isEqualTo(who.stream().map(each -> Zxid.format(each.client().fencingToken())).toList());
+        .isEqualTo(who.stream().map(each -> Long.toString(each.client().fencingToken())).toList());
   }
 
   @Test
@@ -212,6 +210,32 @@ class RecipesTest extends ConsoleFixture {
 
     script.close();
     assertRequests("/e", "holds leadership");
+  }
+
+  @Test
+  void lockWaiterOnThePathOfAnElection_isNoCandidate() throws Exception {
+    connect("app").leader("/e", "a").start().await(Duration.ofSeconds(30));
+    var unused = enqueue("/e", connect("script").lock("/e"));
+
+    assertThat(each(requests("/e"), "/candidate")).containsExactly("true", "false");
+    assertThat(each(requests("/e"), "/owner/session"))
+        .map(id -> each(get("session?id=" + id).path("owned"), "/role"))
+        .containsExactly(List.of("leads"), List.of("waits for"));
+  }
+
+  @Test
+  void aliases_appearOnlyWhereTheUserAsksForThem() throws InterruptedException {
+    Quorate app = connect("app");
+    app.lock("/l").acquire();
+
+    assertThat(
+            List.of(
+                "changes", "search?q=0", "search?q=/l/", "session?id=" + app.client().sessionId()))
+        .allSatisfy(
+            view -> assertThat(get(view).toString()).contains("/l/lock-").doesNotContain("zk."));
+    assertThat(get("changes?traffic=aliases").toString()).contains("zk.");
+    assertThat(each(get("children?path=/l").path("rows"), "/alias"))
+        .containsExactly("false", "true", "true");
   }
 
   @Test
@@ -272,7 +296,7 @@ class RecipesTest extends ConsoleFixture {
     app.semaphore("/x", 2).permits(2).acquire();
     app.lock("/x").acquire();
     assertRequests("/x", "holds 2 permits", "holds lock");
-    assertThat(get("contention")).isEmpty();
+    assertThat(get("recipe?path=/x").at("/locks/0/waiters").asInt()).isZero();
 
     var unused = enqueue("/x", app.readWriteLock("/x").writeLock());
 
@@ -329,7 +353,10 @@ class RecipesTest extends ConsoleFixture {
     assertThat(each(get("recipes").path("locks"), "/kind")).containsExactly("ELECTION");
     assertThat(get("recipes").at("/services/0/instances/0/instance/health").asText())
         .isEqualTo("DEGRADED");
-    assertThat(get("contention")).isEmpty();
+    assertThat(get("recipes?kind=LOCK").path("locks")).isEmpty();
+    assertThat(get("recipes?kind=LOCK").at("/timeline/rows")).isEmpty();
+    assertThat(get("recipes?kind=ELECTION").at("/timeline/rows")).hasSize(1);
+    assertThat(get("znode?path=/services/pay").path("recipe").asText()).isEqualTo("SERVICE");
     assertThat(get("recipes?q=pay").path("locks")).isEmpty();
   }
 

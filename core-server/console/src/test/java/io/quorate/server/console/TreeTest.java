@@ -42,8 +42,11 @@ class TreeTest extends ConsoleFixture {
     } while (page.path("more").asBoolean());
 
     assertThat(paths).hasSize(111).doesNotHaveDuplicates().startsWith("/many/n1");
-    assertThat(each(get("search?q=N249").path("rows"), "/path")).containsExactly("/many/n249");
-    assertThat(get("search?path=/heavy&q=n249").path("rows")).isEmpty();
+    assertThat(each(get("search?q=N249").path("znodes"), "/path")).containsExactly("/many/n249");
+    assertThat(each(get("search?q=n").path("gaps"), ""))
+        .singleElement()
+        .asString()
+        .contains("more matches");
     assertThat(get("largest").at("/rows/0/path").asText()).isEqualTo("/many");
     assertThat(get("largest?by=bytes").at("/rows/0/path").asText()).isEqualTo("/heavy");
     assertThat(request("znode?path=/gone", null).problem()).isEqualTo("/gone does not exist.");
@@ -109,6 +112,27 @@ class TreeTest extends ConsoleFixture {
     assertThat(
             each(get("change?path=/a&zxid=" + rows.at("/0/zxid").asText()).path("difference"), ""))
         .endsWith("-one", "+two");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {"id":"a","health":"UP"} | {"health":"DEGRADED","id":"a"} | health: [UP>DEGRADED]
+          {"a":{"b":[1,2]},"c":1}  | {"a":{"b":[1,3]},"d":{}}       | a.b[1]: [2>3], d: [null>{}], c: [1>null]
+          {"n":9007199254740993}   | {"n":9007199254740992}         | n: [9007199254740993>9007199254740992]
+          {"n":1}                  | {"n":"1"}                      | n: [1>"1"]
+          {"n":1}                  | {"n":1                         | {"n":1[}>null]
+          limit is 100 per day     | limit is 150 per day           | limit is [100>150] per day
+          a=1~b=2~c=3              | a=7~b=2~c=8                    | a=[1>7], c=[3>8]
+          a=1                      | a=1~b=2                        | a=1[null>↵b=2]
+          on                       | off                            | [on>off]
+          """)
+  void highlights_nameWhatChanged(String before, String after, String expected) {
+    assertThat(Highlight.between(bytes(before.replace('~', '\n')), bytes(after.replace('~', '\n'))))
+        .map(each -> each.lead() + "[" + each.before() + ">" + each.after() + "]" + each.tail())
+        .containsExactly(expected.split(", "));
   }
 
   @Test

@@ -179,7 +179,7 @@ public final class HealthRules {
     if (recent.stream().mapToDouble(Vitals.Sample::busy).average().orElse(0) >= BUSY) {
       return new LagCause(
           "it has no CPU time to spare",
-          "Give it more CPU, or find the busiest clients under Sessions.");
+          "Give it more CPU, or find the busiest clients under Clients in the console.");
     }
     return lags
         ? new LagCause(

@@ -55,7 +55,7 @@ public final class Browser implements AutoCloseable {
                 .usingDriverExecutable(program("chromedriver"))
                 .build(),
             options);
-    resize(1280, 860);
+    resize(1280, 760);
   }
 
   private static File program(String name) {
@@ -150,6 +150,46 @@ public final class Browser implements AutoCloseable {
           return text.equals(driver.executeScript("return document.activeElement.innerText"));
         });
     new Actions(driver).sendKeys(Keys.ENTER).perform();
+  }
+
+  /** Sends keys to the element that has the focus. */
+  public void press(CharSequence... keys) {
+    new Actions(driver).sendKeys(keys).perform();
+  }
+
+  /** Returns the text of the element that has the focus. */
+  public String focusedText() {
+    return String.valueOf(driver.executeScript("return document.activeElement.innerText"));
+  }
+
+  /** Moves the focus to the first element that matches a CSS selector. */
+  public void focus(String selector) {
+    driver.executeScript("document.querySelector(arguments[0]).focus()", selector);
+  }
+
+  /** Lets all requests fail whose URL matches one of these patterns with {@code *}. */
+  public void block(String... patterns) {
+    driver.executeCdpCommand("Network.enable", Map.of());
+    driver.executeCdpCommand("Network.setBlockedURLs", Map.of("urls", List.of(patterns)));
+  }
+
+  /** Returns the height of the whole page in pixels. */
+  public int height() {
+    return Integer.parseInt(
+        String.valueOf(driver.executeScript("return document.documentElement.scrollHeight")));
+  }
+
+  /** Returns whether any text or background on the page is green. */
+  public boolean showsGreen() {
+    return Boolean.TRUE.equals(
+        driver.executeScript(
+            """
+            return [...document.querySelectorAll('body *')]
+              .flatMap(each => [getComputedStyle(each), getComputedStyle(each, '::before')])
+              .flatMap(style => [style.color, style.backgroundColor])
+              .map(color => color.match(/[0-9.]+/g).map(Number))
+              .some(([red, green, blue]) => green > Math.max(red, blue) + 8);
+            """));
   }
 
   public boolean scrollsSideways() {

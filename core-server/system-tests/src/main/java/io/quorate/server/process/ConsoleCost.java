@@ -36,9 +36,9 @@ public final class ConsoleCost {
   private static final List<List<String>> VIEWS =
       List.of(
           List.of("", "servers"),
-          List.of("sessions", "most requests"),
-          List.of("recipes", "Queues"),
-          List.of("tree?path=/tree", "1,000 children"),
+          List.of("clients", "most requests"),
+          List.of("locks", "Held now"),
+          List.of("tree?path=/tree", "Children\\s+1,000"),
           List.of("changes", "Older changes"));
 
   private final ServerProcesses servers;

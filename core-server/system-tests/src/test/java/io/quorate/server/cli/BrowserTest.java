@@ -1,14 +1,31 @@
 package io.quorate.server.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
+import io.quorate.client.Op;
+import io.quorate.client.QuorateClient;
+import io.quorate.data.CreateMode;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.config.Config;
+import io.quorate.recipes.discovery.Health;
+import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.discovery.ServiceZnodes;
+import io.quorate.server.console.Console;
 import io.quorate.server.process.Browser;
+import io.quorate.server.process.Signal;
 import io.quorate.server.transport.Await;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -16,174 +33,351 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /**
- * Goal: a user can reach every view of the console, also while the leader dies. Method: Chromium
- * clicks through the ensemble of {@code quorate demo}. The screenshots go to {@code target}, or to
- * {@code docs} with {@code -Dquorate.rewrite=true}.
+ * Goal: a user can reach every view of the console, also on a phone and while servers fail. Method:
+ * Chromium clicks through the ensemble of {@code quorate demo}. With {@code
+ * -Dquorate.rewrite=true}, it also waits for good moments and writes the pictures in {@code docs}.
  */
 @Tag("programs")
 class BrowserTest {
-  private static final Path SCREENSHOTS =
-      Path.of(Boolean.getBoolean("quorate.rewrite") ? "../../docs/console" : "target/console");
+  private static final Path PICTURES = Path.of("../../docs/console");
+  private static final int PHONE_PIXELS_MAX = 2_600;
+  private static final int MANY = 200;
+
+  /** Fills several lines on a phone, and has no place where a line can break. */
+  private static final String LONG = "x".repeat(150);
 
   @Test
-  @Timeout(value = 8, unit = TimeUnit.MINUTES)
-  void everyView_worksWhileTheLeaderDies(@TempDir Path directory) throws Exception {
+  @Timeout(value = 12, unit = TimeUnit.MINUTES)
+  void everyView_worksWhileServersFail(@TempDir Path directory) throws Exception {
     try (DemoProcess demo = new DemoProcess(directory);
         Browser browser = new Browser()) {
-      String url = demo.servers().get(0).url();
-      browser.open(url);
-      browser.awaitText(
+      DemoProcess.Server leader = demo.leader();
+      browser.open(leader.url());
+      check(
+          browser,
           "All 3 servers agree\\. Server \\d has led for \\d+ (s|min)\\.",
-          "has waiters|have waiters");
+          "/queues/orders has \\d+ dead letter",
+          "Writes per second");
+      if (Boolean.getBoolean("quorate.rewrite")) {
+        takePictures(browser);
+      }
 
-      visitRecipes(browser);
-      visitSessions(browser);
-      visitTree(browser);
+      visitLocksAndLeaders(browser);
+      visitServicesAndClients(browser);
+      search(browser);
       edit(browser);
       visitChanges(browser);
-      browser.reachByKeyboard("Overview");
-      check(browser, "overview", "All 3 servers agree", "Writes per second");
-
-      DemoProcess.Server leader = demo.leader();
-      url =
-          demo.servers().stream()
-              .filter(server -> !server.equals(leader))
-              .findFirst()
-              .orElseThrow()
-              .url();
-      browser.open("about:blank");
-      assertOnlyAsked(demo.servers().get(0).url(), browser);
-      browser.open(url);
-      browser.awaitText("All 3 servers agree");
-      ProcessHandle.of(leader.pid()).orElseThrow().destroyForcibly();
-      browser.awaitText("2 of 3 servers", "is not connected", "unreachable", "has led for");
-      check(browser, null, "Check that its process runs", "has led for \\d\\d s");
-      for (String tab : List.of("Sessions", "Tree", "Changes")) {
-        browser.click(tab);
-        browser.awaitText("\n" + tab + "\n");
+      try (Quorate crowd =
+          Quorate.on(QuorateClient.builder(leader.clients()).clientName(LONG).build())) {
+        long zxid = fill(crowd);
+        visitTree(browser, leader.url());
+        visitAllOnAPhone(browser, leader.url(), crowd.client().sessionId(), zxid);
       }
-      browser.open(url + "/#/recipes?minutes=1");
-      check(browser, "recipes", "\\d\\d: server \\d leads epoch", "/locks/invoices");
-
-      browser.setColorScheme("dark");
-      browser.click("/locks/invoices");
-      check(browser, "lock", "Held by", "Fencing token");
-      browser.resize(390, 844);
-      for (String tab : List.of("Changes", "Tree", "Sessions", "Recipes", "Overview")) {
-        browser.click(tab);
-        check(browser, null);
-      }
-
       assertThat(browser.errors()).isEmpty();
-      assertOnlyAsked(url, browser);
+      assertThat(browser.requests())
+          .isNotEmpty()
+          .allMatch(each -> each.startsWith(leader.url() + "/") || each.startsWith("data:"));
+
+      failFirstRequests(browser, leader.url());
+      killTheServerOfThePage(browser, leader);
+      freezeTheServerOfThePage(browser, demo);
+
       assertThat(demo.stop()).as(demo.output()).isZero();
       assertThat(demo.servers()).allSatisfy(server -> assertThat(server.data()).doesNotExist());
     }
   }
 
-  private static void assertOnlyAsked(String url, Browser browser) throws IOException {
-    assertThat(browser.requests())
-        .isNotEmpty()
-        .allMatch(each -> each.startsWith(url + "/") || each.startsWith("data:"));
+  private static void takePictures(Browser browser) throws IOException {
+    browser.resize(1280, 872);
+    Await.until(
+        "a long wait", () -> browser.text().contains("/locks/invoices keeps a client waiting"));
+    browser.saveScreenshot(PICTURES.resolve("overview.png"));
+    browser.resize(1280, 760);
+    browser.click("Locks");
+    browser.awaitText("long wait", "/locks/stock\\s+held");
+    browser.saveScreenshot(PICTURES.resolve("locks.png"));
   }
 
-  private static void visitRecipes(Browser browser) throws IOException {
-    browser.click("Recipes");
-    check(
-        browser,
-        null,
-        "/locks/invoices\\s+\\S+\\s+0x",
-        "/leaders/billing\\s+billing-\\d",
-        "payments-\\d up",
-        "/config/checkout");
+  private static void visitLocksAndLeaders(Browser browser) throws IOException {
+    browser.reachByKeyboard("Tree");
+    browser.awaitText("Largest subtrees");
+    browser.click("Locks");
+    // The name on a bar, and a token in decimal
+    check(browser, "Who held which lock[^§]*billing-\\d[^§]*Held now", "\\d s\\s+\\d{10,}");
+    browser.click("/locks/invoices");
+    check(browser, "Holder\\s+[a-z]+-", "Requests, in order", "Who held it");
+    assertThat(browser.url()).endsWith("/#/lock?path=/locks/invoices");
+    browser.click("Show as a table");
+    browser.awaitText("/locks/invoices\\s+billing-\\d\\s+\\d\\d:");
+    browser.click("Leaders");
+    check(browser, "/leaders/billing\\s+led\\s+billing-\\d");
     browser.click("/leaders/billing");
-    check(browser, null, "Led by billing-\\d");
+    browser.awaitText("Leader\\s+billing-\\d", "candidate");
     browser.click("billing-");
-    check(
-        browser, null, "Session 0x\\w+ of billing-\\d", "native", "/leaders/billing/participant-");
-    browser.click("Recipes");
-    browser.click("/services/payments");
-    check(browser, null, "Service with \\d instance", "Watched by\\s+storefront");
-    browser.click("payments-");
-    check(browser, null, "Quorate service instance", "ephemeral, owned by payments-\\d");
+    check(browser, "Session\\s+0x", "native", "leads /leaders/billing");
+    assertThat(browser.text()).doesNotContain("owns /leaders/billing/zk.");
   }
 
-  private static void visitSessions(Browser browser) throws IOException {
-    browser.click("Sessions");
-    check(browser, null, "Requests\\s+legacy-report\\s+\\d+\\s+127.0.0.1\\s+native");
+  private static void visitServicesAndClients(Browser browser) throws IOException {
+    browser.click("Services");
+    check(browser, "/services/payments\\s+\\d (up|degraded)");
+    browser.click("/services/payments");
+    check(browser, "payments-\\d\\s+(up|degraded)\\s+zone-\\d");
+    browser.click("Clients");
+    check(browser, "Requests\\s+legacy-report\\s+\\d+\\s+127.0.0.1\\s+native");
     browser.type("Name, identity", "storefront", Keys.ENTER);
     browser.awaitText("1 of \\d+ sessions");
-    browser.click("0x");
-    check(browser, null, "Watches\\s+Path[^§]*/config/checkout");
   }
 
-  private static void visitTree(Browser browser) throws IOException {
-    browser.click("Tree");
-    check(browser, null, "queues", "world:anyone");
-    browser.click("Largest subtrees");
-    check(browser, null, "Data\\s+/queues\\s");
-    browser.click("Tree");
-    browser.type("Any name below", "CHECKOUT", Keys.ENTER);
-    check(browser, null, "Search below", "/config/checkout");
-    assertThat(browser.url()).endsWith("/#/search?path=/&q=CHECKOUT");
-    browser.click("/config/checkout");
-    check(browser, null, "Data: JSON", "Version \\d+ \\(current\\)", "Choose “Enable editing”");
+  private static void search(Browser browser) throws IOException {
+    browser.focus("main");
+    browser.press("/", "PAYMENTS");
+    check(browser, "/services/payments\\s+Services", "payments-\\d\\s+Clients", "payments\\s+Tree");
+    browser.press(Keys.ESCAPE, "storefr");
+    browser.awaitText("storefront\\s+Clients\\s+1 result");
+    browser.press(Keys.ENTER);
+    browser.awaitText("Watches\\s+Path[^§]*/config/checkout");
+    browser.press("/", "checkout");
+    browser.awaitText("/config/checkout\\s+Configuration");
+    browser.press(Keys.ARROW_DOWN, Keys.ARROW_UP, Keys.ENTER);
+    check(
+        browser,
+        "Data: JSON",
+        "Version \\d+ \\(current\\)",
+        "(timeoutMillis|expressDelivery): \\w+ → \\w+",
+        "Watched by storefront",
+        "Choose “Enable editing”");
+    browser.click("Configuration");
+    check(browser, "/config/checkout\\s+\\d+");
   }
 
   private static void edit(Browser browser) throws IOException {
     browser.click("Enable editing");
-    browser.click("Recipes");
+    browser.click("Queues");
+    check(browser, "Dead letters[^§]*/queues/orders");
     browser.click("/queues/orders");
-    browser.awaitText("the order has no address");
+    check(browser, "the order has no address");
     browser.click("Requeue");
-    check(browser, null, "\\+ ready: order-\\d+ without an address");
+    check(browser, "\\+ ready: order-\\d+ without an address");
     browser.click("Apply");
     browser.awaitText("Done: Requeue");
 
     browser.click("Tree");
-    browser.awaitText("Largest subtrees");
     browser.click("Create a child");
     browser.type("Name", "greeting");
-    browser.type("Data", "<b>hello</b>");
+    browser.type("Data", "say <b>hello</b>");
     browser.click("Show the difference");
     browser.click("Apply");
-    browser.awaitText("Done: Create");
-    browser.click("greeting");
+    browser.awaitText("Done: Create", "\ngreeting\n");
+    browser.focus("[data-path='/greeting']");
+    browser.press(Keys.ENTER);
+    browser.awaitText("Data: text");
     browser.click("Edit data");
-    browser.type("Data", "grüß dich");
+    browser.type("Data", "say grüß dich");
     browser.click("Show the difference");
-    check(browser, null, "- <b>hello</b>", "\\+ grüß dich");
+    check(browser, "- say <b>hello</b>", "\\+ say grüß dich");
     browser.click("Apply");
-    browser.awaitText("Data: text, 11 B");
+    browser.awaitText("Data: text, 15 B");
   }
 
   private static void visitChanges(Browser browser) throws IOException {
     browser.click("Changes");
-    check(browser, null, "/config/checkout");
-    browser.type("Subtree, or part", "/greeting", Keys.ENTER);
-    browser.awaitText("Change\\s+\\S+\\s+console of server \\d\\s+set\\s+/greeting");
-    browser.click("set");
-    check(browser, null, "Change of /greeting", "- <b>hello</b>");
+    browser.type("Path or subtree", "/greeting", Keys.ENTER);
+    check(browser, "Client\\s+\\S+\\s+set\\s+/greeting\\s+say <b>hello</b> → grüß dich\\s+console");
+    browser.click("/greeting");
+    check(browser, "Zxid", "- say <b>hello</b>");
     browser.click("Restore the old data");
     browser.click("Apply");
     browser.awaitText("Done: Restore");
-    browser.click("/greeting");
-    browser.awaitText("Data: text, 12 B");
+    browser.click("Show in Tree");
+    browser.awaitText("Data: text, 16 B");
     browser.click("Delete znode");
     browser.click("Apply");
-    browser.awaitText("Done: Delete", "Largest subtrees");
+    browser.awaitText("Done: Delete");
+    browser.click("Largest subtrees");
+    check(browser, "Data\\s+/queues\\s");
     browser.click("Stop editing");
-    Await.until("the announcement to end", () -> !browser.text().contains("Done:"));
   }
 
-  /** Waits for the patterns, checks the layout and the accessibility, and saves a screenshot. */
-  private static void check(Browser browser, @Nullable String screenshot, String... patterns)
+  /** Creates hundreds of everything, with long names. Returns the zxid of a large change. */
+  private static long fill(Quorate crowd) throws InterruptedException {
+    QuorateClient client = crowd.client();
+    for (String path :
+        List.of(
+            "/many",
+            "/services/big",
+            "/big",
+            "/big/ready",
+            "/big/inflight",
+            "/big/dead",
+            "/big-lock",
+            "/big-election")) {
+      client.create(path, null);
+    }
+    List<Op> ops = new ArrayList<>();
+    for (int i = 0; i < MANY; i++) {
+      String name = "%03d%s".formatted(i, LONG);
+      for (String folder : List.of("", "/l", "/e", "/q", "/q/ready", "/q/inflight")) {
+        ops.add(Op.create("/many/" + name + folder, null));
+      }
+      for (String request :
+          List.of(
+              "/many/" + name + "/l/lock-",
+              "/many/" + name + "/e/participant-",
+              "/big-lock/read-",
+              "/big-election/participant-")) {
+        ops.add(Op.create(request, null, CreateMode.EPHEMERAL_SEQUENTIAL));
+      }
+      Instance instance = Instance.at("10.0.0.1", 80).id(name).with("a", LONG).health(Health.DOWN);
+      byte[] data = ServiceZnodes.data("big", instance, "");
+      ops.add(Op.create("/services/big/" + name, data, CreateMode.EPHEMERAL));
+      ops.add(Op.create("/services/" + name, null));
+      ops.add(Op.create("/config/" + name, LONG.getBytes(UTF_8)));
+      ops.add(Op.create("/big/dead/" + name, LONG.getBytes(UTF_8)));
+      if (i % 20 == 19) {
+        client.multi(ops);
+        ops.clear();
+      }
+    }
+    Config<String> config = crowd.config("/config/big", Codec.TEXT).history(20);
+    for (int version = 0; version < 20; version++) {
+      config.set((version + LONG + "\n").repeat(MANY));
+    }
+    return client.get("/config/big").stat().mzxid();
+  }
+
+  private static void visitTree(Browser browser, String url) throws IOException {
+    browser.open(url + "/#/tree?path=/");
+    browser.awaitText("\nmany\n");
+    browser.focus("[data-path='/many']");
+    browser.press(Keys.ARROW_RIGHT);
+    check(browser, "\n099x+\n\\d\nNext page");
+    browser.press(Keys.ARROW_DOWN);
+    assertThat(browser.focusedText()).startsWith("000x");
+    browser.focus("[data-path^='/many/099']");
+    browser.press(Keys.ARROW_DOWN, Keys.ENTER);
+    browser.awaitText("Previous page\n100x");
+    browser.press(Keys.ARROW_LEFT);
+    Await.until("the folder to close", () -> !browser.text().contains("Previous page"));
+
+    browser.open(url + "/#/tree?path=/services/big/150" + LONG);
+    browser.awaitText("\nbig\n200\n150x+\nephemeral\n000x", "Quorate service instance");
+  }
+
+  private static void visitAllOnAPhone(Browser browser, String url, long session, long zxid)
       throws IOException {
+    // The address of each view, and a text that proves that it is full.
+    Map<String, String> views = new LinkedHashMap<>();
+    views.put("", "1–4 of 1\\d\\d[^§]*Servers");
+    views.put("locks", "This is incomplete[^§]*1–5 of 100");
+    views.put("lock?path=/big-lock", "1–5 of 100");
+    views.put("leaders", "1–5 of 100");
+    views.put("leader?path=/big-election", "Next in line\\s+199");
+    views.put("services", "1–8 of 100");
+    views.put("service?path=/services/big", "1–4 of 100");
+    views.put("configuration", "1–8 of 100");
+    views.put("config?path=/config/big", "1–5 of 20");
+    views.put("queues", "1–8 of 100");
+    views.put("queue?path=/big", "1–5 of 100");
+    views.put("clients", "1–5 of");
+    views.put("client?id=" + session, "1–4 of \\d{3}");
+    views.put("tree?path=/config/big", "Data: text[^§]*1–3 of 8");
+    views.put("largest", "1–10 of 30");
+    views.put("changes?traffic=shown", "1–10 of \\d{3}");
+    views.put("change?path=/config/big&zxid=" + zxid, "\\+ 19x");
+    assertThat(views.keySet())
+        .map(address -> address.replaceFirst("\\?.*", ""))
+        .containsExactlyInAnyOrderElementsOf(namesOfAllViews());
+
+    browser.setColorScheme("dark");
+    browser.resize(390, 844);
+    for (Map.Entry<String, String> view : views.entrySet()) {
+      browser.open(url + "/#/" + view.getKey());
+      browser.awaitText(view.getValue());
+      assertThat(browser.height()).as(browser.url()).isLessThanOrEqualTo(PHONE_PIXELS_MAX);
+      assertThat(browser.scrollsSideways()).as("scrolls sideways: " + browser.url()).isFalse();
+      if (List.of("", "locks", "config?path=/config/big").contains(view.getKey())) {
+        check(browser); // these have all colors
+      }
+    }
+    browser.press("/", "xxx");
+    browser.awaitText("This search is incomplete");
+    assertThat(browser.scrollsSideways()).isFalse();
+    browser.resize(1280, 760);
+    browser.setColorScheme("light");
+  }
+
+  private static List<String> namesOfAllViews() throws IOException {
+    try (InputStream app =
+        Objects.requireNonNull(Console.class.getResourceAsStream("files/app.js"))) {
+      return Pattern.compile("\\['(\\w*)', \\[")
+          .matcher(new String(app.readAllBytes(), UTF_8))
+          .results()
+          .map(view -> view.group(1))
+          .toList();
+    }
+  }
+
+  /** The view of the largest subtrees loads only once, so no regular update can repair it. */
+  private static void failFirstRequests(Browser browser, String url) throws IOException {
+    for (String method : List.of("me", "largest")) {
+      browser.open("about:blank");
+      browser.block("*/console/api/" + method + "*");
+      browser.open(url + "/#/largest");
+      browser.awaitText("does not answer");
+      browser.block();
+      browser.awaitText("Znodes\\s+Data\\s+/", "Updated \\d+ s ago");
+      assertThat(browser.text()).doesNotContain("does not answer");
+    }
+  }
+
+  private static void killTheServerOfThePage(Browser browser, DemoProcess.Server leader)
+      throws IOException {
+    browser.click("Overview");
+    browser.awaitText("All 3 servers agree");
+    assertThat(browser.showsGreen()).isTrue();
+    ProcessHandle.of(leader.pid()).orElseThrow().destroyForcibly();
+    check(
+        browser,
+        "Server \\d does not answer",
+        "The data on this page is \\d+ s old",
+        "Last known: ",
+        "The present state is unknown");
+    assertThat(browser.showsGreen()).isFalse();
+    browser.click("Changes");
+    browser.awaitText("There is no data yet", "Server \\d does not answer");
+
+    browser.click("Open server");
+    browser.awaitText("Older changes");
+    assertThat(browser.url()).doesNotStartWith(leader.url()).endsWith("/#/changes");
+    browser.click("Overview");
+    check(browser, "2 of 3 servers", "unreachable", "has led for", "Check that its process runs");
+  }
+
+  private static void freezeTheServerOfThePage(Browser browser, DemoProcess demo)
+      throws IOException, InterruptedException {
+    DemoProcess.Server server =
+        demo.servers().stream()
+            .filter(each -> browser.url().startsWith(each.url() + "/"))
+            .findFirst()
+            .orElseThrow();
+    browser.open(server.url() + "/#/service?path=/services/payments");
+    browser.awaitText("Available");
+    assertThat(browser.showsGreen()).isTrue();
+    Signal.STOP.send(server.pid());
+    try {
+      browser.awaitText("Server \\d does not answer", "is \\d+ s old", "Available", "Open server");
+      assertThat(browser.showsGreen()).isFalse();
+    } finally {
+      Signal.CONT.send(server.pid());
+    }
+    Await.until("the page to recover", browser::showsGreen);
+  }
+
+  /** Waits for the patterns, and checks the layout and the accessibility. */
+  private static void check(Browser browser, String... patterns) throws IOException {
     browser.awaitText(patterns);
     assertThat(browser.accessibilityProblems()).as(browser.url()).isEmpty();
     assertThat(browser.scrollsSideways()).as("scrolls sideways: " + browser.url()).isFalse();
-    if (screenshot != null) {
-      browser.saveScreenshot(SCREENSHOTS.resolve(screenshot + ".png"));
-    }
   }
 }

@@ -18,14 +18,14 @@ import java.util.regex.Pattern;
 /** {@code quorate demo} as a process. */
 final class DemoProcess implements AutoCloseable {
   private static final Pattern SERVER =
-      Pattern.compile("server \\d: .* admin (\\S+), pid (\\d+), data (\\S+),.*");
+      Pattern.compile("server \\d: clients (\\S+), .* admin (\\S+), pid (\\d+), data (\\S+),.*");
 
   private final Process process;
   private final Path output;
   private final List<Server> servers;
 
   /** One of the three servers. */
-  record Server(String url, long pid, Path data) {}
+  record Server(String clients, String url, long pid, Path data) {}
 
   /** Returns when the demo has printed the address of the console. */
   DemoProcess(Path directory) throws IOException {
@@ -80,7 +80,11 @@ final class DemoProcess implements AutoCloseable {
         .filter(Matcher::matches)
         .map(
             line ->
-                new Server(line.group(1), Long.parseLong(line.group(2)), Path.of(line.group(3))))
+                new Server(
+                    line.group(1),
+                    line.group(2),
+                    Long.parseLong(line.group(3)),
+                    Path.of(line.group(4))))
         .toList();
   }
 

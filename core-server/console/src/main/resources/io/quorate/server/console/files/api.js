@@ -3,8 +3,13 @@ const { useEffect, useReducer, useState } = preactHooks;
 
 const PAUSE_MILLIS_MAX = 30_000;
 
+/** A server answers or closes the connection within five seconds, unless it is frozen. */
+const TIMEOUT_MILLIS = 6000;
+const RETRY_MILLIS_MIN = 500;
+const RETRY_MILLIS_MAX = 8000;
+
 /** An update must not take away a link that the user is about to follow. See also .held in style.css. */
-const IN_USE = 'main a:focus-visible, .journal:hover';
+const IN_USE = 'main table a:focus-visible, .journal:hover';
 
 export const shared = {
   me: null,
@@ -12,12 +17,15 @@ export const shared = {
   editing: null, // { permit, untilMillis }
   edit: null, // the edit whose dialog is open
   paused: false,
+  offline: false, // whether the last request got no answer
   revision: 0, // grows when all views must load again
   announcement: '',
 };
 
 const subscribers = new Set();
-let clockOffsetMillis = 0;
+const loadTimes = new Map(); // for each use of useApi that has data
+let serverMillis = Date.now();
+let answerMillis = 0;
 
 export function update(changes) {
   Object.assign(shared, changes);
@@ -34,15 +42,27 @@ export function useShared() {
   return shared;
 }
 
-/** The time of the server, so that a wrong clock in the browser does no harm. */
-export const now = () => Date.now() + clockOffsetMillis;
+/** The time of the server at its last answer. Durations must not grow while the data is old. */
+export const now = () => serverMillis;
+
+/** When the oldest data on the page was loaded, by the clock of the browser; 0 if there is none. */
+export const loadedMillis = () => (loadTimes.size === 0 ? 0 : Math.min(...loadTimes.values()));
+
+export const reload = () => update({ revision: shared.revision + 1 });
+
+document.addEventListener('visibilitychange', () => !document.hidden && !shared.paused && reload());
 
 export function queryOf(parameters) {
   const given = Object.entries(parameters).filter(([, value]) => (value ?? '') !== '');
   return given.length === 0 ? '' : '?' + new URLSearchParams(given).toString().replaceAll('%2F', '/');
 }
 
-/** Resolves to { data, problem, pauseMillis }. Never rejects. */
+function setOffline(offline) {
+  // When the server is back, all views load at once instead of after their backoff.
+  if (offline !== shared.offline) update({ offline, revision: shared.revision + (offline ? 0 : 1) });
+}
+
+/** Resolves to { data, problem, pauseMillis, transient }. Never rejects. */
 export async function call(method, body) {
   const headers = {
     ...(shared.authorization && { Authorization: shared.authorization }),
@@ -51,50 +71,68 @@ export async function call(method, body) {
   const options = body
     ? { method: 'POST', headers: { ...headers, 'Content-Type': 'application/json' }, body: JSON.stringify(body) }
     : { headers };
+  const startMillis = Date.now();
   try {
-    const response = await fetch('console/api/' + method, options);
+    const response = await fetch('console/api/' + method, { ...options, signal: AbortSignal.timeout(TIMEOUT_MILLIS) });
     const type = response.headers.get('Content-Type');
+    const transient = response.status >= 500;
     if (type === 'application/problem+json') return { problem: (await response.json()).detail };
     if (type !== 'application/json') {
-      return { problem: (await response.text()) || `The server answered with ${response.status}.` };
+      // A busy console answers like this, and so does a proxy in front of a dead server.
+      const text = type?.startsWith('text/plain') && (await response.text());
+      return { problem: text || `The server answered with ${response.status}.`, transient };
     }
     const result = await response.json();
     if (method.startsWith('v1/')) return { data: result };
-    clockOffsetMillis = result.nowMillis - Date.now();
-    return result;
+    serverMillis = result.nowMillis;
+    answerMillis = Date.now();
+    setOffline(false);
+    return { ...result, transient };
   } catch {
-    return { problem: 'This server does not answer. Every other server has the same console.' };
+    if (answerMillis <= startMillis) setOffline(true); // otherwise only this request has failed
+    const unknown = method.startsWith('v1/') ? ' It may have made the change.' : '';
+    return { problem: 'This server does not answer.' + unknown, transient: true };
   }
 }
 
+/** Returns the pause after some failures in a row. */
+export const backoffMillis = (failures) => Math.min(RETRY_MILLIS_MAX, RETRY_MILLIS_MIN * 2 ** (failures - 1));
+
 /**
  * Calls a method again and again while the page is visible. After a problem, the last data stays.
- * With everyMillis = 0, it calls the method once.
+ * With everyMillis = 0, it stops at the first answer. It calls nothing if the method is null.
  */
 export function useApi(method, parameters = {}, everyMillis = 2000) {
   const { revision } = useShared();
-  const address = method + queryOf(parameters);
+  const address = method && method + queryOf(parameters);
   const [state, setState] = useState({});
+  const [self] = useState({});
+  useEffect(() => () => loadTimes.delete(self), [address]);
   useEffect(() => {
     let timer;
     let ended = false;
+    let failures = 0;
     async function load(isFirst) {
-      const wanted = isFirst || !(shared.paused || document.hidden || document.querySelector(IN_USE));
-      const { data, problem, pauseMillis = 0 } = wanted ? await call(address) : {};
+      const isHeld = shared.paused || document.hidden || (method !== 'overview' && document.querySelector(IN_USE));
+      const wanted = isFirst || failures > 0 || !isHeld;
+      const { data, problem, transient, nowMillis, pauseMillis = 0 } = wanted ? await call(address) : {};
       if (ended) return;
+      if (data && everyMillis > 0) loadTimes.set(self, Date.now());
       if (wanted) {
-        setState((last) => ({ address, problem, data: data ?? (last.address === address ? last.data : null) }));
+        setState((last) => ({ ...(data ? { data, nowMillis } : last.address === address && last), address, problem }));
       }
-      if (everyMillis > 0) {
-        timer = setTimeout(load, Math.max(everyMillis, Math.min(pauseMillis, PAUSE_MILLIS_MAX)));
+      failures = transient ? failures + 1 : 0;
+      if (failures > 0 || everyMillis > 0) {
+        const wait = failures > 0 ? backoffMillis(failures) : everyMillis;
+        timer = setTimeout(load, Math.max(wait, Math.min(pauseMillis, PAUSE_MILLIS_MAX)));
       }
     }
-    load(true);
+    if (address) load(true);
     return () => {
       ended = true;
       clearTimeout(timer);
     };
-  }, [address, revision]);
+  }, [address, revision, everyMillis]);
   return state.address === address ? state : {};
 }
 

@@ -1,29 +1,53 @@
 // The frame of the page: navigation, sign-in, and the view that the address names.
-import { call, toBase64, update, useShared } from './api.js';
+import { backoffMillis, call, shared, toBase64, update, useApi, useShared } from './api.js';
 import { Change, Changes } from './changes.js';
+import { Client, Clients } from './clients.js';
+import { Config, Configs } from './configs.js';
+import { Age, Outage, isOld } from './connection.js';
 import { EditDialog, EditingSwitch } from './edit.js';
+import { Leaders, Lock, Locks } from './locks.js';
 import { Overview } from './overview.js';
-import { html, to } from './parts.js';
-import { Recipes } from './recipes.js';
-import { Session, Sessions } from './sessions.js';
-import { Largest, Search, Tree } from './tree.js';
+import { Heading, Icon, RECIPES, html, number, to } from './parts.js';
+import { Queue, Queues } from './queues.js';
+import { SearchBox } from './search.js';
+import { Service, Services } from './services.js';
+import { Largest, Tree } from './tree.js';
 
 const { useEffect, useRef, useState } = preactHooks;
 
-const TABS = { '': 'Overview', recipes: 'Recipes', sessions: 'Sessions', tree: 'Tree', changes: 'Changes' };
+/** The other views need the health and the counts only for the frame. */
+const FRAME_EVERY_MILLIS = 4000;
+
+const TABS = {
+  '': 'Overview',
+  ...Object.fromEntries(Object.values(RECIPES).map(({ list, title }) => [list, title])),
+  clients: 'Clients',
+  tree: 'Tree',
+  changes: 'Changes',
+};
 
 /** For each view: its component and its tab. */
 const VIEWS = new Map([
   ['', [Overview, '']],
-  ['recipes', [Recipes, 'recipes']],
-  ['sessions', [Sessions, 'sessions']],
-  ['session', [Session, 'sessions']],
+  ['locks', [Locks, 'locks']],
+  ['lock', [Lock, 'locks']],
+  ['leaders', [Leaders, 'leaders']],
+  ['leader', [Lock, 'leaders']],
+  ['services', [Services, 'services']],
+  ['service', [Service, 'services']],
+  ['configuration', [Configs, 'configuration']],
+  ['config', [Config, 'configuration']],
+  ['queues', [Queues, 'queues']],
+  ['queue', [Queue, 'queues']],
+  ['clients', [Clients, 'clients']],
+  ['client', [Client, 'clients']],
   ['tree', [Tree, 'tree']],
-  ['search', [Search, 'tree']],
   ['largest', [Largest, 'tree']],
   ['changes', [Changes, 'changes']],
   ['change', [Change, 'changes']],
 ]);
+
+const COLORS = { good: 'Healthy', weak: 'Needs attention', bad: 'Failed or unsafe', holds: 'Holds or leads', changed: 'New value' };
 
 function useAddress() {
   const [hash, setHash] = useState(location.hash);
@@ -35,11 +59,26 @@ function useAddress() {
   return { name: VIEWS.has(name) ? name : '', parameters: Object.fromEntries(new URLSearchParams(query)) };
 }
 
-/** Returns the problem, if the server does not accept this login. */
-async function signIn(authorization) {
-  update({ authorization, editing: null });
-  const { data, problem } = await call('me');
-  update(data ? { me: data } : { authorization: null });
+/** Asks who the user is until the server answers. Returns the last problem. */
+function useIdentity() {
+  const { me, revision } = useShared();
+  const [problem, setProblem] = useState();
+  useEffect(() => {
+    let timer;
+    let ended = false;
+    async function ask(failures) {
+      const { data, problem } = await call('me');
+      if (ended) return;
+      setProblem(problem);
+      if (data) update({ me: data });
+      else timer = setTimeout(ask, backoffMillis(failures + 1), failures + 1);
+    }
+    if (!me) ask(0);
+    return () => {
+      ended = true;
+      clearTimeout(timer);
+    };
+  }, [me, revision]);
   return problem;
 }
 
@@ -48,32 +87,55 @@ function SignIn({ me }) {
   async function submit(event) {
     event.preventDefault();
     const { user, secret } = Object.fromEntries(new FormData(event.currentTarget));
-    setProblem(await signIn(user ? 'Basic ' + toBase64(user + ':' + secret) : 'Bearer ' + secret));
+    update({ authorization: user ? 'Basic ' + toBase64(user + ':' + secret) : 'Bearer ' + secret, editing: null });
+    const { data, problem } = await call('me');
+    update(data ? { me: data } : { authorization: null });
+    setProblem(problem);
   }
-  return html`<h1>Sign in</h1>
-    <p>${me.identities.length > 0
-      ? `${me.identities.join(', ')} does not have the role viewer. An admin can add it to auth.viewers.`
-      : 'Use a password or a token of this ensemble. You need the role viewer.'}</p>
-    <form class="stacked" onSubmit=${submit}>
-      <label>User (empty for a token) <input name="user" autocomplete="username" /></label>
-      <label>Password or token <input name="secret" type="password" autocomplete="current-password" required /></label>
-      ${problem && html`<p class="problem" role="alert">${problem}</p>`}
-      <button class="primary">Sign in</button>
-    </form>`;
+  return html`<${Heading} title="Sign in" />
+    <section class="narrow">
+      <form class="stacked" onSubmit=${submit}>
+        <p>${me.identities.length > 0 && !me.mayView
+          ? `${me.identities.join(', ')} does not have the role viewer. An admin can add it to auth.viewers.`
+          : 'Use a password or a token of this ensemble. You need the role viewer, or operator to edit.'}</p>
+        <label>User (empty for a token) <input name="user" autocomplete="username" /></label>
+        <label>Password or token <input name="secret" type="password" autocomplete="current-password" required /></label>
+        ${problem && html`<p class="problem" role="alert">${problem}</p>`}
+        <button class="primary">Sign in</button>
+      </form>
+    </section>`;
+}
+
+function Navigation({ tab, overview, summary }) {
+  const tallies = Object.fromEntries(Object.entries(summary?.tallies ?? {}).map(([kind, tally]) => [RECIPES[kind].list, tally]));
+  if (overview) {
+    tallies.clients = { recipes: overview.sessions };
+    tallies[''] = { findings: overview.warnings.length + Object.values(tallies).reduce((sum, each) => sum + (each.findings ?? 0), 0) };
+  }
+  return html`<nav aria-label="Views">
+    ${Object.entries(TABS).map(([each, title]) => html`<a href=${to(each)} class=${each === 'clients' ? 'apart' : ''} aria-current=${each === tab ? 'page' : undefined}>
+      <${Icon} name=${each} /><span class="name">${title}</span>
+      ${tallies[each]?.findings > 0 && html`<span class="flag" title="Needs attention"><span class="hidden">, needs attention</span></span>`}
+      ${tallies[each]?.recipes >= 0 && html`<span class="count">${number(tallies[each].recipes)}</span>`}
+    </a>`)}
+  </nav>`;
 }
 
 function App() {
   const { me, authorization, paused, edit, revision, announcement } = useShared();
   const { name, parameters } = useAddress();
   const [View, tab] = VIEWS.get(name);
-  const [problem, setProblem] = useState();
+  const problem = useIdentity();
   const [signsIn, setSignsIn] = useState(false);
   const main = useRef();
-  const subject = ['tree', 'session', 'change'].includes(name) ? (parameters.path ?? parameters.id ?? '') : '';
+  const isDetail = name !== tab;
+  const subject = isDetail ? (parameters.path ?? parameters.id ?? '') : '';
   const page = name + subject;
   const shownPage = useRef(page);
+  const everyMillis = name === '' ? undefined : FRAME_EVERY_MILLIS;
+  const overview = useApi(me?.mayView ? 'overview' : null, {}, everyMillis);
+  const summary = useApi(me?.mayView ? 'summary' : null, {}, everyMillis);
 
-  useEffect(() => void signIn(null).then(setProblem), []);
   useEffect(() => setSignsIn(false), [me, page]);
   useEffect(() => {
     document.title = `${subject || TABS[tab]} · Quorate`;
@@ -84,33 +146,42 @@ function App() {
     }
   }, [page]);
 
-  return html`
-    <header>
+  return html`<div class=${isOld(shared, overview) ? 'frame old' : 'frame'}>
+    <div class="side">
       <button class="skip" onClick=${() => main.current.focus()}>Skip to the content</button>
       <a class="brand" href=${to('')}><img src="console/icon.svg" alt="" />Quorate</a>
-      <nav aria-label="Views">
-        ${Object.entries(TABS).map(([each, title]) => html`<a href=${to(each)} aria-current=${each === tab ? 'page' : undefined}>${title}</a>`)}
-      </nav>
+      <${Navigation} tab=${tab} overview=${overview.data} summary=${summary.data} />
+    </div>
+    <header>
+      ${me?.mayView && html`<${SearchBox} />`}
       ${me && html`<div class="tools">
-        <span class="note">On server ${me.server}${me.identities.map((identity) => ' · ' + identity)}</span>
-        <button onClick=${() => update({ paused: !paused, revision: revision + (paused ? 1 : 0) })}>
-          ${paused ? 'Resume updates' : 'Pause updates'}
-        </button>
+        <${Age} overview=${overview} />
+        <button onClick=${() => update({ paused: !paused, revision: revision + (paused ? 1 : 0) })}>${paused ? 'Resume' : 'Pause'}</button>
         <${EditingSwitch} />
         ${authorization
-          ? html`<button onClick=${() => signIn(null)}>Sign out</button>`
+          ? html`<button onClick=${() => update({ me: null, authorization: null, editing: null })}>Sign out</button>`
           : me.mayView && !me.mayEdit && html`<button onClick=${() => setSignsIn(true)}>Sign in</button>`}
       </div>`}
     </header>
     <main ref=${main} tabindex="-1">
       <p class=${announcement ? 'announcement' : 'hidden'} role="status">${announcement}</p>
-      ${problem && html`<p class="problem" role="alert">${problem}</p>`}
+      <${Outage} overview=${overview} problem=${problem} />
       ${me && (me.mayView && !signsIn
-        ? html`<${View} key=${page + me.identities} parameters=${parameters} />`
+        ? html`<${View} key=${page} parameters=${parameters} view=${name} overview=${overview} summary=${summary} />`
         : html`<${SignIn} me=${me} />`)}
       <p class="held" aria-hidden="true">Updates pause while you are in this list.</p>
       ${edit && html`<${EditDialog} edit=${edit} />`}
-    </main>`;
+    </main>
+    <footer>
+      <ul aria-label="The meaning of the colors">
+        ${Object.entries(COLORS).map(([tone, meaning]) => html`<li><span class=${'dot ' + tone} />${meaning}</li>`)}
+      </ul>
+      ${me && html`<p>Server ${me.server}${me.identities.map((identity) => ' · ' + identity)}</p>`}
+    </footer>
+  </div>`;
 }
 
-preact.render(html`<${App} />`, document.getElementById('app'));
+/** A new identity starts with a new frame, so that it sees no data of the last one. */
+const Root = () => html`<${App} key=${String(useShared().me?.identities ?? '')} />`;
+
+preact.render(html`<${Root} />`, document.getElementById('app'));

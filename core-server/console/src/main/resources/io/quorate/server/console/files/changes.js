@@ -1,9 +1,10 @@
 // The journal: who changed what and when.
 import { useApi } from './api.js';
-import { Ago, Difference, EditButton, EditHint, Facts, Filters, Loaded, PathLink, Section, SessionLink, Table, clock, html, to } from './parts.js';
+import { Ago, Badge, ClientLink, Difference, EditButton, EditHint, Facts, Filters, Heading, Loaded, Notice, Section, Table, TreeLink, clock, html, to } from './parts.js';
 
-const OPERATIONS = { '': 'all', create: 'create', set: 'set', delete: 'delete', setAcl: 'setAcl', setExpiry: 'setExpiry' };
-const PERIODS = { '': 'whole journal', 5: 'last 5 minutes', 60: 'last hour', 360: 'last 6 hours' };
+const OPERATIONS = [['', 'All operations'], ...['create', 'set', 'delete', 'setAcl', 'setExpiry'].map((name) => [name, name])];
+const PERIODS = [['', 'Whole journal'], ['5', 'Last 5 minutes'], ['60', 'Last hour'], ['360', 'Last 6 hours']];
+const TRAFFIC = [['', 'Without lock and queue traffic'], ['shown', 'With lock and queue traffic'], ['aliases', 'With traffic and lock aliases']];
 const RECENT_MAX = 8;
 const RECENT_EVERY_MILLIS = 4000;
 
@@ -11,72 +12,83 @@ const GAP = 'Earlier changes are missing here, because this server loaded a snap
 
 export function Changes({ parameters }) {
   const result = useApi('changes', { ...parameters, traffic: parameters.traffic || 'hidden' });
-  return html`<h1>Changes</h1>
+  return html`<${Heading} title="Changes" />
     <${Filters} view="changes" parameters=${parameters} fields=${[
-      ['path', 'Subtree, or part of a path'],
-      ['who', 'Client, address or session'],
+      ['path', 'Path or subtree'],
+      ['who', 'Client or address'],
       ['operation', 'Operation', OPERATIONS],
       ['minutes', 'Time', PERIODS],
-      ['traffic', 'Lock requests, queue items and histories', { '': 'hidden', shown: 'shown' }],
+      ['traffic', 'Lock requests, queue items and histories', TRAFFIC],
     ]} />
     <${Loaded} result=${result}>${({ rows, more, truncatedAtMillis }) => html`
-      <section class="journal"><${Rows} rows=${rows} /></section>
+      <section class="journal"><${Rows} rows=${rows} pageSizes=${[25, 10]} /></section>
       <${Truncation} millis=${truncatedAtMillis} />
       <p class="buttons">
-        ${parameters.before && html`<a href=${to('changes', { ...parameters, before: '' })}>Newest changes</a>`}
-        ${more && html`<a href=${to('changes', { ...parameters, before: rows.at(-1).zxid })}>Older changes</a>`}
+        ${parameters.before && html`<a class="button" href=${to('changes', { ...parameters, before: '' })}>Newest changes</a>`}
+        ${more && html`<a class="button" href=${to('changes', { ...parameters, before: rows.at(-1).zxid })}>Older changes</a>`}
       </p>`}<//>`;
 }
 
 export function RecentChanges({ filter }) {
   const result = useApi('changes', filter, RECENT_EVERY_MILLIS);
-  return html`<${Section} title="Recent changes">
+  const all = html`<a class="quiet" href=${to('changes', { ...filter, traffic: 'shown' })}>All changes</a>`;
+  return html`<${Section} title="Recent changes" tools=${all}>
     <${Loaded} result=${result}>${({ rows, truncatedAtMillis }) => html`
-      <${Rows} rows=${rows.slice(0, RECENT_MAX)} />
+      <${Rows} rows=${rows.slice(0, RECENT_MAX)} pageSizes=${[RECENT_MAX, 3]} />
       ${rows.length <= RECENT_MAX && html`<${Truncation} millis=${truncatedAtMillis} />`}`}<//>
-    <p><a href=${to('changes', { ...filter, traffic: 'shown' })}>${filter.path ? 'All changes at and below this path' : 'All changes of this session'}</a></p>
   <//>`;
 }
 
-const Truncation = ({ millis }) => millis > 0 && html`<p class="warning">
+const Truncation = ({ millis }) => millis > 0 && html`<${Notice}>
   The journal begins <${Ago} millis=${millis} />. It has dropped older changes to stay within journal.bytes.max.
-</p>`;
+<//>`;
 
-function Rows({ rows }) {
-  const ofZnode = (show) => (row) => (row.path ? show(row) : '');
-  return html`<${Table} rows=${rows} empty="The journal has no such change." rowClass=${(row) => (row.path ? '' : row.operation)}
-    id=${(row) => row.zxid + row.operation + row.path} columns=${[
-      ['Time', (row) => html`<time title=${new Date(row.timeMillis).toString()}>${clock(row.timeMillis)}</time>`, 'data short'],
-      ['Client', ofZnode((row) => html`<${Client} row=${row} />`), 'name'],
-      ['Operation', (row) => (row.path ? html`<a href=${to('change', { zxid: row.zxid, path: row.path })}>${row.operation}</a>` : row.operation), 'short'],
-      ['Znode', ofZnode((row) => html`<${PathLink} path=${row.path} />`)],
-      ['Change', summaryOf, 'data'],
-    ]} />`;
+function Rows({ rows, pageSizes }) {
+  return html`<div class="changes"><${Table} rows=${rows} pageSizes=${pageSizes} empty="The journal has no such change."
+    rowClass=${(row) => (row.path ? '' : 'event')} id=${(row) => row.zxid + row.operation + row.path} columns=${[
+      ['Time', (row) => html`<time title=${new Date(row.timeMillis).toString()}>${clock(row.timeMillis)}</time>`, 'short time'],
+      ['Operation', (row) => html`<${Badge}>${row.operation}<//>`, 'short'],
+      ['Change', (row) => html`
+        ${row.path && html`<a class="path" href=${to('change', { zxid: row.zxid, path: row.path })}>${row.path}</a>`}
+        <div class=${row.path ? 'data what' : 'what'}>${summaryOf(row)}</div>`, 'wide change'],
+      ['Client', (row) => row.path && html`<${Actor} row=${row} />`, 'name'],
+    ]} /></div>`;
 }
 
-export const Client = ({ row: { session, name, identities } }) =>
-  html`<${SessionLink} id=${session} name=${session ? name : 'the servers'} />${identities.length > 0 && ` (${identities.join(', ')})`}`;
+export const Actor = ({ row: { session, name, identities } }) =>
+  html`<${ClientLink} id=${session} name=${session ? name : 'the servers'} />${identities.length > 0 && ` (${identities.join(', ')})`}`;
 
-function summaryOf({ operation, detail, before, after }) {
+const Replaced = ({ before, after }) => html`${before != null && html`<del>${before}</del>`}${
+  before != null && after != null && ' → '}${after != null && html`<ins>${after}</ins>`}`;
+
+export const Highlights = ({ row: { highlights, places } }) => html`
+  ${highlights.map((each) => html`<span class="highlight">${each.lead}<${Replaced} ...${each} />${each.tail}</span> `)}
+  ${places > highlights.length && `and ${places - highlights.length} more`}`;
+
+function summaryOf(row) {
+  const { operation, detail, before, after } = row;
   if (operation === 'gap') return GAP;
-  if (operation === 'set') return `${before ?? 'unknown'} → ${after ?? 'unknown'}`;
-  return detail || (operation === 'create' ? after : before);
+  if (row.places > 0) return html`<${Highlights} row=${row} />`;
+  if (operation !== 'set') return detail || (operation === 'create' ? after : before);
+  return before != null && before === after ? after : html`<${Replaced} before=${before ?? 'unknown'} after=${after ?? 'unknown'} />`;
 }
 
 export function Change({ parameters: { zxid, path } }) {
   const result = useApi('change', { zxid, path }, 0);
-  return html`<h1>Change of <${PathLink} path=${path} /></h1>
+  return html`<${Heading} title=${path} isPath parent=${[to('changes'), 'Changes']} badge=${result.data && html`<${Badge}>${result.data.row.operation}<//>`}>
+      <a class="quiet" href=${to('changes', { path, traffic: 'shown' })}>All changes of this path</a><${TreeLink} path=${path} />
+    <//>
     <${Loaded} result=${result}>${({ row, difference, oldData }) => html`
-      <${Facts} facts=${[
-        ['Operation', row.operation],
+      <section><${Facts} facts=${[
         ['Time', html`${clock(row.timeMillis)}, <${Ago} millis=${row.timeMillis} />`],
-        ['Client', html`<${Client} row=${row} />`],
+        ['Client', html`<${Actor} row=${row} />`],
         ['Address', row.address],
         ['Zxid', row.zxid],
         ['Detail', row.detail],
-      ]} />
-      ${['create', 'set', 'delete'].includes(row.operation) && html`<${Section} title="Difference"><${Difference} lines=${difference} /><//>`}
-      ${row.operation === 'set' && oldData != null && html`
-        <${EditButton} edit=${{ title: 'Restore the old data', action: 'SET', path, data: oldData }}>Restore the old data<//>
-        <${EditHint}>restore the old data<//>`}`}<//>`;
+      ]} /></section>
+      ${['create', 'set', 'delete'].includes(row.operation) && html`<${Section} title="Difference" tools=${row.operation === 'set' && oldData != null && html`
+        <${EditButton} edit=${{ title: 'Restore the old data', action: 'SET', path, data: oldData }}>Restore the old data<//>`}>
+        <${Difference} lines=${difference} />
+        ${row.operation === 'set' && oldData != null && html`<${EditHint}>restore the old data<//>`}
+      <//>`}`}<//>`;
 }

@@ -1,5 +1,5 @@
 // The switch that enables editing, and the dialog that shows the difference before each change.
-import { call, fromBase64, now, shared, toBase64, update, useShared } from './api.js';
+import { call, fromBase64, reload, shared, toBase64, update, useShared } from './api.js';
 import { Difference, clock, html, parentOf, to } from './parts.js';
 
 const { useEffect, useRef, useState } = preactHooks;
@@ -14,17 +14,17 @@ function announce(announcement) {
 export function EditingSwitch() {
   const { me, editing } = useShared();
   useEffect(() => {
-    const timer = editing && setTimeout(() => update({ editing: null }), editing.untilMillis - now());
+    const timer = editing && setTimeout(() => update({ editing: null }), editing.untilMillis - Date.now());
     return () => clearTimeout(timer);
   }, [editing]);
   async function enable() {
     const { data, problem } = await call('editing', {});
     if (problem) announce(problem);
-    else update({ editing: { permit: data.permit, untilMillis: now() + data.seconds * 1000 } });
+    else update({ editing: { permit: data.permit, untilMillis: Date.now() + data.seconds * 1000 } });
   }
   if (!me.mayEdit) return null;
   return editing
-    ? html`<button class="editing" onClick=${() => update({ editing: null })}>Stop editing (ends at ${clock(editing.untilMillis).slice(0, 5)})</button>`
+    ? html`<button class="editing" onClick=${() => update({ editing: null })}>Stop editing (until ${clock(editing.untilMillis).slice(0, 5)})</button>`
     : html`<button onClick=${enable}>Enable editing</button>`;
 }
 
@@ -77,7 +77,7 @@ export function EditDialog({ edit }) {
     dialog.current.close();
     announce(`Done: ${edit.title}, ${previewed.path}`);
     if (edit.leaves) location.hash = to('tree', { path: parentOf(edit.path) });
-    update({ revision: shared.revision + 1 });
+    reload();
   }
 
   useEffect(() => {

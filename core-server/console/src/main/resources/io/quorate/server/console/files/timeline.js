@@ -1,94 +1,147 @@
 // Who held which lock and when, with the elections of the servers across all rows.
 import { now } from './api.js';
-import { Note, PathLink, SessionLink, Table, clock, duration, html, to } from './parts.js';
+import { ClientLink, RecipeLink, Table, clock, duration, html, to, usePages } from './parts.js';
 
-const COLORS = 8;
+const { useLayoutEffect, useRef, useState } = preactHooks;
+
 const LEVELS_MAX = 4;
-const LISTED_MAX = 200;
-const LEGEND_MAX = 16;
+const LEGEND_MAX = 8;
+const ELECTIONS_NAMED_MAX = 2;
+const TICK_PIXELS_MIN = 90;
+const TICK_SECONDS = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 21600];
+const SHOWN_MILLIS_MIN = 10_000;
 
-/** A client keeps its color while the page is open. */
-const colors = new Map();
-
-function colorOf(name) {
-  if (colors.size > 1000) colors.clear();
-  if (!colors.has(name)) colors.set(name, colors.size % COLORS);
-  return 'color-' + colors.get(name);
-}
+/** The mean width of a letter in a bar, and the room around the name. */
+const LETTER_PIXELS = 6;
+const PADDING_PIXELS = 4;
 
 /** Puts spans that overlap, such as those of readers, into different levels. */
 function inLevels(spans) {
   const ends = [];
-  const placed = [...spans].sort((one, other) => one.fromMillis - other.fromMillis).map((span) => {
+  return spans.toSorted((one, other) => one.fromMillis - other.fromMillis).map((span) => {
     const free = ends.findIndex((end) => end <= span.fromMillis);
     const level = Math.min(free < 0 ? ends.length : free, LEVELS_MAX - 1);
     ends[level] = span.toMillis || Infinity;
     return { ...span, level };
   });
-  return placed.map((span) => ({ ...span, levels: ends.length }));
 }
 
-const lengthOf = ({ fromMillis, toMillis }) => {
-  const millis = (toMillis || now()) - fromMillis;
-  return !fromMillis ? 'unknown' : millis < 2000 ? `${millis} ms` : duration(millis);
-};
+export function lengthOf(span) {
+  return !span.fromMillis ? 'unknown' : millisOf(span) < 2000 ? `${millisOf(span)} ms` : duration(millisOf(span));
+}
+
+/** Shortens billing-1 to b1, for narrow bars. Leaves out the names that would become equal. */
+function shortNames(names) {
+  const shorten = (name) => (name.match(/\p{L}+|\d+/gu) ?? []).map((word) => (/\d/.test(word) ? word : [...word][0])).join('');
+  const groups = Map.groupBy(new Set(names), shorten);
+  return new Map([...groups].filter(([short, all]) => short && all.length === 1).map(([short, [name]]) => [name, short]));
+}
+
+const millisOf = (span) => (span.toMillis || now()) - span.fromMillis;
+
+/** Leaves out the spans that began before the journal. */
+export const longestFirst = (spans) => spans.filter((span) => span.fromMillis).sort((one, other) => millisOf(other) - millisOf(one));
 
 /** Names the client that held the lock longest. The present holder may not be the cause of long waits. */
 export function LongestHold({ spans }) {
-  const millisOf = (span) => (span.toMillis || now()) - span.fromMillis;
-  const sorted = spans.filter((span) => span.fromMillis).sort((one, other) => millisOf(other) - millisOf(one));
+  const sorted = longestFirst(spans);
   if (sorted.length < 3) return null;
   const { owner, fromMillis } = sorted[0];
-  return html`<p class="lead">
-    <${SessionLink} id=${owner.session} name=${owner.name} /> held it longest, for ${lengthOf(sorted[0])} from ${clock(fromMillis)}.${' '}
+  return html`<p>
+    <${ClientLink} id=${owner.session} name=${owner.name} /> held it longest, for ${lengthOf(sorted[0])} from ${clock(fromMillis)}.${' '}
     The median is ${lengthOf(sorted[sorted.length >> 1])}.
   </p>`;
 }
 
-export function Timeline({ chart: { fromMillis, rows, elections } }) {
-  if (rows.length === 0) return html`<${Note}>No client has held a lock or a leadership in this time.<//>`;
-  const endMillis = now();
-  const percent = (millis) => (100 * Math.min(1, Math.max(0, (millis - fromMillis) / (endMillis - fromMillis))));
-  const place = (from, until) => ({ left: percent(from) + '%', width: percent(until) - percent(from) + '%' });
-  const names = [...new Set(rows.flatMap((row) => row.spans.map((span) => span.owner.name)))].sort();
+function useWidth() {
+  const element = useRef();
+  const [width, setWidth] = useState(0);
+  useLayoutEffect(() => {
+    const observer = new ResizeObserver(([entry]) => setWidth(entry.contentRect.width));
+    observer.observe(element.current);
+    return () => observer.disconnect();
+  }, []);
+  return [element, width];
+}
+
+/** With a kind, each row begins with a link to its recipe. The locks are those that have requests now. */
+export function Timeline({ chart: { fromMillis, rows, elections }, locks, kind }) {
+  const [axis, width] = useWidth();
+  const [pointed, setPointed] = useState();
+  const [listed, setListed] = useState(false);
+  const blocking = new Set(locks.filter((lock) => lock.blocks).map((lock) => lock.path));
+  const [shown, pager] = usePages(rows.toSorted((one, other) => blocking.has(other.path) - blocking.has(one.path)), [8, 4]);
   const all = rows.flatMap((row) => row.spans.map((span) => ({ ...span, path: row.path })));
 
-  return html`
-    <div class="timeline">
-      ${rows.map((row) => html`<div class="row" key=${row.path}>
-        <${PathLink} path=${row.path} />
-        <div class="track" aria-hidden="true">
-          ${row.knownFromMillis > fromMillis && html`<span class="unknown" title="Not recorded" style=${place(fromMillis, row.knownFromMillis)} />`}
-          ${inLevels(row.spans).map((span) => html`<a
-            class=${'span ' + colorOf(span.owner.name)}
-            tabindex="-1"
-            href=${span.owner.session ? to('session', { id: span.owner.session }) : undefined}
-            title=${`${span.owner.name}: ${lengthOf(span)}, token ${span.owner.token || 'unknown'}`}
-            style=${{
-              ...place(span.fromMillis || row.knownFromMillis, span.toMillis || endMillis),
-              top: (100 * span.level) / span.levels + '%',
-              height: 100 / span.levels + '%',
-            }} />`)}
-          ${elections.map((election) => html`<span class="election" title=${election.text} style=${{ left: percent(election.timeMillis) + '%' }} />`)}
-        </div>
-      </div>`)}
-      <div class="row" aria-hidden="true">
-        <span />
-        <div class="axis"><span>${clock(fromMillis)}</span><span>${clock((fromMillis + endMillis) / 2)}</span><span>now</span></div>
+  // The time before the first span stays out, so that the bars are as wide as possible.
+  const endMillis = now();
+  const startMillis = Math.max(fromMillis, Math.min(endMillis - SHOWN_MILLIS_MIN, ...all.map((span) => span.fromMillis)));
+  const share = (millis) => Math.min(1, Math.max(0, (millis - startMillis) / (endMillis - startMillis)));
+  const place = (from, until) => ({ left: 100 * share(from) + '%', width: 100 * (share(until) - share(from)) + '%' });
+  const step = 1000 * (TICK_SECONDS.find((seconds) => width * share(startMillis + 1000 * seconds) >= TICK_PIXELS_MIN) ?? TICK_SECONDS.at(-1));
+  const ticks = [];
+  for (let millis = endMillis; millis >= startMillis; millis -= step) ticks.push(millis);
+  const marks = elections.filter((election) => election.timeMillis >= startMillis);
+
+  const shorts = shortNames(all.map((span) => span.owner.name));
+  const shortened = new Set();
+  function labelOf(name, pixels) {
+    const fits = (text) => text && text.length * LETTER_PIXELS + PADDING_PIXELS <= pixels;
+    if (fits(name) || pixels >= TICK_PIXELS_MIN) return name;
+    if (!fits(shorts.get(name))) return '';
+    shortened.add(name);
+    return shorts.get(name);
+  }
+
+  function bar(row, span) {
+    const { name, session, token } = span.owner;
+    const [from, until] = [span.fromMillis || row.knownFromMillis, span.toMillis || endMillis];
+    const tone = span.toMillis ? '' : blocking.has(row.path) ? 'weak' : 'holds';
+    return html`<a class=${`span ${tone} ${pointed === name ? 'pointed' : ''}`} tabindex="-1"
+      href=${session ? to('client', { id: session }) : undefined}
+      title=${`${name}: ${lengthOf(span)}, token ${token || 'unknown'}`}
+      onPointerEnter=${() => setPointed(name)} onPointerLeave=${() => setPointed()}
+      style=${{ ...place(from, until), '--level': span.level }}>${labelOf(name || session, width * (share(until) - share(from)))}</a>`;
+  }
+
+  const tracks = shown.map((row) => {
+    const spans = inLevels(row.spans);
+    return html`<div class="row" key=${row.path}>
+      ${kind && html`<${RecipeLink} kind=${kind} path=${row.path} />`}
+      <div class="track" aria-hidden="true" style=${{ '--levels': 1 + Math.max(...spans.map((span) => span.level)) }}>
+        ${ticks.map((millis) => html`<span class="tick" style=${{ left: 100 * share(millis) + '%' }} />`)}
+        ${row.knownFromMillis > startMillis && html`<span class="unrecorded" title="Not recorded" style=${place(startMillis, row.knownFromMillis)} />`}
+        ${spans.map((span) => bar(row, span))}
+        ${marks.map((election) => html`<span class="election" title=${election.text} style=${{ left: 100 * share(election.timeMillis) + '%' }} />`)}
       </div>
+    </div>`;
+  });
+
+  return html`
+    <div class=${kind ? 'timeline named' : 'timeline'} hidden=${listed}>
+      ${tracks}
+      <div class="row" aria-hidden="true">
+        <div class="axis" ref=${axis}>
+          ${ticks.filter((millis) => width * share(millis) > TICK_PIXELS_MIN / 3).map((millis) =>
+            html`<span style=${{ left: 100 * share(millis) + '%' }}>${millis === endMillis ? clock(millis) : '−' + duration(endMillis - millis)}</span>`)}
+        </div>
+      </div>
+      ${pager}
     </div>
-    <p class="legend">
-      ${names.slice(0, LEGEND_MAX).map((name) => html`<span><span class=${'swatch ' + colorOf(name)} /> ${name} </span>`)}
-      ${elections.map((election) => html`<span><span class="swatch election" /> ${clock(election.timeMillis)}: ${election.text.split(' (')[0]} </span>`)}
-    </p>
-    <details>
-      <summary>The same as a table</summary>
-      <${Table} rows=${all.sort((one, other) => other.fromMillis - one.fromMillis).slice(0, LISTED_MAX)} columns=${[
-        ['Path', (span) => html`<${PathLink} path=${span.path} />`],
-        ['Holder', ({ owner }) => html`<${SessionLink} id=${owner.session} name=${owner.name} />`],
-        ['From', (span) => (span.fromMillis ? clock(span.fromMillis) : 'unknown')],
-        ['For', (span) => lengthOf(span) + (span.toMillis ? '' : ' so far')],
-        ['Token', (span) => span.owner.token, 'data'],
-      ]} />
-    </details>`;
+    ${listed && html`<${Table} rows=${all.sort((one, other) => other.fromMillis - one.fromMillis)} pageSizes=${[10, 4]} columns=${[
+      ['Path', (span) => span.path, 'data'],
+      ['Client', ({ owner }) => html`<${ClientLink} id=${owner.session} name=${owner.name} />`],
+      ['From', (span) => (span.fromMillis ? clock(span.fromMillis) : 'unknown')],
+      ['For', lengthOf],
+      ['Fencing token', (span) => span.owner.token, 'data extra'],
+    ]} />`}
+    <div class="legend">
+      ${!listed && html`
+        <span><span class="swatch holds" /> holds now</span>
+        ${blocking.size > 0 && html`<span><span class="swatch weak" /> keeps others waiting long</span>`}
+        <span><span class="swatch" /> held earlier</span>
+        ${[...shortened].sort().slice(0, LEGEND_MAX).map((name) => html`<span class="short-name"><strong>${shorts.get(name)}</strong> ${name}</span>`)}
+        ${marks.slice(0, ELECTIONS_NAMED_MAX).map((election) => html`<span><span class="swatch election" /> ${clock(election.timeMillis)}: ${election.text.split(' (')[0]}</span>`)}`}
+      <button class="quiet" onClick=${() => setListed(!listed)}>${listed ? 'Show as bars' : 'Show as a table'}</button>
+    </div>`;
 }

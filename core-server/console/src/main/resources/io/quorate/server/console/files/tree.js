@@ -1,94 +1,165 @@
-// One znode with its children, the search, and the largest subtrees.
+// The tree with the selected znode beside it, and the largest subtrees.
 import { useApi } from './api.js';
 import { RecentChanges } from './changes.js';
-import { Ago, Badge, EditButton, Facts, Filters, Loaded, Note, PathLink, Section, SessionLink, Table, bytes, count, html, nameOf, number, parentOf, to } from './parts.js';
-import { RecipeAt } from './recipes.js';
+import { Ago, Badge, ClientLink, EditButton, Facts, Filters, Heading, Icon, Loaded, Note, RECIPES, Section, Table, bytes, count, html, nameOf, number, parentOf, to, toRecipe } from './parts.js';
 
-const WATCHERS_NAMED_MAX = 20;
+const { useEffect, useRef, useState } = preactHooks;
+
+const WATCHERS_NAMED_MAX = 10;
+const BRANCH_EVERY_MILLIS = 4000;
+
+/** Each open level costs a request, and a path can have thousands of levels. */
+const LEVELS_OPENED_MAX = 16;
+
+const ITEM = '[role=treeitem]';
+
+function lineOf(path) {
+  const names = path.split('/').filter(Boolean).slice(0, LEVELS_OPENED_MAX);
+  return ['/', ...names.map((name, index) => '/' + names.slice(0, index + 1).join('/'))];
+}
 
 export function Tree({ parameters }) {
   const path = parameters.path || '/';
   const result = useApi('znode', { path });
-  return html`<${Crumbs} path=${path} />
-    ${result.data && html`<${Actions} znode=${result.data} />`}
-    <${RecipeAt} path=${path} />
-    <${Loaded} result=${result}>${(znode) => html`
-      ${znode.row.children > 0 && html`<${Children} row=${znode.row} parameters=${parameters} />`}
-      ${znode.value.bytes > 0 && html`<${Data} value=${znode.value} />`}
-      <${Details} znode=${znode} />`}<//>
-    <${RecentChanges} filter=${{ path }} />`;
+  return html`<${Heading} title="Tree"><a class="quiet" href=${to('largest', { path })}>Largest subtrees</a><//>
+    <div class="explorer">
+      <section>
+        <${Filters} view="tree" parameters=${parameters} kept=${{ path }} fields=${[['prefix', 'Children that begin with']]} />
+        <${Outline} selected=${path} prefix=${parameters.prefix} />
+      </section>
+      <div key=${path}>
+        <${Loaded} result=${result}>${(znode) => html`
+          <${Details} znode=${znode} />
+          ${znode.value.bytes > 0 && html`<${Data} path=${path} value=${znode.value} />`}`}<//>
+        <${RecentChanges} filter=${{ path }} />
+      </div>
+    </div>`;
 }
 
-function Crumbs({ path }) {
-  const above = [];
-  for (let each = path; each !== '/'; each = parentOf(each)) above.unshift(parentOf(each));
-  return html`<h1 class="path">
-    ${above.map((each) => html`<${PathLink} path=${each} text=${each === '/' ? 'root' : nameOf(each)} /> / `)}${nameOf(path) || 'root'}
-  </h1>`;
+/** A flat list of items with levels. One item can have the focus, and the arrow keys move it. */
+function Outline({ selected, prefix }) {
+  const list = useRef();
+  const [open, setOpen] = useState(new Set(lineOf(selected)));
+  useEffect(() => setOpen((last) => new Set([...last, ...lineOf(selected)])), [selected]);
+  const toggle = (path) => setOpen((last) => new Set(last.has(path) ? [...last].filter((each) => each !== path) : [...last, path]));
+
+  function press(event) {
+    const items = [...list.current.querySelectorAll(ITEM)];
+    const item = event.target.closest(ITEM);
+    const at = items.indexOf(item);
+    const expanded = item.getAttribute('aria-expanded');
+    const focus = (target) => target?.focus();
+    const action = {
+      ArrowDown: () => focus(items[at + 1]),
+      ArrowUp: () => focus(items[at - 1]),
+      Home: () => focus(items[0]),
+      End: () => focus(items.at(-1)),
+      ArrowRight: () => (expanded === 'false' ? toggle(item.dataset.path) : expanded && focus(items[at + 1])),
+      ArrowLeft: () => (expanded === 'true'
+        ? toggle(item.dataset.path)
+        : focus(items.slice(0, at).findLast((each) => Number(each.ariaLevel) < Number(item.ariaLevel)))),
+      Enter: () => item.click(),
+    }[event.key];
+    if (!action || event.altKey || event.metaKey) return;
+    event.preventDefault();
+    action();
+  }
+
+  return html`<div class="outline" role="tree" aria-label="Znodes" ref=${list} onKeyDown=${press}>
+    <${Item} row=${{ path: '/', children: 1, preview: '' }} level=${1} tree=${{ selected, prefix, open, toggle }} />
+  </div>`;
 }
 
-function Actions({ znode: { row: { path, children, ephemeral }, value } }) {
-  return html`<p class="buttons">
-    ${value.isText && value.data != null && html`<${EditButton} edit=${{ title: 'Edit', action: 'SET', path, data: value.data, asks: true }}>Edit data<//>`}
-    ${!ephemeral && html`<${EditButton} edit=${{ title: 'Create a child', action: 'CREATE', path, asks: true }}>Create a child<//>`}
-    ${children === 0 && html`<${EditButton} edit=${{ title: 'Delete', action: 'DELETE', path, leaves: true }}>Delete znode<//>`}
-  </p>`;
-}
-
-function Children({ row: { path, children }, parameters }) {
-  const { prefix, after } = parameters;
-  const result = useApi('children', { path, prefix, after });
-  return html`<${Section} title=${children === 1 ? '1 child' : number(children) + ' children'}>
-    <div class="buttons">
-      <${Filters} view="tree" parameters=${parameters} kept=${{ path }} fields=${[['prefix', 'Name begins with']]} />
-      <${SearchForm} parameters=${{ path }} />
-      <a href=${to('largest', { path })}>Largest subtrees</a>
+function Item({ row: { path, children, ephemeral, alias, preview }, level, tree }) {
+  const element = useRef();
+  const isSelected = path === tree.selected;
+  const isOpen = children > 0 && tree.open.has(path);
+  useEffect(() => {
+    // Only the list scrolls. scrollIntoView would move the page as well.
+    const { offsetTop, parentElement: list } = element.current;
+    if (isSelected && (offsetTop < list.scrollTop || offsetTop > list.scrollTop + list.clientHeight - 30)) list.scrollTop = offsetTop - list.clientHeight / 2;
+  }, [isSelected]);
+  function twist(event) {
+    event.stopPropagation();
+    tree.toggle(path);
+  }
+  return html`<div ref=${element} role="treeitem" aria-level=${level} aria-selected=${isSelected} aria-expanded=${children > 0 ? isOpen : undefined}
+      tabindex=${isSelected || path === '/' ? 0 : -1} data-path=${path} style=${{ '--level': level }} class=${alias ? 'alias' : ''}
+      onClick=${() => { location.hash = to('tree', { path }); }}>
+      <span class="twist" onClick=${twist}>${children > 0 && html`<${Icon} name=${isOpen ? 'open' : 'closed'} />`}</span>
+      <span class="path">${nameOf(path) || '/'}</span>${' '}
+      <span class="note">${preview == null ? 'no access' : alias ? 'alias' : ephemeral ? 'ephemeral' : path !== '/' && children > 0 && number(children)}</span>
     </div>
-    <${Loaded} result=${result}>${({ rows, more }) => html`
-      <${Rows} rows=${rows} textOf=${nameOf} />
-      <p class="buttons">
-        ${after && html`<a href=${to('tree', { path, prefix })}>First page</a>`}
-        ${more && html`<a href=${to('tree', { path, prefix, after: nameOf(rows.at(-1).path) })}>Next page</a>`}
-      </p>`}<//>
-  <//>`;
+    ${isOpen && html`<${Branch} key=${isSelected ? tree.prefix : undefined} path=${path} level=${level + 1} tree=${tree} />`}`;
 }
 
-const SearchForm = ({ parameters }) =>
-  html`<${Filters} view="search" parameters=${parameters} kept=${{ path: parameters.path }} fields=${[['q', 'Any name below contains']]} action="Search" />`;
+/** One page of children. The child on the way to the selected znode appears on every page. */
+function Branch({ path, level, tree }) {
+  const [starts, setStarts] = useState([]);
+  const prefix = path === tree.selected ? tree.prefix : '';
+  const { data, problem } = useApi('children', { path, prefix, after: starts.at(-1) }, BRANCH_EVERY_MILLIS);
+  const onTheWay = lineOf(tree.selected).find((each) => each !== '/' && parentOf(each) === path);
+  const isElsewhere = onTheWay && data && (data.more || starts.length > 0) && !data.rows.some((row) => row.path === onTheWay);
+  const pinned = useApi(isElsewhere ? 'znode' : null, { path: onTheWay }, BRANCH_EVERY_MILLIS).data?.row;
 
-function Rows({ rows, textOf = (path) => path }) {
-  const readable = (show) => (row) => (row.preview == null ? '' : show(row));
-  return html`<${Table} rows=${rows} id=${(row) => row.path} empty="No znode matches." columns=${[
-    ['Znode', ({ path, ephemeral }) => html`<${PathLink} path=${path} text=${textOf(path)} /> ${ephemeral && html`<${Badge}>ephemeral<//>`}`],
-    ['Znodes in subtree', readable((row) => number(row.znodes)), 'number'],
-    ['Data in subtree', readable((row) => bytes(row.bytes)), 'number'],
-    ['Own data changed', readable((row) => row.modifiedMillis > 0 && html`<${Ago} millis=${row.modifiedMillis} />`)],
-    ['Data', (row) => row.preview ?? 'You may not read this znode.', 'data'],
-  ]} />`;
+  const line = (text, turn) => html`<div role="treeitem" aria-level=${level} aria-selected="false" tabindex="-1" class=${turn ? 'turn' : 'note'}
+    style=${{ '--level': level }} onClick=${turn}><span class="twist" />${text}</div>`;
+  function turnTo(event, next) {
+    // This item vanishes, so the parent takes the focus.
+    [...event.currentTarget.parentElement.children].find((each) => each.dataset.path === path).focus();
+    setStarts(next);
+  }
+  if (!data) return line(problem ?? 'Loading…');
+  return html`
+    ${starts.length > 0 && line('Previous page', (event) => turnTo(event, starts.slice(0, -1)))}
+    ${[pinned, ...data.rows].filter(Boolean).map((row) => html`<${Item} key=${row.path} row=${row} level=${level} tree=${tree} />`)}
+    ${data.rows.length === 0 && line('No child matches.')}
+    ${data.more && line('Next page', (event) => turnTo(event, [...starts, nameOf(data.rows.at(-1).path)]))}`;
 }
 
-const Data = ({ value }) => html`<${Section} title=${`Data: ${value.format}, ${bytes(value.bytes)}`}>
-  ${value.summary && html`<p class="lead">${value.summary}</p>`}
+export const Data = ({ path, value, children }) => html`<${Section} title=${`Data: ${value.format}, ${bytes(value.bytes)}`}
+  tools=${html`<${EditData} path=${path} value=${value} />`}>
+  ${value.summary && html`<p class="clamped">${value.summary}</p>`}
   <pre tabindex="0">${value.text}</pre>
   ${value.data == null && html`<${Note}>These are the first 64 KiB. The command quorate get prints all data.<//>`}
+  ${children}
 <//>`;
 
-function Details({ znode: { row, stat, acl, quotas, owner, ownerName } }) {
-  const watchers = useApi('watchers', { path: row.path }).data;
-  return html`<${Section} title="Stat, access and quota">
+const EditData = ({ path, value: { isText, data } }) =>
+  isText && data != null && html`<${EditButton} edit=${{ title: 'Edit', action: 'SET', path, data, asks: true }}>Edit data<//>`;
+
+export function Watchers({ path }) {
+  const watchers = useApi('watchers', { path }, BRANCH_EVERY_MILLIS).data;
+  if (!watchers) return 'unknown';
+  return watchers.length === 0 ? 'nobody' : html`${
+    watchers.slice(0, WATCHERS_NAMED_MAX).map((session, index) => html`${index > 0 && ', '}<${ClientLink} id=${session.id} name=${session.name} />`)}${
+    watchers.length > WATCHERS_NAMED_MAX && ' and others'}`;
+}
+
+function Details({ znode: { row, stat, value, acl, quotas, owner, ownerName, recipe } }) {
+  const { path } = row;
+  const tools = html`<div class="buttons">
+    ${recipe && html`<a class="button" href=${toRecipe(recipe, path)}>Show in ${RECIPES[recipe].title}</a>`}
+    ${value.bytes === 0 && html`<${EditData} path=${path} value=${value} />`}
+    ${!row.ephemeral && html`<${EditButton} edit=${{ title: 'Create a child', action: 'CREATE', path, asks: true }}>Create a child<//>`}
+    ${row.children === 0 && html`<${EditButton} edit=${{ title: 'Delete', action: 'DELETE', path, leaves: true }}>Delete znode<//>`}
+  </div>`;
+  return html`<${Section} title=${html`<span class="path">${path}</span> ${row.alias && html`<${Badge}>alias<//>`}`} tools=${tools}>
+    ${row.alias && html`<${Note}>This znode makes other libraries wait for the request with the number before it.<//>`}
     <${Facts} facts=${[
-      ['Type', owner ? html`ephemeral, owned by <${SessionLink} id=${owner} name=${ownerName} />` : stat.container ? 'container' : 'persistent'],
+      ['Type', owner ? html`ephemeral, owned by <${ClientLink} id=${owner} name=${ownerName} />` : stat.container ? 'container' : 'persistent'],
       ['Created', stat.createdMillis > 0 && html`<${Ago} millis=${stat.createdMillis} />`],
       ['Modified', row.modifiedMillis > 0 && html`<${Ago} millis=${row.modifiedMillis} />`],
       ['Expires', stat.expiresAtMillis > 0 && new Date(stat.expiresAtMillis).toLocaleString('en-GB')],
+      ['Children', number(row.children)],
       ['Subtree', `${count(row.znodes, 'znode')}, ${bytes(row.bytes)}`],
-      ...['version', 'cversion', 'aversion', 'czxid', 'mzxid', 'pzxid'].map((name) => [name, stat[name]]),
+      ['Watched by', html`<${Watchers} path=${path} />`],
       ['Access control list', acl.map(inWords).join('; ')],
-      ...(quotas.length === 0 ? [['Quota', 'none']] : quotas.map((quota) => ['Quota of ' + quota.path, describe(quota)])),
-      ['Watched by', !watchers ? 'unknown' : watchers.length === 0 ? 'nobody' : html`
-        ${watchers.slice(0, WATCHERS_NAMED_MAX).map((session, index) => html`${index > 0 && ', '}<${SessionLink} id=${session.id} name=${session.name} />`)}
-        ${watchers.length > WATCHERS_NAMED_MAX && ' and others'}`],
+      ...quotas.map((quota) => ['Quota of ' + quota.path, describe(quota)]),
     ]} />
+    <p class="stat">
+      ${['version', 'cversion', 'aversion', 'czxid', 'mzxid', 'pzxid'].map((name) => html`<span>${name} <span class="data">${stat[name]}</span></span> `)}
+    </p>
   <//>`;
 }
 
@@ -96,6 +167,7 @@ function Details({ znode: { row, stat, acl, quotas, owner, ownerName } }) {
 function inWords(entry) {
   const permissions = { c: 'create', d: 'delete', r: 'read', w: 'write', a: 'administer' };
   const colon = entry.lastIndexOf(':');
+  if (entry.length - colon > Object.keys(permissions).length) return entry.slice(0, colon) + ' may do everything';
   return `${entry.slice(0, colon)} may ${[...entry.slice(colon + 1)].map((letter) => permissions[letter]).join(', ') || 'do nothing'}`;
 }
 
@@ -108,21 +180,19 @@ function describe({ limits, znodes, bytes: used }) {
   ].filter(Boolean).join(', ');
 }
 
-// These two views walk over the tree, so they load only once.
-
-export function Search({ parameters }) {
-  const result = useApi('search', parameters, 0);
-  return html`<h1>Search below <${PathLink} path=${parameters.path ?? '/'} /></h1>
-    <${SearchForm} parameters=${parameters} />
-    <${Loaded} result=${result}>${({ rows, more }) => html`
-      <section><${Rows} rows=${rows} /></section>
-      ${more && html`<${Note}>These are the first 100 matches. Use a longer text or a smaller subtree.<//>`}`}<//>`;
-}
-
+/** This view walks over the tree, so it loads only once. */
 export function Largest({ parameters }) {
   const result = useApi('largest', parameters, 0);
-  return html`<h1>Largest subtrees below <${PathLink} path=${parameters.path ?? '/'} /></h1>
-    <${Filters} view="largest" parameters=${parameters} kept=${{ path: parameters.path }} action="Sort"
-      fields=${[['by', 'Size in', { '': 'znodes', bytes: 'bytes of data' }]]} />
-    <${Loaded} result=${result}>${({ rows }) => html`<section><${Rows} rows=${rows} /></section>`}<//>`;
+  const path = parameters.path ?? '/';
+  return html`<${Heading} title=${html`Largest subtrees below <span class="path">${path}</span>`} parent=${[to('tree', { path }), 'Tree']}>
+      <${Filters} view="largest" parameters=${parameters} kept=${{ path }} fields=${[['by', 'Size', [['', 'By znodes'], ['bytes', 'By bytes of data']]]]} />
+    <//>
+    <${Loaded} result=${result}>${({ rows }) => html`<section>
+      <${Table} rows=${rows} id=${(row) => row.path} pageSizes=${[30, 10]} empty="This znode has no subtrees." columns=${[
+        ['Subtree', (row) => html`<a class="path" href=${to('tree', { path: row.path })}>${row.path}</a>`],
+        ['Znodes', (row) => number(row.znodes), 'number'],
+        ['Data', (row) => bytes(row.bytes), 'number'],
+      ]} />
+      <${Note}>Measured <${Ago} millis=${result.nowMillis} />. This list does not update itself.<//>
+    </section>`}<//>`;
 }

@@ -1,0 +1,122 @@
+package io.quorate.server.console;
+
+import io.quorate.data.ZnodePath;
+import io.quorate.data.ZnodeStat;
+import io.quorate.recipes.config.ConfigZnodes;
+import io.quorate.recipes.discovery.ServiceZnodes;
+import io.quorate.recipes.lock.LockQueue;
+import io.quorate.recipes.queue.QueueZnodes;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Recognizes recipes in the tree. The recipes read their own znodes. */
+record RecipeFinder(ReadableTree tree) {
+  static final String UNREADABLE = "Znodes that you may not read were skipped.";
+
+  private static final String CONFIG_ROOT = "/config";
+  private static final int CONFIGS_PER_FOLDER_MAX = 1_000;
+
+  /**
+   * Reports each recipe at a wanted path. It skips folders of leaves, so a million of them cost
+   * nothing.
+   *
+   * @return sentences that say where recipes may be missing
+   */
+  Set<String> find(Predicate<String> wanted, BiConsumer<RecipeKind, String> found) {
+    Set<String> gaps = new LinkedHashSet<>();
+    Set<String> configs = new HashSet<>();
+    BiConsumer<RecipeKind, String> report =
+        (kind, path) -> {
+          tree.budget().spend(path.length());
+          found.accept(kind, path);
+        };
+    boolean isAllReadable =
+        tree.walk(
+            ZnodePath.ROOT,
+            (path, znode) -> {
+              if (znode.childCount() == 0) {
+                return false;
+              }
+              if (path.length() > ReadableTree.PATH_CHARS_MAX) {
+                gaps.add("Very long paths were skipped.");
+                return false;
+              }
+              boolean isHistory = ConfigZnodes.isHistory(path);
+              if (isHistory || ZnodePath.isInSubtree(path, CONFIG_ROOT)) {
+                ConfigZnodes.namedIn(tree, path, CONFIGS_PER_FOLDER_MAX)
+                    .filter(config -> config.length() <= ReadableTree.PATH_CHARS_MAX)
+                    .filter(config -> wanted.test(config) && configs.add(config))
+                    .forEach(config -> report.accept(RecipeKind.CONFIG, config));
+                if (znode.childCount() > CONFIGS_PER_FOLDER_MAX) {
+                  gaps.add(
+                      "Only the first %d configurations of a folder were read."
+                          .formatted(CONFIGS_PER_FOLDER_MAX));
+                }
+              }
+              if (isHistory) {
+                return false;
+              }
+              RecipeKind kind = wanted.test(path) ? ofFolder(path) : null;
+              if (kind != null) {
+                report.accept(kind, path);
+              }
+              boolean holdsServices = isService(ZnodePath.child(path, "any"));
+              if (holdsServices) {
+                tree.children(path).stream()
+                    .map(name -> ZnodePath.child(path, name))
+                    .filter(service -> isEmptyService(service) && wanted.test(service))
+                    .forEach(service -> report.accept(RecipeKind.SERVICE, service));
+              }
+              return znode.descendants() > znode.childCount()
+                  && !new QueueZnodes(tree, path).exists();
+            });
+    if (!isAllReadable) {
+      gaps.add(UNREADABLE);
+    }
+    return gaps;
+  }
+
+  /** Returns null if the znode is no recipe. */
+  @Nullable RecipeKind kindAt(String path) {
+    RecipeKind kind = isEmptyService(path) ? RecipeKind.SERVICE : ofFolder(path);
+    return kind == null && isConfig(path) ? RecipeKind.CONFIG : kind;
+  }
+
+  boolean isConfig(String path) {
+    ZnodeStat stat = tree.stat(path);
+    if (stat == null || ConfigZnodes.isHistory(path)) {
+      return false;
+    }
+    return (path.startsWith(CONFIG_ROOT + "/") && stat.dataLength() > 0)
+        || !ConfigZnodes.storedVersions(tree, path).isEmpty();
+  }
+
+  static RecipeKind kindOf(LockQueue.Kind kind) {
+    return kind == LockQueue.Kind.ELECTION ? RecipeKind.ELECTION : RecipeKind.LOCK;
+  }
+
+  private @Nullable RecipeKind ofFolder(String path) {
+    if (new QueueZnodes(tree, path).exists()) {
+      return RecipeKind.QUEUE;
+    }
+    if (LockQueue.isAt(tree, path)) {
+      return kindOf(LockQueue.inspect(tree, path).kind());
+    }
+    return ServiceZnodes.inspect(tree, path, 1).isEmpty() ? null : RecipeKind.SERVICE;
+  }
+
+  /** A service that has lost its last instance must not vanish from the console. */
+  private boolean isEmptyService(String path) {
+    boolean isCandidate = path.length() <= ReadableTree.PATH_CHARS_MAX && isService(path);
+    ZnodeStat stat = isCandidate ? tree.stat(path) : null;
+    return stat != null && stat.numChildren() == 0 && stat.dataLength() == 0;
+  }
+
+  private static boolean isService(String path) {
+    return !path.equals(ZnodePath.ROOT) && ServiceZnodes.pathOf(ZnodePath.name(path)).equals(path);
+  }
+}

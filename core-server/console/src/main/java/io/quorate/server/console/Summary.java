@@ -1,0 +1,165 @@
+package io.quorate.server.console;
+
+import io.quorate.recipes.discovery.Health;
+import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.discovery.ServiceZnodes;
+import io.quorate.recipes.lock.LockQueue;
+import io.quorate.recipes.queue.QueueZnodes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Counts the recipes, and finds those that need attention. Used for one request. */
+final class Summary {
+  private static final int FINDINGS_MAX = 100;
+  private static final int INSTANCES_MAX = 1_000;
+  private static final int INSTANCES_NAMED_MAX = 3;
+  private static final Duration LONG_WAIT_OF_AN_ITEM = Duration.ofMinutes(10);
+
+  private final ReadableTree tree;
+  private final long nowMillis = System.currentTimeMillis();
+  private final Map<RecipeKind, Tally> tallies = new EnumMap<>(RecipeKind.class);
+  private final List<Finding> findings = new ArrayList<>();
+  private final Set<String> gaps = new LinkedHashSet<>();
+
+  /**
+   * @param severe whether something has failed or is unsafe
+   * @param text continues a sentence that begins with the path
+   * @param sinceMillis when it began; 0 if that is unknown
+   */
+  record Finding(
+      RecipeKind kind, String path, boolean severe, String text, String next, long sinceMillis) {}
+
+  /**
+   * @param findings also counts those that the list leaves out
+   */
+  record Tally(int recipes, int findings) {
+    Tally plus(Tally other) {
+      return new Tally(recipes + other.recipes, findings + other.findings);
+    }
+  }
+
+  /**
+   * @param findings the severe ones first
+   * @param gaps says what was not checked; empty if everything was
+   */
+  record Result(Map<RecipeKind, Tally> tallies, List<Finding> findings, Set<String> gaps) {}
+
+  private Summary(ReadableTree tree) {
+    this.tree = tree;
+  }
+
+  static Result of(ReadableTree tree) {
+    Summary summary = new Summary(tree);
+    for (RecipeKind kind : RecipeKind.values()) {
+      summary.tallies.put(kind, new Tally(0, 0));
+    }
+    try {
+      summary.gaps.addAll(new RecipeFinder(tree).find(path -> true, summary::check));
+    } catch (ApiException e) {
+      summary.gaps.add("The check ended early, because the tree is too large or too busy.");
+    }
+    return new Result(summary.tallies, summary.findings, summary.gaps);
+  }
+
+  private void check(RecipeKind kind, String path) {
+    tallies.merge(kind, new Tally(1, 0), Tally::plus);
+    switch (kind) {
+      case LOCK, ELECTION -> checkLock(kind, path);
+      case SERVICE -> checkService(path);
+      case QUEUE -> checkQueue(path);
+      case CONFIG -> checkConfig(path);
+    }
+  }
+
+  private void checkLock(RecipeKind kind, String path) {
+    LockQueue queue = LockQueue.inspect(tree, path);
+    for (String warning : queue.warnings()) {
+      add(new Finding(kind, path, true, "can have two holders at once", warning, 0));
+    }
+    long sinceMillis = Recipes.longWaitSinceMillis(tree, path, queue);
+    if (sinceMillis > 0) {
+      String next =
+          queue.holders().stream()
+              .findFirst()
+              .map(holder -> Timeline.ownerOf(tree, path + "/" + holder.name()).name())
+              .map(name -> "Check its holder" + (name.isEmpty() ? "." : ", " + name + "."))
+              .orElse("Nobody holds it. Check its lock delay and its policy.");
+      add(new Finding(kind, path, false, "keeps a client waiting", next, sinceMillis));
+    }
+  }
+
+  private void checkService(String path) {
+    List<Instance> all =
+        ServiceZnodes.inspect(tree, path, INSTANCES_MAX).stream()
+            .map(ServiceZnodes.Entry::instance)
+            .toList();
+    boolean isComplete = tree.childCount(path) <= INSTANCES_MAX;
+    if (!isComplete) {
+      gaps.add("Only the first %d instances of a service were checked.".formatted(INSTANCES_MAX));
+    }
+    List<Instance> unhealthy = all.stream().filter(each -> each.health() != Health.UP).toList();
+    boolean isDown = isComplete && all.stream().noneMatch(Instance::isAvailable);
+    if (!isDown && unhealthy.isEmpty()) {
+      return;
+    }
+    String names =
+        unhealthy.stream()
+            .limit(INSTANCES_NAMED_MAX)
+            .map(
+                each ->
+                    "%s is %s."
+                        .formatted(
+                            Value.shortened(each.id()),
+                            each.health().name().toLowerCase(Locale.ROOT)))
+            .collect(Collectors.joining(" "));
+    String text =
+        isDown
+            ? "has no available instance"
+            : "has " + count(unhealthy.size(), "unhealthy instance");
+    String next = names.isEmpty() ? "Start an instance, unless the service is retired." : names;
+    add(new Finding(RecipeKind.SERVICE, path, isDown && !all.isEmpty(), text, next, 0));
+  }
+
+  private void checkQueue(String path) {
+    QueueZnodes queue = new QueueZnodes(tree, path);
+    long dead = queue.sizes().dead();
+    if (dead > 0) {
+      String next = "Read why the items failed, then requeue or delete them.";
+      add(new Finding(RecipeKind.QUEUE, path, false, "has " + count(dead, "dead letter"), next, 0));
+    }
+    long sinceMillis = queue.oldest().map(entry -> entry.item().sinceMillis()).orElse(nowMillis);
+    if (nowMillis - sinceMillis >= LONG_WAIT_OF_AN_ITEM.toMillis()) {
+      String next = "Check that its consumers run and keep up.";
+      add(new Finding(RecipeKind.QUEUE, path, false, "keeps an item waiting", next, sinceMillis));
+    }
+  }
+
+  private void checkConfig(String path) {
+    if (Value.isBrokenJson(ReadableTree.dataOf(tree.require(path)))) {
+      String next = "Correct it, or roll it back.";
+      add(new Finding(RecipeKind.CONFIG, path, true, "is not valid JSON", next, 0));
+    }
+  }
+
+  private void add(Finding finding) {
+    tallies.merge(finding.kind(), new Tally(0, 1), Tally::plus);
+    findings.add(finding);
+    findings.sort(Comparator.comparing(each -> !each.severe()));
+    if (findings.size() > FINDINGS_MAX) {
+      findings.remove(FINDINGS_MAX);
+      gaps.add("The list shows only the first %d findings.".formatted(FINDINGS_MAX));
+    }
+  }
+
+  private static String count(long number, String noun) {
+    return number + " " + noun + (number == 1 ? "" : "s");
+  }
+}

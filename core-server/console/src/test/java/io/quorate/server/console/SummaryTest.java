@@ -1,0 +1,107 @@
+package io.quorate.server.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.Quorate;
+import io.quorate.client.Op;
+import io.quorate.client.QuorateClient;
+import io.quorate.data.CreateMode;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.discovery.Health;
+import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.queue.WorkQueue;
+import io.quorate.server.transport.Await;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Goal: the overview names every recipe that needs attention, or says that it may miss some. */
+@Tag("slow")
+class SummaryTest extends ConsoleFixture {
+  private static final Duration PATIENT = Duration.ofSeconds(30);
+
+  private List<String> findings() {
+    List<String> texts = new ArrayList<>();
+    for (JsonNode each : get("summary").path("findings")) {
+      texts.add(each.path("path").asText() + " " + each.path("text").asText());
+    }
+    return texts;
+  }
+
+  @Test
+  void oldRecipes_needAttentionOnlyIfSomethingIsWrong() throws InterruptedException {
+    earlierMillis = Duration.ofHours(1).toMillis();
+    start(1);
+    Quorate app = connect("app");
+    app.lock("/l").acquire();
+    app.leader("/e", "a").start().await(PATIENT);
+    app.leader("/e", "b").start();
+    app.register("pay", Instance.at("a", 80)).start().await(PATIENT);
+    app.config("/config/a", Codec.TEXT).set("{\"a\": 1}");
+    app.config("/config/b", Codec.TEXT).set("{no: json}");
+    WorkQueue<String> queue = app.queue("/q", Codec.TEXT).maxAttempts(1);
+    queue.put("done");
+    Objects.requireNonNull(queue.poll(PATIENT)).ack();
+    Await.until("a candidate", () -> get("recipe?path=/e").at("/locks/0/waiters").asInt() == 1);
+
+    assertThat(findings()).isEmpty();
+    assertThat(get("summary").path("gaps")).isEmpty();
+    assertThat(List.of("LOCK", "ELECTION", "SERVICE", "CONFIG", "QUEUE"))
+        .map(kind -> get("summary").at("/tallies/" + kind + "/recipes").asInt())
+        .containsExactly(1, 1, 1, 2, 1);
+
+    var unused = connect("waiter").lock("/l").acquireAsync();
+    Await.until("a waiter", () -> get("recipe?path=/l").at("/locks/0/blocks").asBoolean());
+    app.register("pay", Instance.at("b", 80).health(Health.DEGRADED)).start().await(PATIENT);
+    app.register("mail", Instance.at("c", 80).health(Health.DOWN)).start().await(PATIENT);
+    app.client().create("/services/gone", null);
+    app.client().set("/config/a", bytes("{\"a\": 1,"));
+    queue.put("poison");
+    Objects.requireNonNull(queue.poll(PATIENT)).retry("no address");
+    queue.put("forgotten");
+    app.client().create("/e/x-7-", null, CreateMode.EPHEMERAL_SEQUENTIAL);
+
+    assertThat(findings())
+        .startsWith("/config/a is not valid JSON", "/e can have two holders at once")
+        .contains(
+            "/l keeps a client waiting",
+            "/services/pay has 1 unhealthy instance",
+            "/services/mail has no available instance",
+            "/services/gone has no available instance",
+            "/q has 1 dead letter",
+            "/q keeps an item waiting");
+  }
+
+  @Test
+  void longLists_sayThatTheyAreCut_andKeepTheSevereFindings() throws InterruptedException {
+    start(1);
+    Quorate app = connect("app");
+    QuorateClient client = app.client();
+    client.create("/services", null);
+    client.multi(IntStream.range(0, 150).mapToObj(i -> Op.create("/services/" + i, null)).toList());
+    app.config("/z", Codec.TEXT).history(2).set("{\"a\"");
+
+    assertThat(findings()).hasSize(100).startsWith("/z is not valid JSON");
+    assertThat(get("summary").path("gaps").toString()).contains("first 100 findings");
+    assertThat(get("recipes?kind=SERVICE").path("gaps").toString()).contains("100 of 150");
+  }
+
+  @Test
+  void search_findsRecipesClientsAndZnodes() throws InterruptedException {
+    start(1);
+    connect("payroll").register("Pay", Instance.at("a", 80)).start().await(PATIENT);
+    connect("payroll").client().sync();
+    connect("other").client().sync();
+
+    JsonNode found = get("search?q=pay");
+    assertThat(each(found.path("recipes"), "/kind")).containsExactly("SERVICE");
+    assertThat(each(found.path("clients"), "/sessions")).containsExactly("2");
+    assertThat(each(found.path("znodes"), "/path")).containsExactly("/services/Pay");
+    assertThat(found.path("gaps")).isEmpty();
+  }
+}
