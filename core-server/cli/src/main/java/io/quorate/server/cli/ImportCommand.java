@@ -3,6 +3,7 @@ package io.quorate.server.cli;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.Zxid;
 import io.quorate.server.base.Progress;
+import io.quorate.server.storage.file.MeteredInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -125,8 +126,8 @@ final class ImportCommand implements Callable<Integer> {
     String source = name.equals("-") ? "standard input" : name;
     try (InputStream input =
         name.equals("-")
-            ? progress.reading(context.in(), source, Progress.UNKNOWN)
-            : progress.open(Path.of(name))) {
+            ? new MeteredInput(context.in(), source, Progress.UNKNOWN, progress)
+            : MeteredInput.open(Path.of(name), progress)) {
       return new SubtreeImport(root, input, source);
     } catch (IOException e) {
       throw new CommandFailure(ExitCodes.USAGE, name + ": " + Cli.reason(e));

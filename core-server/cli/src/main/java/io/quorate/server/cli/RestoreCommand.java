@@ -3,6 +3,7 @@ package io.quorate.server.cli;
 import io.quorate.server.backup.Moment;
 import io.quorate.server.backup.SavedState;
 import io.quorate.server.base.Progress;
+import io.quorate.server.storage.file.MeteredInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -99,7 +100,8 @@ final class RestoreCommand implements Callable<Integer> {
   static SavedState read(String file, CliContext context, Progress progress) throws IOException {
     if (file.equals("-")) {
       return SavedState.read(
-          progress.reading(context.in(), "standard input", Progress.UNKNOWN), "standard input");
+          new MeteredInput(context.in(), "standard input", Progress.UNKNOWN, progress),
+          "standard input");
     }
     if (Files.isDirectory(Path.of(file))) {
       throw new IllegalArgumentException(
@@ -107,7 +109,7 @@ final class RestoreCommand implements Callable<Integer> {
               + ": expected a backup file, found a directory; quorate recover reads data"
               + " directories");
     }
-    try (InputStream in = progress.open(Path.of(file))) {
+    try (InputStream in = MeteredInput.open(Path.of(file), progress)) {
       return SavedState.read(in, file);
     }
   }

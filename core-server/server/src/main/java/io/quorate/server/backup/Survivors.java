@@ -7,6 +7,7 @@ import io.quorate.server.replication.HardState;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.storage.file.CheckReport;
 import io.quorate.server.storage.file.HistoryReader;
+import io.quorate.server.storage.file.MeteredInput;
 import io.quorate.server.storage.file.RealDisk;
 import io.quorate.server.storage.file.StoreChecker;
 import java.io.IOException;
@@ -118,7 +119,7 @@ public final class Survivors {
       }
     }
     for (Path file : files.headMap(target.zxid(), true).descendingMap().values()) {
-      try (InputStream in = progress.open(file)) {
+      try (InputStream in = MeteredInput.open(file, progress)) {
         SavedState saved = SavedState.read(in, file.toString());
         if (target.includes(saved.state().appliedZxid(), saved.state().logTimeMillis())) {
           return saved;

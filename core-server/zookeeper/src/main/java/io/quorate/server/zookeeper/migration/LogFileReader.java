@@ -1,6 +1,7 @@
 package io.quorate.server.zookeeper.migration;
 
 import io.quorate.server.base.Progress;
+import io.quorate.server.storage.file.MeteredInput;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -48,7 +49,7 @@ final class LogFileReader implements AutoCloseable {
   LogFileReader(Path file, Progress progress) throws IOException, DamageException {
     this.file = file;
     length = Files.size(file);
-    stream = new BufferedInputStream(progress.open(file));
+    stream = new BufferedInputStream(MeteredInput.open(file, progress));
     in = new RecordInput(stream);
     boolean read = false;
     try {

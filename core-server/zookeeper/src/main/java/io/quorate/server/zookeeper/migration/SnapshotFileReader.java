@@ -3,6 +3,7 @@ package io.quorate.server.zookeeper.migration;
 import io.quorate.data.Acl;
 import io.quorate.data.ZnodePath;
 import io.quorate.server.base.Progress;
+import io.quorate.server.storage.file.MeteredInput;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -67,7 +68,8 @@ final class SnapshotFileReader {
               + ": expected an uncompressed snapshot or one compressed by gzip, found Snappy. Start"
               + " ZooKeeper once with snapshot.compression.method=gz, so that it writes a new one");
     }
-    try (InputStream raw = new BufferedInputStream(progress.open(file), BUFFER_BYTES);
+    try (InputStream raw =
+            new BufferedInputStream(MeteredInput.open(file, progress), BUFFER_BYTES);
         InputStream stream =
             name.endsWith(".gz")
                 ? new BufferedInputStream(new GZIPInputStream(raw, BUFFER_BYTES), BUFFER_BYTES)
