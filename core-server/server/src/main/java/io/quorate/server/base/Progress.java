@@ -1,6 +1,5 @@
 package io.quorate.server.base;
 
-
 /** Receives the progress of a long task, which consists of phases. */
 public interface Progress {
   /** For a task that nobody watches. */
