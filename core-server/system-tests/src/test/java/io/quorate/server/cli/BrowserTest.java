@@ -88,13 +88,13 @@ class BrowserTest {
   }
 
   private static void takePictures(Browser browser) throws IOException {
-    browser.resize(1280, 872);
+    browser.resize(1280, 856);
     Await.until(
         "a long wait", () -> browser.text().contains("/locks/invoices keeps a client waiting"));
     browser.saveScreenshot(PICTURES.resolve("overview.png"));
     browser.resize(1280, 760);
     browser.click("Locks");
-    browser.awaitText("long wait", "/locks/stock\\s+held");
+    browser.awaitText("long wait", "/locks/stock\\s+held\\s+packer-\\d[^§]*packer-");
     browser.saveScreenshot(PICTURES.resolve("locks.png"));
   }
 
@@ -110,7 +110,7 @@ class BrowserTest {
     browser.click("Show as a table");
     browser.awaitText("/locks/invoices\\s+billing-\\d\\s+\\d\\d:");
     browser.click("Leaders");
-    check(browser, "/leaders/billing\\s+led\\s+billing-\\d");
+    check(browser, "/leaders/billing\\s+elected\\s+billing-\\d");
     browser.click("/leaders/billing");
     browser.awaitText("Leader\\s+billing-\\d", "candidate");
     browser.click("billing-");
@@ -122,7 +122,7 @@ class BrowserTest {
     browser.click("Services");
     check(browser, "/services/payments\\s+\\d (up|degraded)");
     browser.click("/services/payments");
-    check(browser, "payments-\\d\\s+(up|degraded)\\s+zone-\\d");
+    check(browser, "payments-\\d\\s+(up|degraded)\\s+zone-\\d", "Watched by[^§]*storefront");
     browser.click("Clients");
     check(browser, "Requests\\s+legacy-report\\s+\\d+\\s+127.0.0.1\\s+native");
     browser.type("Name, identity", "storefront", Keys.ENTER);
@@ -195,7 +195,7 @@ class BrowserTest {
     browser.click("Apply");
     browser.awaitText("Done: Delete");
     browser.click("Largest subtrees");
-    check(browser, "Data\\s+/queues\\s");
+    check(browser, "Znodes\\s+Data[^§]*/queues/orders\\s+\\d+");
     browser.click("Stop editing");
   }
 
@@ -325,6 +325,7 @@ class BrowserTest {
       browser.block("*/console/api/" + method + "*");
       browser.open(url + "/#/largest");
       browser.awaitText("does not answer");
+      assertThat(browser.text()).doesNotContain("Measured");
       browser.block();
       browser.awaitText("Znodes\\s+Data\\s+/", "Updated \\d+ s ago");
       assertThat(browser.text()).doesNotContain("does not answer");
@@ -342,6 +343,7 @@ class BrowserTest {
         "Server \\d does not answer",
         "The data on this page is \\d+ s old",
         "Last known: ",
+        "Servers in service\\s+unknown",
         "The present state is unknown");
     assertThat(browser.showsGreen()).isFalse();
     browser.click("Changes");

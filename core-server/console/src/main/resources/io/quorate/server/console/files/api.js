@@ -17,7 +17,7 @@ export const shared = {
   editing: null, // { permit, untilMillis }
   edit: null, // the edit whose dialog is open
   paused: false,
-  offline: false, // whether the last request got no answer
+  offline: false, // whether the server has stopped answering
   revision: 0, // grows when all views must load again
   announcement: '',
 };
@@ -25,7 +25,6 @@ export const shared = {
 const subscribers = new Set();
 const loadTimes = new Map(); // for each use of useApi that has data
 let serverMillis = Date.now();
-let answerMillis = 0;
 
 export function update(changes) {
   Object.assign(shared, changes);
@@ -63,15 +62,16 @@ function setOffline(offline) {
 }
 
 /** Resolves to { data, problem, pauseMillis, transient }. Never rejects. */
-export async function call(method, body) {
+export async function call(method, body, authorization = shared.authorization) {
   const headers = {
-    ...(shared.authorization && { Authorization: shared.authorization }),
+    ...(authorization && { Authorization: authorization }),
     ...(shared.editing && { 'Quorate-Permit': shared.editing.permit }),
   };
   const options = body
     ? { method: 'POST', headers: { ...headers, 'Content-Type': 'application/json' }, body: JSON.stringify(body) }
     : { headers };
-  const startMillis = Date.now();
+  // Only these decide, or one failing method would switch the page off and on in a loop.
+  const isProbe = method === 'me' || method === 'overview';
   try {
     const response = await fetch('console/api/' + method, { ...options, signal: AbortSignal.timeout(TIMEOUT_MILLIS) });
     const type = response.headers.get('Content-Type');
@@ -85,11 +85,10 @@ export async function call(method, body) {
     const result = await response.json();
     if (method.startsWith('v1/')) return { data: result };
     serverMillis = result.nowMillis;
-    answerMillis = Date.now();
-    setOffline(false);
+    if (isProbe) setOffline(false);
     return { ...result, transient };
   } catch {
-    if (answerMillis <= startMillis) setOffline(true); // otherwise only this request has failed
+    if (isProbe) setOffline(true);
     const unknown = method.startsWith('v1/') ? ' It may have made the change.' : '';
     return { problem: 'This server does not answer.' + unknown, transient: true };
   }

@@ -61,7 +61,7 @@ function useAddress() {
 
 /** Asks who the user is until the server answers. Returns the last problem. */
 function useIdentity() {
-  const { me, revision } = useShared();
+  const { me, offline, revision } = useShared();
   const [problem, setProblem] = useState();
   useEffect(() => {
     let timer;
@@ -73,12 +73,12 @@ function useIdentity() {
       if (data) update({ me: data });
       else timer = setTimeout(ask, backoffMillis(failures + 1), failures + 1);
     }
-    if (!me) ask(0);
+    if (!me || (offline && !me.mayView)) ask(0);
     return () => {
       ended = true;
       clearTimeout(timer);
     };
-  }, [me, revision]);
+  }, [me, offline && me, revision]);
   return problem;
 }
 
@@ -87,9 +87,10 @@ function SignIn({ me }) {
   async function submit(event) {
     event.preventDefault();
     const { user, secret } = Object.fromEntries(new FormData(event.currentTarget));
-    update({ authorization: user ? 'Basic ' + toBase64(user + ':' + secret) : 'Bearer ' + secret, editing: null });
-    const { data, problem } = await call('me');
-    update(data ? { me: data } : { authorization: null });
+    // Only this request may carry an unchecked password, because each failure delays further logins.
+    const authorization = user ? 'Basic ' + toBase64(user + ':' + secret) : 'Bearer ' + secret;
+    const { data, problem } = await call('me', null, authorization);
+    if (data) update({ me: data, authorization, editing: null });
     setProblem(problem);
   }
   return html`<${Heading} title="Sign in" />
@@ -156,7 +157,9 @@ function App() {
       ${me?.mayView && html`<${SearchBox} />`}
       ${me && html`<div class="tools">
         <${Age} overview=${overview} />
-        <button onClick=${() => update({ paused: !paused, revision: revision + (paused ? 1 : 0) })}>${paused ? 'Resume' : 'Pause'}</button>
+        ${me.mayView && html`<button onClick=${() => update({ paused: !paused, revision: revision + (paused ? 1 : 0) })}>
+          ${paused ? 'Resume' : 'Pause'}
+        </button>`}
         <${EditingSwitch} />
         ${authorization
           ? html`<button onClick=${() => update({ me: null, authorization: null, editing: null })}>Sign out</button>`

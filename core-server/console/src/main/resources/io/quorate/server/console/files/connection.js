@@ -51,7 +51,7 @@ function Others({ servers, own }) {
       const address = consoleOf(server, own);
       const { port } = server.report.console;
       return html`<li>${address
-        ? html`<a class="button" href=${address}>Open server ${server.id}</a>`
+        ? html`<a class="button" href=${address} title=${address}>Open server ${server.id}</a>`
         : html`Server ${server.id} needs a tunnel to port ${port} of ${hostOf(server)}.`}</li>`;
     })}
   </ul>`;

@@ -67,7 +67,7 @@ function State({ lock }) {
     : lock.blocks ? ['weak', 'long wait']
     : holders.length === 0 ? ['', 'free']
     : holders.every((holder) => holder.idle) ? ['', 'idle']
-    : ['holds', lock.kind === 'ELECTION' ? 'led' : 'held'];
+    : ['holds', lock.kind === 'ELECTION' ? 'elected' : 'held'];
   return html`<${Badge} tone=${tone}>${text}<//>`;
 }
 

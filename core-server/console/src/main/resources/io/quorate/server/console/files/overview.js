@@ -27,9 +27,9 @@ const CHARTS = {
 export function Overview({ overview, summary }) {
   const old = isOld(shared, overview);
   const { data } = overview;
-  return html`<${Heading} title="Overview">${data && html`<p class="note">${old && 'Last known: '}${sentence(data)}</p>`}<//>
+  return html`<${Heading} title="Overview">${data && html`<p class="note">${old && data.leader >= 0 && 'Last known: '}${sentence(data)}</p>`}<//>
     <${Loaded} result=${{ data }}>${() => html`
-      <${Numbers} overview=${data} summary=${summary} />
+      <${Numbers} overview=${data} summary=${summary} old=${old} />
       <${Attention} warnings=${data.warnings} summary=${summary} old=${old} />
       <${Section} title="Servers"><${Servers} servers=${data.servers} /><//>
       <${Load} servers=${data.servers} />`}<//>`;
@@ -40,7 +40,7 @@ function sentence({ summary, leader, electionMillis }) {
   return leader >= 0 ? `${summary} Server ${leader} ${leads}.` : summary;
 }
 
-function Numbers({ overview: { servers, sessions, znodes, warnings }, summary }) {
+function Numbers({ overview: { servers, sessions, znodes, warnings, leader }, summary, old }) {
   const serving = servers.filter(({ report }) => report?.status.serving).length;
   const reports = servers.map((server) => server.report).filter(Boolean);
   const writes = reports.reduce((sum, report) => sum + (report.vitals?.samples.at(-1)?.writes ?? 0), 0);
@@ -50,10 +50,13 @@ function Numbers({ overview: { servers, sessions, znodes, warnings }, summary })
     const tally = summary.data?.tallies[kind];
     const tile = { label: RECIPES[kind].title, href: to(RECIPES[kind].list), value: tally ? number(tally.recipes) : '–' };
     if (tally?.findings > 0) return { ...tile, tone: 'weak', note: count(tally.findings, 'warning') };
+    if (old) return { ...tile, note: 'last known' };
     return { ...tile, note: !tally || summary.problem ? 'not checked' : summary.data.gaps.length > 0 ? 'partly checked' : 'no warnings' };
   };
   return html`<${Tiles} tiles=${[
-    { label: 'Servers up', value: `${serving} of ${servers.length}`, tone, note: tone === 'good' ? 'healthy' : count(warnings.length, 'warning') },
+    old && leader >= 0
+      ? { label: 'Servers in service', value: 'unknown', note: `last known: ${serving} of ${servers.length}` }
+      : { label: 'Servers in service', value: `${serving} of ${servers.length}`, tone, note: tone === 'good' ? 'healthy' : count(warnings.length, 'warning') },
     { label: 'Clients', value: number(sessions), note: `${number(writes)} writes/s`, href: to('clients') },
     ...['LOCK', 'SERVICE', 'QUEUE'].map(ofRecipes),
     { label: 'Memory', value: percent(memory), note: count(znodes, 'znode'), href: to('largest', { by: 'bytes' }) },

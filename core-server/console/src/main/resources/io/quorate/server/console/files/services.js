@@ -1,6 +1,7 @@
 import { RecentChanges } from './changes.js';
 import { Ago, Badge, ClientLink, Empty, Note, Section, Table, Tiles, html, number } from './parts.js';
 import { Missing, RecipeDetail, RecipeList, pathColumn, pathOf } from './recipes.js';
+import { Watchers } from './tree.js';
 
 const TONES = { UP: 'good', DEGRADED: 'weak', DOWN: 'bad' };
 
@@ -32,7 +33,7 @@ export const Service = ({ parameters }) => html`<${RecipeDetail} kind="SERVICE" 
     <${RecentChanges} filter=${{ path: parameters.path }} />`}
 <//>`;
 
-const Instances = ({ service: { count, instances } }) => html`
+const Instances = ({ service: { path, count, instances } }) => html`
   <${Tiles} tiles=${[
     { label: 'Instances', value: number(count) },
     { label: 'Available', value: number(instances.filter(({ instance }) => instance.available).length) },
@@ -50,4 +51,5 @@ const Instances = ({ service: { count, instances } }) => html`
       ['Registered', (member) => html`<${Ago} millis=${member.sinceMillis} />`, 'extra'],
     ]} />
     ${count > instances.length && html`<${Note}>The table and the numbers above cover the first ${instances.length} instances.<//>`}
+    <${Note}>Watched by <${Watchers} path=${path} />.<//>
   <//>`;

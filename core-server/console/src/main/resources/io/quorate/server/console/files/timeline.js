@@ -27,7 +27,9 @@ function inLevels(spans) {
 }
 
 export function lengthOf(span) {
-  return !span.fromMillis ? 'unknown' : millisOf(span) < 2000 ? `${millisOf(span)} ms` : duration(millisOf(span));
+  const millis = millisOf(span);
+  if (!span.fromMillis) return 'unknown';
+  return millis < 1000 ? `${millis} ms` : millis < 10_000 ? `${(millis / 1000).toFixed(1)} s` : duration(millis);
 }
 
 /** Shortens billing-1 to b1, for narrow bars. Leaves out the names that would become equal. */
@@ -83,6 +85,7 @@ export function Timeline({ chart: { fromMillis, rows, elections }, locks, kind }
   for (let millis = endMillis; millis >= startMillis; millis -= step) ticks.push(millis);
   const marks = elections.filter((election) => election.timeMillis >= startMillis);
 
+  const leads = rows.every((row) => row.kind === 'ELECTION');
   const shorts = shortNames(all.map((span) => span.owner.name));
   const shortened = new Set();
   function labelOf(name, pixels) {
@@ -137,9 +140,9 @@ export function Timeline({ chart: { fromMillis, rows, elections }, locks, kind }
     ]} />`}
     <div class="legend">
       ${!listed && html`
-        <span><span class="swatch holds" /> holds now</span>
+        <span><span class="swatch holds" /> ${leads ? 'leads' : 'holds'} now</span>
         ${blocking.size > 0 && html`<span><span class="swatch weak" /> keeps others waiting long</span>`}
-        <span><span class="swatch" /> held earlier</span>
+        <span><span class="swatch" /> ${leads ? 'led' : 'held'} earlier</span>
         ${[...shortened].sort().slice(0, LEGEND_MAX).map((name) => html`<span class="short-name"><strong>${shorts.get(name)}</strong> ${name}</span>`)}
         ${marks.slice(0, ELECTIONS_NAMED_MAX).map((election) => html`<span><span class="swatch election" /> ${clock(election.timeMillis)}: ${election.text.split(' (')[0]}</span>`)}`}
       <button class="quiet" onClick=${() => setListed(!listed)}>${listed ? 'Show as bars' : 'Show as a table'}</button>
