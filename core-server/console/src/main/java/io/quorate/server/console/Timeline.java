@@ -36,6 +36,8 @@ final class Timeline {
   /** Each step looks at all holders of its lock, and a read lock can have thousands. */
   private static final int WORK_MAX = 100_000;
 
+  private static final Owner HIDDEN = new Owner("(hidden)", "", "");
+
   private final ReadableTree tree;
   private final long fromMillis;
   private final Map<String, History> histories = new HashMap<>();
@@ -158,7 +160,7 @@ final class Timeline {
   static Owner ownerOf(ReadableTree tree, String path) {
     FoundZnode znode = tree.at(path);
     if (znode == null) {
-      return new Owner("(hidden)", "", "");
+      return HIDDEN;
     }
     SessionInfo session = tree.session(znode.owner());
     return owner(
@@ -179,7 +181,11 @@ final class Timeline {
   private final class History {
     private final String path;
     private final LockQueue queue;
-    private final Map<LockQueue.Request, Owner> owners = new HashMap<>();
+
+    /**
+     * The requests at the moment that the replay has reached. A later znode can have the same name.
+     */
+    private final Map<LockQueue.Request, Requester> requesters = new HashMap<>();
 
     /** The holders at the moment that the replay has reached, with the ends of their spans. */
     private final Map<LockQueue.Request, Long> spanEnds = new LinkedHashMap<>();
@@ -190,7 +196,7 @@ final class Timeline {
     private long truncatedAtMillis;
     private long work;
 
-    private record Tenure(LockQueue.Request request, long fromMillis, long toMillis) {}
+    private record Tenure(Requester requester, long fromMillis, long toMillis) {}
 
     History(String path) {
       this.path = path;
@@ -222,6 +228,7 @@ final class Timeline {
         queue.remove(request);
       } else if (isDeletion) {
         queue.add(request);
+        requesters.put(request, new Requester(HIDDEN));
         if (queue.first(1).contains(request)) {
           queue.setDelayed(false); // a delay begins with the loss of the holder
         }
@@ -229,13 +236,12 @@ final class Timeline {
         return;
       }
       if (Changes.isVisible(tree, entry)) {
-        owners.put(
-            request,
+        requesterOf(request).owner =
             owner(
                 isCreation ? change.after() : change.before(),
                 actor.clientName(),
                 actor.sessionId(),
-                isCreation ? entry.zxid() : 0));
+                isCreation ? entry.zxid() : 0);
       }
       setHolders(queue.holders(), entry.timeMillis());
     }
@@ -246,7 +252,7 @@ final class Timeline {
       holders.forEach(began::remove);
       for (LockQueue.Request request : began) {
         long toMillis = Objects.requireNonNull(spanEnds.remove(request));
-        tenures.add(new Tenure(request, timeMillis, toMillis));
+        tenures.add(new Tenure(requesterOf(request), timeMillis, toMillis));
         if (toMillis == 0) {
           heldSince.put(request, timeMillis);
         }
@@ -260,21 +266,31 @@ final class Timeline {
 
     Row row() {
       List<Tenure> all = new ArrayList<>(tenures);
-      spanEnds.forEach((request, toMillis) -> all.add(new Tenure(request, 0, toMillis)));
+      spanEnds.forEach(
+          (request, toMillis) -> all.add(new Tenure(requesterOf(request), 0, toMillis)));
       List<Span> spans =
           all.stream()
               .filter(tenure -> tenure.toMillis() == 0 || tenure.toMillis() >= fromMillis)
               .limit(SPANS_MAX + 1)
               .map(
                   tenure ->
-                      new Span(ownerOf(tenure.request()), tenure.fromMillis(), tenure.toMillis()))
+                      new Span(tenure.requester().owner, tenure.fromMillis(), tenure.toMillis()))
               .toList();
       return new Row(path, queue.kind(), spans, Math.max(knownFromMillis, truncatedAtMillis));
     }
 
-    private Owner ownerOf(LockQueue.Request request) {
-      Owner known = owners.get(request);
-      return known != null ? known : Timeline.ownerOf(tree, ZnodePath.child(path, request.name()));
+    private Requester requesterOf(LockQueue.Request request) {
+      return requesters.computeIfAbsent(
+          request, present -> new Requester(ownerOf(tree, ZnodePath.child(path, present.name()))));
+    }
+  }
+
+  /** The owner of one znode. The replay learns its token last, when it reaches the creation. */
+  private static final class Requester {
+    Owner owner;
+
+    Requester(Owner owner) {
+      this.owner = owner;
     }
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.Quorate;
+import io.quorate.client.NoNodeException;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
 import io.quorate.recipes.Codec;
@@ -23,6 +24,7 @@ import io.quorate.recipes.queue.QueueSizes;
 import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.server.transport.Await;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -107,6 +109,30 @@ class RecipesTest extends ConsoleFixture {
         .isEqualTo(spans.at("/0/fromMillis"));
     assertThat(get("recipes").at("/timeline/elections/0/text").asText())
         .startsWith("server 1 leads");
+  }
+
+  /** The numbers of the requests begin anew when the directory of an idle lock is deleted. */
+  @Test
+  void requestsWithTheSameName_keepTheirOwnersInTheTimeline() throws InterruptedException {
+    List<String> tokens = new ArrayList<>();
+    for (String name : List.of("first", "second")) {
+      Quorate app = connect(name);
+      try (Grant grant = app.lock("/l").acquire()) {
+        tokens.add(0, Long.toString(grant.fencingToken()));
+      }
+      try {
+        app.client().delete("/l");
+      } catch (NoNodeException expected) {
+        // the servers were faster
+      }
+    }
+
+    try (Grant grant = connect("third").lock("/l").acquire()) {
+      tokens.add(0, Long.toString(grant.fencingToken()));
+      JsonNode spans = get("recipes").at("/timeline/rows/0/spans");
+      assertThat(each(spans, "/owner/name")).containsExactly("third", "second", "first");
+      assertThat(each(spans, "/owner/token")).isEqualTo(tokens);
+    }
   }
 
   @Test
