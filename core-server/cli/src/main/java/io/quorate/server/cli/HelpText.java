@@ -16,6 +16,9 @@ import picocli.CommandLine.Model.OptionSpec;
  * Lays out the help. In the annotation of a command, {@code header} is its summary in lists, and
  * each line of {@code footer} is an example.
  *
+ * <p>A method reference to a class of picocli would keep that class out of the archive of {@code
+ * bin/archive-classes}, so this class uses lambdas.
+ *
  * @param inShell whether the reader types commands without the word "quorate"
  */
 record HelpText(boolean inShell) {
@@ -96,7 +99,7 @@ record HelpText(boolean inShell) {
     List<String> shared =
         command.options().stream()
             .filter(option -> option.inherited() && !option.usageHelp())
-            .map(OptionSpec::longestName)
+            .map(option -> option.longestName())
             .sorted()
             .toList();
     return List.of(
@@ -128,7 +131,7 @@ record HelpText(boolean inShell) {
     return names.stream()
         .map(parent.subcommands()::get)
         .filter(Objects::nonNull)
-        .map(CommandLine::getCommandSpec)
+        .map(line -> line.getCommandSpec())
         .map(
             command ->
                 "%-12s %s"
@@ -140,7 +143,7 @@ record HelpText(boolean inShell) {
     return help.optionListExcludingGroups(
         help.commandSpec().options().stream()
             .filter(option -> !option.hidden() && wanted.test(option))
-            .sorted(Comparator.comparing(OptionSpec::longestName))
+            .sorted(Comparator.comparing((OptionSpec option) -> option.longestName()))
             .toList());
   }
 

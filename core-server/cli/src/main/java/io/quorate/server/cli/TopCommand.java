@@ -3,19 +3,13 @@ package io.quorate.server.cli;
 import io.quorate.data.ServerStatus;
 import io.quorate.data.Zxid;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import org.jline.terminal.Attributes;
-import org.jline.terminal.Attributes.ControlChar;
-import org.jline.terminal.Attributes.LocalFlag;
 import org.jline.terminal.Terminal;
-import org.jline.utils.NonBlockingReader;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
@@ -72,28 +66,13 @@ final class TopCommand implements Callable<Integer> {
 
   private void showUntilQ(Terminal terminal) throws IOException, InterruptedException {
     CliContext context = quorate.context();
-    Attributes before = terminal.getAttributes();
-    Attributes singleKeys = new Attributes(before);
-    singleKeys.setLocalFlags(EnumSet.of(LocalFlag.ICANON, LocalFlag.ECHO), false);
-    singleKeys.setControlChar(ControlChar.VMIN, 1);
-    terminal.setAttributes(singleKeys);
-    try {
+    try (QuitKey key = new QuitKey(terminal)) {
       do {
         // One write, so that the screen does not flicker.
         context.out().print(CLEAR_SCREEN + frame() + "Press q to quit.\n");
-      } while (!context.out().checkError() && !awaitQ(terminal) && !context.stop().isRequested());
-    } finally {
-      terminal.setAttributes(before);
-    }
-  }
-
-  /** Returns false after one interval, or after another key. */
-  private static boolean awaitQ(Terminal terminal) throws IOException {
-    try {
-      int key = terminal.reader().read(Display.INTERVAL.toMillis());
-      return key == 'q' || key == 'Q' || key == NonBlockingReader.EOF;
-    } catch (InterruptedIOException e) {
-      return true; // Ctrl-C in the shell
+      } while (!context.out().checkError()
+          && !key.await(Display.INTERVAL)
+          && !context.stop().isRequested());
     }
   }
 
