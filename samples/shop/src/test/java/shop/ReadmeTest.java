@@ -45,11 +45,11 @@ class ReadmeTest {
 
       public class Readme {
         public List<String> calls;
-        Readme log = this, exporter = this, pool = this;
+        Readme exporter = this, pool = this;
         org.springframework.jdbc.core.JdbcTemplate jdbc;
 
         void charge(java.sql.Connection connection, int invoice) { calls.add("charged"); }
-        void warn(String message, Exception e) { calls.add("refused"); }
+        void retryLater(int invoice) { calls.add("refused"); }
         void start(long token) { calls.add("elected"); }
         void stop() {}
         void resize(int max) { calls.add("max " + max); }
