@@ -91,8 +91,8 @@ public final class AdversaryMain implements Callable<Integer> {
       servers.awaitAllServing();
       List<Bystander> bystanders = new ArrayList<>();
       for (int id : servers.members()) {
-        NodeThread node = new NodeThread(servers.pid(id));
-        bystanders.add(new Bystander(servers.clientPort(id), node, machine, () -> present));
+        bystanders.add(
+            new Bystander(servers.clientPort(id), servers.pid(id), machine, () -> present));
       }
       warmUp(bystanders);
       attack(servers, bystanders);

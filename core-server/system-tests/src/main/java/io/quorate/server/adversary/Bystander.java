@@ -28,13 +28,15 @@ final class Bystander implements AutoCloseable {
    *
    * @param machineMillis the part of the time in which the machine has stalled
    * @param node what the node thread of its server has done meanwhile
+   * @param http the same for the thread of the HTTP API
    * @param error empty if the request has succeeded
    */
   record Wait(
       String client,
       long millis,
       long machineMillis,
-      NodeThread.Times node,
+      ServerThread.Times node,
+      ServerThread.Times http,
       String attack,
       String error) {
     long serverMillis() {
@@ -49,7 +51,8 @@ final class Bystander implements AutoCloseable {
   private final QuorateClient client;
   private final String path;
   private final MachineStalls machine;
-  private final NodeThread node;
+  private final ServerThread node;
+  private final ServerThread http;
   private final Supplier<String> attack;
   private final int port;
   private final List<Thread> threads =
@@ -57,10 +60,11 @@ final class Bystander implements AutoCloseable {
   private final List<Wait> waits = new ArrayList<>();
   private volatile boolean stopped;
 
-  Bystander(int port, NodeThread node, MachineStalls machine, Supplier<String> attack)
-      throws InterruptedException {
+  Bystander(int port, long pid, MachineStalls machine, Supplier<String> attack)
+      throws IOException, InterruptedException {
     this.port = port;
-    this.node = node;
+    node = new ServerThread(pid, "node");
+    http = new ServerThread(pid, "http");
     this.machine = machine;
     this.attack = attack;
     path = "/bystander-" + port;
@@ -122,7 +126,8 @@ final class Bystander implements AutoCloseable {
   private void measure(Request request) throws InterruptedException {
     String during = attack.get();
     MachineStalls.Reading before = machine.read();
-    NodeThread.Times nodeBefore = node.times();
+    ServerThread.Times nodeBefore = node.times();
+    ServerThread.Times httpBefore = http.times();
     long startNanos = System.nanoTime();
     String error = "";
     try {
@@ -138,6 +143,7 @@ final class Bystander implements AutoCloseable {
             millis,
             machineMillis,
             node.times().since(nodeBefore),
+            http.times().since(httpBefore),
             during,
             error);
     synchronized (waits) {

@@ -4,13 +4,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The node thread of a server process, as Linux sees it. Its times explain a long wait in the
- * report, but never excuse it.
+ * An event loop of a server process, as Linux sees it. Its times explain a long wait in the report,
+ * but never excuse it.
  */
-final class NodeThread {
+final class ServerThread {
   /**
    * @param runningMillis time on a processor
    * @param starvedMillis time in which the thread had work, but all processors were busy
@@ -22,26 +23,38 @@ final class NodeThread {
     }
   }
 
-  private final Path statistics;
+  /** Linux shortens names, so the idle clock of the HTTP API looks like its event loop. */
+  private final List<Path> statistics;
 
-  NodeThread(long pid) throws IOException {
+  /**
+   * @param name "node" or "http"
+   */
+  ServerThread(long pid, String name) throws IOException {
     Path tasks = Path.of("/proc", Long.toString(pid), "task");
     try (Stream<Path> threads = Files.isDirectory(tasks) ? Files.list(tasks) : Stream.empty()) {
-      statistics = threads.filter(NodeThread::isNode).findAny().orElse(tasks).resolve("schedstat");
+      statistics =
+          threads
+              .filter(it -> read(it.resolve("comm"), "").matches("(?s)quorate-\\d+-" + name + ".*"))
+              .map(it -> it.resolve("schedstat"))
+              .filter(Files::exists)
+              .toList();
     }
-    if (!Files.exists(statistics)) {
-      System.out.printf("Process %d has no statistics of a node thread. Its times are 0.%n", pid);
+    if (statistics.isEmpty()) {
+      System.out.printf(
+          "Process %d has no statistics of its %s thread. Its times are 0.%n", pid, name);
     }
-  }
-
-  private static boolean isNode(Path thread) {
-    return read(thread.resolve("comm"), "").matches("(?s)quorate-\\d+-node.*");
   }
 
   /** Returns the sums since the start; zeros on another system, or if the server has ended. */
   Times times() {
-    String[] nanos = read(statistics, "0 0").split(" ", -1);
-    return new Times(millis(nanos[0]), millis(nanos[1]));
+    long running = 0;
+    long starved = 0;
+    for (Path file : statistics) {
+      String[] nanos = read(file, "0 0").split(" ", -1);
+      running += millis(nanos[0]);
+      starved += millis(nanos[1]);
+    }
+    return new Times(running, starved);
   }
 
   private static long millis(String nanos) {
