@@ -3,7 +3,6 @@ package io.quorate.server.http;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.netty.channel.EventLoop;
 import io.quorate.client.Consistency;
 import io.quorate.client.Op;
 import io.quorate.client.OperationException;
@@ -48,9 +47,9 @@ final class Configs {
 
   record History(String path, List<Revision> versions) {}
 
-  Configs(EventLoop loop, LocalClients clients) {
+  Configs(Turns turns, LocalClients clients) {
     this.clients = clients;
-    view = new View(loop, clients, WatchScope.ZNODE, true, Configs::read);
+    view = new View(turns, clients, WatchScope.ZNODE, true, Configs::read);
   }
 
   private static String pathIn(Parameters in) {

@@ -2,21 +2,16 @@ package io.quorate.server.http;
 
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.netty.channel.EventLoop;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchScope;
 import io.quorate.recipes.internal.Settled;
-import io.quorate.server.threads.Threads;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -33,17 +28,21 @@ final class Feed<S> {
    */
   private static final Duration READ_AGAIN = Duration.ofSeconds(15);
 
-  private final EventLoop loop;
+  private final Turns.Share share;
   private final Function<String, CompletableFuture<S>> reader;
   private final Consumer<Feed<S>> whenUnused;
-  private final Set<Runnable> listeners = new LinkedHashSet<>();
   private final Watch watch;
   private final Subscription states;
-  private final ScheduledFuture<?> timer;
+  private final Subscription timer;
 
   /** The reads that have not begun, by the revision that their followers have. */
   private final Map<String, CompletableFuture<S>> queued = new HashMap<>();
 
+  /** The cursors that wait for a change, with their next steps. A change visits no others. */
+  private final Map<Cursor, Runnable> asleep = new LinkedHashMap<>();
+
+  private int cursors;
+  private long changes;
   private CompletableFuture<?> lastRead;
   private @Nullable Throwable broken;
 
@@ -51,13 +50,13 @@ final class Feed<S> {
    * @param reader returns the state that follows a revision
    */
   Feed(
-      EventLoop loop,
+      Turns.Share share,
       QuorateClient client,
       String path,
       WatchScope scope,
       Function<String, CompletableFuture<S>> reader,
       Consumer<Feed<S>> whenUnused) {
-    this.loop = loop;
+    this.share = share;
     this.reader = reader;
     this.whenUnused = whenUnused;
     watch = client.watch(path, scope, event -> wake()).onEnd(this::fail);
@@ -71,20 +70,57 @@ final class Feed<S> {
                 });
     // A read fails if this server stays without a quorum, and the client can go to another one.
     states = client.onStateChange(state -> wake());
-    timer = Threads.every(loop, READ_AGAIN, this::wake);
+    timer = share.every(READ_AGAIN, this::wake);
   }
 
-  /** Calls a listener whenever the state may have changed. */
-  Subscription listen(Runnable listener) {
-    listeners.add(listener);
-    return () -> {
-      if (listeners.remove(listener) && listeners.isEmpty()) {
+  Cursor open() {
+    cursors++;
+    return new Cursor();
+  }
+
+  /** What one request has seen of the feed. It reads and waits in turn, never both at once. */
+  final class Cursor {
+    private static final long NOTHING = -1;
+
+    /** The number of changes before its last read. */
+    private long seen = NOTHING;
+
+    private Cursor() {}
+
+    /** Returns the result of a read that begins after this call, in a task of its own. */
+    CompletableFuture<S> read(String revision) {
+      seen = changes;
+      return share.nextAfter(Feed.this.read(revision));
+    }
+
+    /** Runs a step as soon as the state may differ from that of the last read. */
+    void afterChange(Runnable step) {
+      if (seen == changes) {
+        asleep.put(this, step);
+      } else {
+        step.run();
+      }
+    }
+
+    /** Acts like a change, but only for this cursor. */
+    void wake() {
+      seen = NOTHING;
+      Runnable step = asleep.remove(this);
+      if (step != null) {
+        share.execute(step);
+      }
+    }
+
+    /** Call this exactly once. */
+    void close() {
+      asleep.remove(this);
+      if (--cursors == 0) {
         watch.close();
         states.close();
-        timer.cancel(false);
-        whenUnused.accept(this);
+        timer.close();
+        whenUnused.accept(Feed.this);
       }
-    };
+    }
   }
 
   boolean isBroken() {
@@ -92,7 +128,9 @@ final class Feed<S> {
   }
 
   private void wake() {
-    List.copyOf(listeners).forEach(Runnable::run);
+    changes++;
+    asleep.values().forEach(share::execute);
+    asleep.clear();
   }
 
   private void fail(Throwable failure) {
@@ -100,14 +138,13 @@ final class Feed<S> {
     wake();
   }
 
-  /** Returns the result of a read that begins after this call. */
-  CompletableFuture<S> read(String revision) {
+  private CompletableFuture<S> read(String revision) {
     return queued.computeIfAbsent(
         revision,
         key -> {
           CompletableFuture<S> read =
               lastRead
-                  .thenCompose(done -> Turns.next(loop))
+                  .thenCompose(done -> share.next())
                   .thenCompose(
                       turn -> {
                         queued.remove(key);

@@ -1,6 +1,5 @@
 package io.quorate.server.http;
 
-import io.netty.channel.EventLoop;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.WatchScope;
 import java.util.HashMap;
@@ -23,28 +22,28 @@ final class Feeds<S> {
 
   private record Key(User user, String path) {}
 
-  private final EventLoop loop;
+  private final Turns turns;
   private final LocalClients clients;
   private final WatchScope scope;
   private final Reader<S> reader;
   private final Map<Key, Feed<S>> feeds = new HashMap<>();
 
-  Feeds(EventLoop loop, LocalClients clients, WatchScope scope, Reader<S> reader) {
-    this.loop = loop;
+  Feeds(Turns turns, LocalClients clients, WatchScope scope, Reader<S> reader) {
+    this.turns = turns;
     this.clients = clients;
     this.scope = scope;
     this.reader = reader;
   }
 
-  /** Returns a feed, to which the caller must {@linkplain Feed#listen listen} at once. */
-  Feed<S> of(User user, String path) {
+  /** Begins to follow a path. The caller must close the result. */
+  Feed<S>.Cursor follow(User user, String path) {
     Key key = new Key(user, path);
     Feed<S> feed = feeds.get(key);
     if (feed == null || feed.isBroken()) {
       QuorateClient watching = clients.of(user);
       feed =
           new Feed<>(
-              loop,
+              turns.of(user),
               watching,
               path,
               scope,
@@ -59,6 +58,6 @@ final class Feeds<S> {
               unused -> feeds.remove(key, unused));
       feeds.put(key, feed);
     }
-    return feed;
+    return feed.open();
   }
 }

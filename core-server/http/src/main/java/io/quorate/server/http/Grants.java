@@ -2,7 +2,6 @@ package io.quorate.server.http;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.netty.channel.EventLoop;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.WatchScope;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class Grants {
   private static final int HOLDERS_MAX = 100;
 
-  private final EventLoop loop;
+  private final Turns turns;
   private final LocalClients clients;
   private final Leases leases;
   private final Function<String, LeasedQueue> queues;
@@ -60,37 +59,37 @@ final class Grants {
       implements View.State {}
 
   private Grants(
-      EventLoop loop,
+      Turns turns,
       LocalClients clients,
       Leases leases,
       Function<String, LeasedQueue> queues,
       Function<Lock, View.State> shown) {
-    this.loop = loop;
+    this.turns = turns;
     this.clients = clients;
     this.leases = leases;
     this.queues = queues;
     orders =
         new Feeds<>(
-            loop,
+            turns,
             clients,
             WatchScope.ZNODE,
             (client, path, after) -> queues.apply(path).read(client));
     view =
         new View(
-            loop,
+            turns,
             clients,
             WatchScope.ZNODE,
             false,
             (client, path, after) -> read(client, path).thenApply(shown));
   }
 
-  static Grants ofLocks(EventLoop loop, LocalClients clients, Leases leases) {
-    return new Grants(loop, clients, leases, LeasedQueue::ofLock, lock -> lock);
+  static Grants ofLocks(Turns turns, LocalClients clients, Leases leases) {
+    return new Grants(turns, clients, leases, LeasedQueue::ofLock, lock -> lock);
   }
 
-  static Grants ofElections(EventLoop loop, LocalClients clients, Leases leases) {
+  static Grants ofElections(Turns turns, LocalClients clients, Leases leases) {
     return new Grants(
-        loop,
+        turns,
         clients,
         leases,
         LeasedQueue::ofElection,
@@ -136,7 +135,7 @@ final class Grants {
   }
 
   CompletableFuture<Grant> acquire(Request request, Parameters in) {
-    return new Waiter(loop, clients, leases, orders, queues.apply(in.text("path")), request, in)
+    return new Waiter(turns, clients, leases, orders, queues.apply(in.text("path")), request, in)
         .begin();
   }
 

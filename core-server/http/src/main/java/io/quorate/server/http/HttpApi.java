@@ -49,6 +49,7 @@ public final class HttpApi implements HttpProtocol {
   private final QuorateServer server;
   private final EventLoops loops;
   private final EventLoop loop;
+  private final Turns turns;
   private final Description description = new Description();
   private final LocalClients clients;
   private final HttpMemory memory;
@@ -66,37 +67,38 @@ public final class HttpApi implements HttpProtocol {
     loops = EventLoops.start("quorate-" + server.id() + "-http", 1);
     loop = loops.next();
     channels = new DefaultChannelGroup("HTTP connections", loop, true);
-    clients = new LocalClients(server, loop);
+    turns = new Turns(loop, server.options().clock());
+    clients = new LocalClients(server, turns);
     memory = new HttpMemory(server.config().client().pendingBytesMax());
     pauses = new Pauses("quorate-" + server.id() + "-http-clock", server.options().clock());
     meters = new ServerMeters(server.options().meters(), server.id());
 
-    Leases leases = new Leases(server, loop, clients);
+    Leases leases = new Leases(server, turns, clients);
     endpoints.put("createLease", leases::create);
     endpoints.put("renewLease", leases::renew);
     endpoints.put("revokeLease", leases::revoke);
-    Grants locks = Grants.ofLocks(loop, clients, leases);
+    Grants locks = Grants.ofLocks(turns, clients, leases);
     endpoints.put("getLock", locks::get);
     endpoints.put("acquireLock", locks::acquire);
     endpoints.put("renewLock", locks::renew);
     endpoints.put("releaseLock", locks::release);
-    Grants elections = Grants.ofElections(loop, clients, leases);
+    Grants elections = Grants.ofElections(turns, clients, leases);
     endpoints.put("getElection", elections::get);
     endpoints.put("acquireLeadership", elections::acquire);
     endpoints.put("renewLeadership", elections::renew);
     endpoints.put("releaseLeadership", elections::release);
-    Configs configs = new Configs(loop, clients);
+    Configs configs = new Configs(turns, clients);
     endpoints.put("getConfig", configs::get);
     endpoints.put("setConfig", configs::set);
     endpoints.put("getHistory", configs::history);
-    Services services = new Services(loop, clients, leases);
+    Services services = new Services(turns, clients, leases);
     endpoints.put("getServices", services::names);
     endpoints.put("getInstances", services::instances);
     endpoints.put("getTargets", services::targets);
     endpoints.put("register", services::register);
     endpoints.put("drain", services::drain);
     endpoints.put("deregister", services::deregister);
-    Znodes znodes = new Znodes(loop, clients, leases);
+    Znodes znodes = new Znodes(turns, clients, leases);
     endpoints.put("getZnode", znodes::get);
     endpoints.put("getChildren", znodes::children);
     endpoints.put("createZnode", znodes::create);
@@ -130,7 +132,11 @@ public final class HttpApi implements HttpProtocol {
     Request request =
         new Request(
             "POST", path, Map.of(), body, user, now, new CompletableFuture<>(), () -> false, null);
-    return Turns.next(loop).thenCompose(turn -> answer(request, () -> {}));
+    CompletableFuture<Void> turn = new CompletableFuture<>();
+    // In this order, because a turn that is complete already would run the request on this thread.
+    CompletableFuture<Response> response = turn.thenCompose(begun -> answer(request, () -> {}));
+    turns.of(user).execute(() -> turn.complete(null));
+    return response;
   }
 
   // ---- connections -----------------------------------------------------------------------------
@@ -161,7 +167,7 @@ public final class HttpApi implements HttpProtocol {
         loop,
         channel -> {
           channels.add(channel);
-          new HttpConnection(this, memory, pauses, port, channel).install();
+          new HttpConnection(this, turns, memory, pauses, port, channel).install();
         });
   }
 
@@ -316,6 +322,7 @@ public final class HttpApi implements HttpProtocol {
   public void close() {
     closed = true;
     channels.close().awaitUninterruptibly(CLOSE_MILLIS_MAX);
+    loop.execute(turns::close);
     loop.submit(clients::close).awaitUninterruptibly(CLOSE_MILLIS_MAX);
     loops.close();
     pauses.close();

@@ -53,7 +53,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the requests of one connection, and answers them one after the other. */
+/**
+ * Reads the requests of one connection, and answers them one after the other.
+ *
+ * <p>An event of the socket only copies bytes. All other work waits for its {@linkplain Turns
+ * turn}: the decoding in the share of the address, and the request in that of its user.
+ */
 final class HttpConnection extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
@@ -66,16 +71,20 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   /** The most that a request keeps of its body while it waits: a few copies of a long path. */
   private static final int KEPT_BYTES_MAX = 256 << 10;
 
+  /** A large answer gives way to other tasks after so many bytes. */
+  private static final int SENT_BYTES_PER_TASK = 32 * HttpMemory.SMALL_BYTES_MAX;
+
   private static final byte[] NOTHING = {};
 
   private final HttpApi api;
+  private final Turns turns;
   private final HttpMemory memory;
   private final Pauses pauses;
   private final ClientPort port;
   private final Channel channel;
   private final List<Identity> ofConnection;
 
-  private final InputScale scale = new InputScale(this::weigh);
+  private final InputScale scale = new InputScale(this::regulate);
 
   /**
    * By the hash of the header Authorization, which can be long. The server closes the connection if
@@ -88,7 +97,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
   private long laterBytes;
 
-  /** The heap for the present request, without {@link #body}. */
+  /** The heap for the present request, without its body. */
   private long requestBytes;
 
   private @Nullable HttpRequest head;
@@ -98,6 +107,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   /** The request that is running or being answered. */
   private @Nullable Exchange exchange;
 
+  /** The share of the last user, or of the address before the first request. */
+  private Turns.Share share;
+
+  private boolean decodingIsQueued;
+
   /** Whether the last answer has been sent. */
   private boolean finished;
 
@@ -106,13 +120,27 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   /** A part of a request, and the heap that it takes. */
   private record Part(HttpObject message, long bytes) {}
 
-  HttpConnection(HttpApi api, HttpMemory memory, Pauses pauses, ClientPort port, Channel channel) {
+  /**
+   * The sender of input, whose user is not known yet. Short input has its own share, so it also
+   * overtakes the long headers and the pipelines of other users behind the same proxy.
+   */
+  private record Source(List<Identity> ofConnection, boolean isShort) {}
+
+  HttpConnection(
+      HttpApi api,
+      Turns turns,
+      HttpMemory memory,
+      Pauses pauses,
+      ClientPort port,
+      Channel channel) {
     this.api = api;
+    this.turns = turns;
     this.memory = memory;
     this.pauses = pauses;
     this.port = port;
     this.channel = channel;
     ofConnection = Remote.identities(channel);
+    share = turns.of(new Source(ofConnection, true));
   }
 
   /** Adds this handler to the pipeline, behind those that it needs. */
@@ -159,11 +187,35 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   /** Reports the heap that the input takes now. */
   private void weigh() {
     if (channel.isActive()) {
-      memory.holdInput(this, scale.heldBytes() + requestBytes + body.length + laterBytes);
+      memory.holdInput(this, scale.heldBytes() + requestBytes() + body.length + laterBytes);
     }
   }
 
+  private long requestBytes() {
+    return requestBytes + (exchange == null ? 0 : exchange.content.length);
+  }
+
   // ---- input -----------------------------------------------------------------------------------
+
+  /** Queues the decoding of waiting input, and stops reading while there is much of it. */
+  private void regulate() {
+    weigh();
+    // Reading also goes on during a request, in order to notice a client that leaves.
+    channel.config().setAutoRead(scale.isShort());
+    if (!decodingIsQueued && !scale.isEmpty() && (exchange == null || finished)) {
+      decodingIsQueued = true;
+      turns.of(new Source(ofConnection, scale.isShort())).execute(this::decode);
+    }
+  }
+
+  private void decode() {
+    decodingIsQueued = false;
+    scale.decode(() -> exchange == null && !finished);
+    if (finished) {
+      scale.discard();
+    }
+    regulate();
+  }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
@@ -174,10 +226,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
     Part part = new Part((HttpObject) message, scale.take());
     if (exchange != null) {
-      // Reading goes on until now, in order to notice a client that leaves.
       later.add(part);
       laterBytes += part.bytes();
-      channel.config().setAutoRead(false);
     } else {
       take(part);
     }
@@ -259,7 +309,6 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       next.run(logins.get(hash));
       return;
     }
-    requestBytes += next.content.length;
     closeAfter(port.config().idleTimeout());
     port.security()
         .logins()
@@ -267,8 +316,6 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             channel,
             authorization,
             identity -> {
-              requestBytes -= next.content.length;
-              weigh();
               closeAfter(null);
               logins.put(hash, identity);
               next.run(identity);
@@ -289,9 +336,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     finished = true;
     forgetInput();
     memory.release(this);
-    if (exchange != null && exchange.started) {
-      memory.abandon(requestBytes, exchange.ended);
-      requestBytes = 0;
+    scale.discard();
+    if (exchange != null && exchange.started && !exchange.abandoned) {
+      exchange.abandoned = true;
+      memory.abandon(requestBytes(), exchange.ended);
     }
     later.forEach(part -> ReferenceCountUtil.release(part.message()));
     later.clear();
@@ -336,7 +384,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   /** Closing at once would reset a client that still sends, and it would not get the answer. */
   private void finish() {
     finished = true;
-    channel.config().setAutoRead(true);
+    regulate();
     closeAfter(port.config().lingerTimeout());
     Unwatched.closeOutput((DuplexChannel) channel);
   }
@@ -382,7 +430,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             isLast && to == bytes.length
                 ? new DefaultLastHttpContent(slice)
                 : new DefaultHttpContent(slice));
-    if (!written.isDone()) {
+    boolean waits = !written.isDone();
+    if (waits) {
       closeAfter(port.config().idleTimeout());
     }
     written.addListener(
@@ -390,11 +439,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
           closeAfter(null);
           if (!done.isSuccess()) {
             Unwatched.close(channel);
-          } else if (to < bytes.length) {
-            send(bytes, to, isLast, sent);
-          } else {
+          } else if (to == bytes.length) {
             memory.holdAnswer(this, NOTHING);
             sent.run();
+          } else if (waits || to % SENT_BYTES_PER_TASK == 0) {
+            share.execute(() -> send(bytes, to, isLast, sent));
+          } else {
+            send(bytes, to, isLast, sent);
           }
         });
   }
@@ -408,8 +459,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       laterBytes -= part.bytes();
       take(part);
     }
-    weigh();
-    channel.config().setAutoRead(finished || later.isEmpty());
+    regulate();
   }
 
   /** One request and its answer. */
@@ -421,6 +471,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private byte[] content;
     private boolean started;
+    private boolean abandoned;
     private boolean streams;
 
     Exchange(HttpRequest request, byte[] content) {
@@ -435,23 +486,32 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
           .forEach(it -> headers.put(it.getKey().toLowerCase(Locale.ROOT), it.getValue()));
       List<Identity> identities =
           Stream.concat(ofConnection.stream(), Stream.ofNullable(login)).toList();
-      boolean wantsEvents = headers.getOrDefault("accept", "").contains("text/event-stream");
-      Request parsed =
-          new Request(
-              request.method().name(),
-              request.uri(),
-              headers,
-              content,
-              User.of(headers, identities, port.security().config(), "http"),
-              arrivedNanos,
-              left,
-              paused,
-              wantsEvents ? this : null);
-      content = NOTHING;
+      User user = User.of(headers, identities, port.security().config(), "http");
       started = true;
-      // Not at once, or a long pipeline of requests that fail would overflow the stack.
+      share = turns.of(user);
       Settled.then(
-          api.answer(parsed), channel.eventLoop(), this::answer, cause -> Unwatched.close(channel));
+          share.next().thenCompose(turn -> api.answer(handOver(headers, user))),
+          share,
+          this::answer,
+          cause -> Unwatched.close(channel));
+    }
+
+    /** From now on, the API counts the memory of the body. */
+    private Request handOver(Map<String, String> headers, User user) {
+      byte[] whole = content;
+      content = NOTHING;
+      weigh();
+      boolean wantsEvents = headers.getOrDefault("accept", "").contains("text/event-stream");
+      return new Request(
+          request.method().name(),
+          request.uri(),
+          headers,
+          whole,
+          user,
+          arrivedNanos,
+          left,
+          paused,
+          wantsEvents ? this : null);
     }
 
     private void answer(Response response) {

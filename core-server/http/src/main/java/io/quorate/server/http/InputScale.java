@@ -7,10 +7,17 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.quorate.server.base.Invariant;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates the heap that Netty's decoder uses for one connection. It stands before the decoder,
- * which shows nothing until the headers are complete. Short headers take thirty times their size.
+ * Holds the input of a connection until its turn, and passes it to Netty's decoder in slices.
+ *
+ * <p>It also estimates the heap that the decoder uses, which shows nothing until the headers are
+ * complete. Short headers take thirty times their size.
  */
 final class InputScale extends ChannelInboundHandlerAdapter {
   private static final int LINE_BYTES_MAX = 16 << 10;
@@ -22,7 +29,12 @@ final class InputScale extends ChannelInboundHandlerAdapter {
   /** A slice can end one request and begin the next one, whose share is then not counted. */
   private static final int SLICE_BYTES = 1 << 10;
 
+  private static final int SLICES_PER_TASK = 16;
+
   private final Runnable afterRead;
+  private final Queue<ByteBuf> slices = new ArrayDeque<>();
+  private long slicesBytes;
+  private @Nullable ChannelHandlerContext context;
 
   /** For the part that the decoder has not passed on yet. */
   private long undecodedBytes;
@@ -53,19 +65,65 @@ final class InputScale extends ChannelInboundHandlerAdapter {
   }
 
   @Override
-  public void channelRead(ChannelHandlerContext context, Object message) {
+  public void handlerAdded(ChannelHandlerContext added) {
+    context = added;
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext from, Object message) {
     ByteBuf bytes = (ByteBuf) message;
     try {
-      while (bytes.isReadable() && context.channel().isActive()) {
+      while (bytes.isReadable() && from.channel().isActive()) {
         int size = Math.min(SLICE_BYTES, bytes.readableBytes());
-        undecodedBytes += size;
+        slicesBytes += size + OBJECT_BYTES;
         // A copy, because a slice would keep the whole buffer alive.
-        context.fireChannelRead(Unpooled.buffer(size).writeBytes(bytes, size));
+        slices.add(Unpooled.buffer(size).writeBytes(bytes, size));
       }
     } finally {
       bytes.release();
     }
     afterRead.run();
+  }
+
+  /** The decoder must not see this, because it would ask the socket for more. */
+  @Override
+  public void channelReadComplete(ChannelHandlerContext from) {}
+
+  /** A client may release its lock and leave without waiting for the answer. */
+  @Override
+  public void channelInactive(ChannelHandlerContext from) {
+    if (isShort()) {
+      decode(() -> true);
+    }
+    from.fireChannelInactive();
+  }
+
+  boolean isEmpty() {
+    return slices.isEmpty();
+  }
+
+  /** Returns whether little input waits, such as one ordinary request. */
+  boolean isShort() {
+    return slices.size() <= 1;
+  }
+
+  /** Passes some input to the decoder, but only while the connection wants more. */
+  void decode(BooleanSupplier wanted) {
+    ChannelHandlerContext to = Invariant.present(context, "the handler is in no pipeline");
+    for (int i = 0; i < SLICES_PER_TASK && !isEmpty() && wanted.getAsBoolean(); i++) {
+      ByteBuf slice = slices.remove();
+      slicesBytes -= slice.readableBytes() + OBJECT_BYTES;
+      undecodedBytes += slice.readableBytes();
+      to.fireChannelRead(slice);
+    }
+    if (isEmpty() || !wanted.getAsBoolean()) {
+      to.fireChannelReadComplete(); // the decoder drops the bytes that it has used
+    }
+  }
+
+  void discard() {
+    slices.clear();
+    slicesBytes = 0;
   }
 
   /** Returns the heap of the part that the decoder has just passed on. */
@@ -76,8 +134,10 @@ final class InputScale extends ChannelInboundHandlerAdapter {
     return bytes + OBJECT_BYTES;
   }
 
-  /** Returns the heap that the decoder holds now. */
+  /** Returns the heap that the slices and the decoder hold now. */
   long heldBytes() {
-    return undecodedBytes + Math.max(lineBytes, Math.min(undecodedBytes, LINE_BYTES_MAX));
+    return slicesBytes
+        + undecodedBytes
+        + Math.max(lineBytes, Math.min(undecodedBytes, LINE_BYTES_MAX));
   }
 }

@@ -3,8 +3,8 @@ package io.quorate.server.http;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.netty.channel.EventLoop;
 import io.quorate.client.OutcomeUnknownException;
+import io.quorate.client.Subscription;
 import io.quorate.client.session.SessionMachine;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Zxid;
@@ -13,14 +13,12 @@ import io.quorate.recipes.internal.LeasedQueue;
 import io.quorate.recipes.internal.Settled;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.request.Renewals;
-import io.quorate.server.threads.Threads;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -40,8 +38,11 @@ final class Leases {
   /** The clocks of two machines differ in speed by less than one part in so many. */
   private static final int CLOCK_DRIFT_PART = 1_000;
 
+  /** A renewal returns the paths of so many znodes. */
+  private static final int LISTED_MAX = 1_000;
+
   private final QuorateServer server;
-  private final EventLoop loop;
+  private final Turns turns;
   private final LocalClients clients;
 
   /** The least recently used one comes first. */
@@ -55,9 +56,9 @@ final class Leases {
 
   record Ended(boolean ended) {}
 
-  Leases(QuorateServer server, EventLoop loop, LocalClients clients) {
+  Leases(QuorateServer server, Turns turns, LocalClients clients) {
     this.server = server;
-    this.loop = loop;
+    this.turns = turns;
     this.clients = clients;
   }
 
@@ -116,7 +117,7 @@ final class Leases {
 
   /** Renews a lease, and deletes the remains of requests that an operator has deleted. */
   CompletableFuture<Renewals.Open> renew(Request request, LeaseId id) {
-    return renew(id, Integer.MAX_VALUE)
+    return renew(request, id, Integer.MAX_VALUE, LISTED_MAX)
         .thenApply(
             open -> {
               for (String alias : LeasedQueue.orphansAmong(open.ephemerals())) {
@@ -128,23 +129,29 @@ final class Leases {
             });
   }
 
-  /** Renews a lease unless it owns more than {@code znodesMax} znodes. */
-  CompletableFuture<Renewals.Open> renew(LeaseId id, int znodesMax) {
+  /** Renews a lease unless it owns more than {@code znodesMax} znodes. Lists none of them. */
+  CompletableFuture<Renewals.Open> keepAlive(Request request, LeaseId id, int znodesMax) {
+    return renew(request, id, znodesMax, 0);
+  }
+
+  private CompletableFuture<Renewals.Open> renew(
+      Request request, LeaseId id, int znodesMax, int listedMax) {
+    Turns.Share share = turns.of(request.user());
     CompletableFuture<Renewals.Outcome> outcome = new CompletableFuture<>();
-    ScheduledFuture<?> timer =
-        Threads.after(
-            loop,
-            LocalClients.TIMEOUT,
-            () -> outcome.complete(new Renewals.Unavailable(noAnswer())));
+    Subscription timer =
+        share.after(
+            LocalClients.TIMEOUT, () -> outcome.complete(new Renewals.Unavailable(noAnswer())));
     server.post(
         node ->
             node.betweenCommands(
-                () -> node.renewals().renew(id.sessionId(), id.secret(), znodesMax, outcome)));
-    return outcome
-        .thenCompose(answer -> Turns.next(loop).thenApply(turn -> answer))
+                () ->
+                    node.renewals()
+                        .renew(id.sessionId(), id.secret(), znodesMax, listedMax, outcome)));
+    return share
+        .nextAfter(outcome)
         .thenApply(
             answer -> {
-              timer.cancel(false);
+              timer.close();
               if (answer instanceof Renewals.Unavailable why) {
                 throw refusal(new ServerMessage.Refused(ErrorCode.NOT_SERVING, why.reason()));
               }
@@ -173,7 +180,8 @@ final class Leases {
         .whenComplete(
             (result, failure) -> {
               busy.remove(id, done);
-              loop.execute(() -> done.complete(null)); // a long line would overflow the stack
+              // Not at once, or a long line would overflow the stack.
+              turns.of(request.user()).execute(() -> done.complete(null));
             });
   }
 
@@ -205,16 +213,19 @@ final class Leases {
               if (why.code() == ErrorCode.SESSION_MOVED
                   && number < ATTEMPTS_MAX
                   && (idempotent || !isUnknown)) {
-                return pause(number)
+                return pause(request, number)
                     .thenCompose(over -> attempt(request, id, idempotent, action, number + 1));
               }
               return failedFuture(isUnknown ? failure : refusal(why));
             });
   }
 
-  private CompletableFuture<Void> pause(int attempt) {
+  private CompletableFuture<Void> pause(Request request, int attempt) {
     long millis = ThreadLocalRandom.current().nextInt(attempt * PAUSE_MILLIS_PER_ATTEMPT);
-    return Turns.after(loop, Duration.ofMillis(millis));
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    var unused =
+        turns.of(request.user()).after(Duration.ofMillis(millis), () -> over.complete(null));
+    return over;
   }
 
   private LeaseSession sessionOf(LeaseId id, User user) {
@@ -242,9 +253,9 @@ final class Leases {
   }
 
   private <T> CompletableFuture<T> inTime(LeaseSession session, CompletableFuture<T> work) {
-    ScheduledFuture<?> timer =
-        Threads.after(loop, LocalClients.TIMEOUT, () -> session.detach(noAnswer()));
-    return work.whenComplete((result, failure) -> timer.cancel(false));
+    Subscription timer =
+        turns.of(session.user()).after(LocalClients.TIMEOUT, () -> session.detach(noAnswer()));
+    return work.whenComplete((result, failure) -> timer.close());
   }
 
   private static String noAnswer() {

@@ -1,6 +1,5 @@
 package io.quorate.server.http;
 
-import io.netty.channel.EventLoop;
 import io.quorate.client.ClientSpi;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
@@ -31,7 +30,7 @@ final class LocalClients {
   private static final Duration IDLE_MAX = Duration.ofMinutes(1);
 
   private final QuorateServer server;
-  private final EventLoop loop;
+  private final Turns turns;
 
   /** Negative, so that no id equals that of a socket. */
   private final AtomicLong lastConnectionId = new AtomicLong();
@@ -41,10 +40,10 @@ final class LocalClients {
 
   private record Used(QuorateClient client, WideReads reads, long nanos) {}
 
-  LocalClients(QuorateServer server, EventLoop loop) {
+  LocalClients(QuorateServer server, Turns turns) {
     this.server = server;
-    this.loop = loop;
-    var unused = Threads.every(loop, TIMEOUT, this::closeIdle);
+    this.turns = turns;
+    var unused = Threads.every(turns.loop(), TIMEOUT, this::closeIdle);
   }
 
   /** Returns the client of a user. Its futures and listeners run on the event loop. */
@@ -77,7 +76,7 @@ final class LocalClients {
     WideReads reads =
         before != null
             ? before.reads()
-            : new WideReads(loop, server.config().client().pendingBytesMax());
+            : new WideReads(turns.of(user), server.config().client().pendingBytesMax());
     Used used = new Used(client, reads, System.nanoTime());
     clients.put(user, used);
     closeIdle();
@@ -99,13 +98,13 @@ final class LocalClients {
 
   /** Returns a builder for a client with a session of its own. Thread-safe. */
   QuorateClientBuilder builder(User user) {
-    return builder(new LocalIo(server, loop, user, lastConnectionId::decrementAndGet));
+    return builder(new LocalIo(server, turns, user, lastConnectionId::decrementAndGet));
   }
 
   /** Returns a client whose requests run in the session of a lease. */
   QuorateClient inSession(User user, LeaseSession session) {
     LocalIo io =
-        new LocalIo(server, loop, user, lastConnectionId::decrementAndGet) {
+        new LocalIo(server, turns, user, lastConnectionId::decrementAndGet) {
           @Override
           public SessionRunner runner(
               SessionConfig config,
@@ -120,7 +119,7 @@ final class LocalClients {
 
   private QuorateClientBuilder builder(LocalIo io) {
     ClientPlatform jvm = ClientPlatform.ofJvm(io);
-    ClientPlatform platform = new ClientPlatform(jvm.clock(), jvm.random(), io, loop);
+    ClientPlatform platform = new ClientPlatform(jvm.clock(), jvm.random(), io, io::execute);
     return ClientSpi.builder("localhost:" + server.clientAddress().getPort(), security -> platform)
         .requestTimeout(TIMEOUT);
   }

@@ -10,11 +10,9 @@ import io.quorate.protocol.message.ServerMessage.Events;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.request.ClientConnection;
 import io.quorate.server.request.RequestAdmission;
-import io.quorate.server.threads.Threads;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -30,26 +28,27 @@ class LocalIo implements SessionIo {
 
   private final QuorateServer server;
   private final EventLoop loop;
+  private final Turns.Share share;
   private final User user;
   private final LongSupplier connectionIds;
 
-  LocalIo(QuorateServer server, EventLoop loop, User user, LongSupplier connectionIds) {
+  LocalIo(QuorateServer server, Turns turns, User user, LongSupplier connectionIds) {
     this.server = server;
-    this.loop = loop;
+    loop = turns.loop();
+    share = turns.of(user);
     this.user = user;
     this.connectionIds = connectionIds;
   }
 
   @Override
   public void execute(Runnable task) {
-    loop.execute(task);
+    share.execute(task);
   }
 
   @Override
   public Runnable schedule(long delayNanos, Runnable task) {
     try {
-      ScheduledFuture<?> timer = Threads.after(loop, Duration.ofNanos(delayNanos), task);
-      return () -> timer.cancel(false);
+      return share.after(Duration.ofNanos(delayNanos), task)::close;
     } catch (RejectedExecutionException e) {
       return () -> {};
     }

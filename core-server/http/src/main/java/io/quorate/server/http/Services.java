@@ -3,7 +3,6 @@ package io.quorate.server.http;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.netty.channel.EventLoop;
 import io.quorate.client.Consistency;
 import io.quorate.client.NoAuthException;
 import io.quorate.client.Op;
@@ -79,12 +78,12 @@ final class Services {
   /** A group of targets, in the format of Prometheus. */
   record Targets(List<String> targets, Map<String, String> labels) {}
 
-  Services(EventLoop loop, LocalClients clients, Leases leases) {
+  Services(Turns turns, LocalClients clients, Leases leases) {
     this.clients = clients;
     this.leases = leases;
     view =
         new View(
-            loop,
+            turns,
             clients,
             WatchScope.RECURSIVE,
             false,

@@ -2,15 +2,12 @@ package io.quorate.server.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.netty.channel.EventLoop;
 import io.quorate.client.Subscription;
 import io.quorate.client.WatchScope;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.Settled;
-import io.quorate.server.threads.Threads;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
 
 /**
  * A state that a client can read once, poll for, or follow as server-sent events. All three begin
@@ -25,7 +22,7 @@ final class View {
   /** A state whose JSON many followers share. */
   record Encoded(String revision, byte[] json) {}
 
-  private final EventLoop loop;
+  private final Turns turns;
   private final LocalClients clients;
   private final Feeds.Reader<Encoded> reader;
   private final Feeds<Encoded> feeds;
@@ -34,12 +31,12 @@ final class View {
   private final boolean readsHistory;
 
   View(
-      EventLoop loop,
+      Turns turns,
       LocalClients clients,
       WatchScope scope,
       boolean readsHistory,
       Feeds.Reader<State> states) {
-    this.loop = loop;
+    this.turns = turns;
     this.clients = clients;
     this.readsHistory = readsHistory;
     reader =
@@ -47,7 +44,7 @@ final class View {
             states
                 .read(client, path, revision)
                 .thenApply(state -> new Encoded(state.revision(), HttpJson.write(state)));
-    feeds = new Feeds<>(loop, clients, scope, reader);
+    feeds = new Feeds<>(turns, clients, scope, reader);
   }
 
   /** Returns the revision of a state that has no version: it changes only with the content. */
@@ -94,45 +91,44 @@ final class View {
     private static final Duration SILENCE = Duration.ofSeconds(10);
 
     private final Request request;
-    private final Feed<Encoded> feed;
+    private final Feed<Encoded>.Cursor cursor;
     private final CompletableFuture<Response> result = new CompletableFuture<>();
     private String revision;
     private long sentNanos = System.nanoTime() - SILENCE.toNanos();
-    private boolean busy;
-    private boolean again;
     private boolean timeIsOver;
 
     Follower(Request request, String path, String revision) {
       this.request = request;
       this.revision = revision;
-      feed = feeds.of(request.user(), path);
+      cursor = feeds.follow(request.user(), path);
     }
 
     CompletableFuture<Response> begin(Duration wait) {
-      Subscription changes = feed.listen(this::look);
-      ScheduledFuture<?> timer =
-          Threads.after(
-              loop,
+      Turns.Share share = turns.of(request.user());
+      Subscription timer =
+          share.after(
               wait,
               () -> {
                 timeIsOver = true;
-                look();
+                cursor.wake();
               });
       look();
-      var unused = request.left().thenRun(() -> result.completeExceptionally(Problem.clientLeft()));
+      Settled.then(
+          request.left(),
+          share,
+          left -> result.completeExceptionally(Problem.clientLeft()),
+          result::completeExceptionally);
       return result.whenComplete(
           (response, failure) -> {
-            timer.cancel(false);
-            changes.close();
+            timer.close();
+            cursor.close();
           });
     }
 
     private void look() {
-      again = busy;
-      if (!busy && !result.isDone()) {
-        busy = true;
+      if (!result.isDone()) {
         Settled.then(
-            feed.read(readsHistory ? revision : ""),
+            cursor.read(readsHistory ? revision : ""),
             Runnable::run,
             this::onState,
             result::completeExceptionally);
@@ -149,7 +145,9 @@ final class View {
         result.complete(Response.ok(state.json()));
       } else if (events != null && isNew) {
         revision = state.revision();
-        again |= readsHistory; // the history can have a further version
+        if (readsHistory) {
+          cursor.wake(); // the history can have a further version
+        }
         send(events, "id: " + revision + "\ndata: ", state.json());
       } else if (events != null && System.nanoTime() - sentNanos >= SILENCE.toNanos()) {
         send(events, ": unchanged\n", new byte[0]);
@@ -164,9 +162,8 @@ final class View {
     }
 
     private void next() {
-      busy = false;
-      if (again) {
-        look();
+      if (!result.isDone()) {
+        cursor.afterChange(this::look);
       }
     }
   }

@@ -2,7 +2,6 @@ package io.quorate.server.http;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.netty.channel.EventLoop;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.ResultTooLargeException;
 import io.quorate.client.Subscription;
@@ -11,13 +10,11 @@ import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.Ephemeral;
 import io.quorate.recipes.internal.LeasedQueue;
 import io.quorate.recipes.internal.Settled;
-import io.quorate.server.threads.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ScheduledFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +35,7 @@ final class Waiter {
   /** A waiter renews its lease so many times in one time to live, like the pings of a client. */
   private static final int RENEWALS_PER_TTL = 4;
 
-  private final EventLoop loop;
+  private final Turns.Share share;
   private final LocalClients clients;
   private final Leases leases;
   private final Feeds<LeasedQueue.Order> orders;
@@ -49,30 +46,24 @@ final class Waiter {
   private final Duration wait;
   private final CompletableFuture<Grants.Grant> result = new CompletableFuture<>();
   private final List<Subscription> untilOver = new ArrayList<>();
-  private @Nullable Feed<LeasedQueue.Order> feed;
+  private Feed<LeasedQueue.Order>.@Nullable Cursor cursor;
   private Duration ttl = Duration.ZERO;
 
   /** A time at or before the last confirmed write or renewal; null if there was none. */
   private @Nullable Long renewedNanos;
 
-  /** The place in the queue. Null while a step is under way, because steps must not overlap. */
-  private @Nullable Ephemeral waiting;
-
-  /** Whether something has happened during the present step. */
-  private boolean again;
-
-  private @Nullable ScheduledFuture<?> timer;
+  private boolean hasTimer;
   private boolean timeIsOver;
 
   Waiter(
-      EventLoop loop,
+      Turns turns,
       LocalClients clients,
       Leases leases,
       Feeds<LeasedQueue.Order> orders,
       LeasedQueue queue,
       Request request,
       Parameters in) {
-    this.loop = loop;
+    share = turns.of(request.user());
     this.clients = clients;
     this.leases = leases;
     this.orders = orders;
@@ -125,17 +116,7 @@ final class Waiter {
             });
   }
 
-  private void look() {
-    Ephemeral znode = waiting;
-    waiting = null;
-    again = znode == null;
-    if (znode != null) {
-      read(znode);
-    }
-  }
-
   private void read(Ephemeral znode) {
-    again = false;
     then(follow().read("").exceptionally(this::stillQueued), order -> decide(znode, order));
   }
 
@@ -151,18 +132,14 @@ final class Waiter {
   }
 
   /** Starts the watch and the timers. A free lock needs none of them. */
-  private Feed<LeasedQueue.Order> follow() {
-    if (feed != null) {
-      return feed;
+  private Feed<LeasedQueue.Order>.Cursor follow() {
+    if (cursor == null) {
+      cursor = orders.follow(request.user(), queue.path());
+      untilOver.add(cursor::close);
+      untilOver.add(share.every(ttl.dividedBy(RENEWALS_PER_TTL), this::keepAlive));
+      var unused = request.left().thenRun(this::giveUp);
     }
-    Feed<LeasedQueue.Order> shared = orders.of(request.user(), queue.path());
-    feed = shared;
-    untilOver.add(shared.listen(this::look));
-    ScheduledFuture<?> renewals =
-        Threads.every(loop, ttl.dividedBy(RENEWALS_PER_TTL), this::keepAlive);
-    untilOver.add(() -> renewals.cancel(false));
-    var unused = request.left().thenRun(this::giveUp);
-    return shared;
+    return cursor;
   }
 
   private void decide(Ephemeral znode, LeasedQueue.Order order) {
@@ -172,16 +149,12 @@ final class Waiter {
       ifStillOwn(znode, stat -> grant(znode, stat.version() > 0));
     } else if (timeIsOver || timeLeft(order.patience(znode, wait)).isZero()) {
       withdraw(znode, order);
-    } else if (timer == null) {
-      ScheduledFuture<?> started =
-          Threads.after(loop, timeLeft(order.patience(znode, wait)), this::giveUp);
-      timer = started;
-      untilOver.add(() -> started.cancel(false));
+    } else if (!hasTimer) {
+      hasTimer = true;
+      untilOver.add(share.after(timeLeft(order.patience(znode, wait)), this::giveUp));
       read(znode); // finds what changed before the watch was there
-    } else if (again) {
-      read(znode);
     } else {
-      waiting = znode;
+      follow().afterChange(() -> read(znode));
     }
   }
 
@@ -192,8 +165,8 @@ final class Waiter {
 
   private void giveUp() {
     timeIsOver = true;
-    if (!result.isDone()) {
-      look();
+    if (cursor != null) {
+      cursor.wake();
     }
   }
 
@@ -201,7 +174,7 @@ final class Waiter {
   private void keepAlive() {
     long sentNanos = System.nanoTime();
     Settled.then(
-        leases.renew(lease, queue.znodesPerRequest()),
+        leases.keepAlive(request, lease, queue.znodesPerRequest()),
         Runnable::run,
         open -> renewedNanos = open.renewed() ? Long.valueOf(sentNanos) : renewedNanos,
         failure -> {}); // the feed shows the end of the lease, and the loss of the quorum
@@ -242,7 +215,7 @@ final class Waiter {
         "Another copy of the request, or an operator, has deleted " + znode.path() + ".";
     then(
         LeasedQueue.remove(clients.of(request.user()), znode)
-            .thenCompose(removed -> leases.renew(lease, 0)),
+            .thenCompose(removed -> leases.keepAlive(request, lease, 0)),
         open -> {
           if (!timeIsOver) {
             throw Problem.Code.UNAVAILABLE.because(reason + " Repeat the request to queue again.");

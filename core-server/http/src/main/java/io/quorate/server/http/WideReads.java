@@ -1,11 +1,11 @@
 package io.quorate.server.http;
 
-import io.netty.channel.EventLoop;
 import io.quorate.client.ClientSpi;
 import io.quorate.client.QuorateClient;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
@@ -19,7 +19,7 @@ final class WideReads {
   /** A version from the history of a configuration needs a few znodes of the largest size. */
   private static final long BYTES_MIN = 4 << 20;
 
-  private final EventLoop loop;
+  private final Executor share;
   private final long bytesMax;
   private final Queue<Runnable> waiting = new ArrayDeque<>();
   private int running;
@@ -27,8 +27,8 @@ final class WideReads {
   /**
    * @param bytesMax for all running reads together
    */
-  WideReads(EventLoop loop, long bytesMax) {
-    this.loop = loop;
+  WideReads(Executor share, long bytesMax) {
+    this.share = share;
     this.bytesMax = Math.max(BYTES_MIN, bytesMax / RUNNING_MAX);
   }
 
@@ -64,8 +64,8 @@ final class WideReads {
     Runnable oldest = waiting.poll();
     if (oldest == null) {
       running--;
-    } else if (!loop.isShuttingDown()) {
-      loop.execute(oldest); // a long line would overflow the stack
+    } else {
+      share.execute(oldest); // a long line would overflow the stack
     }
   }
 }

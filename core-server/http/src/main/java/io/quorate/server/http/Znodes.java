@@ -1,6 +1,5 @@
 package io.quorate.server.http;
 
-import io.netty.channel.EventLoop;
 import io.quorate.client.Consistency;
 import io.quorate.client.CreateOptions;
 import io.quorate.client.MultiResult;
@@ -73,10 +72,10 @@ final class Znodes {
 
   record Done(String path) {}
 
-  Znodes(EventLoop loop, LocalClients clients, Leases leases) {
+  Znodes(Turns turns, LocalClients clients, Leases leases) {
     this.clients = clients;
     this.leases = leases;
-    view = new View(loop, clients, WatchScope.ZNODE, false, Znodes::read);
+    view = new View(turns, clients, WatchScope.ZNODE, false, Znodes::read);
   }
 
   /** Reads a znode that may be missing. */

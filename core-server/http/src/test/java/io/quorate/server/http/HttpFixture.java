@@ -3,6 +3,7 @@ package io.quorate.server.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
@@ -80,7 +81,7 @@ abstract class HttpFixture {
               new ServerOptions(
                   ZooKeeperProtocol::new,
                   (where, cause) -> faults.add(where + ": " + cause),
-                  new SimpleMeterRegistry(),
+                  newMeters(),
                   new NodeObserver() {},
                   UnaryOperator.identity(),
                   clock,
@@ -90,6 +91,10 @@ abstract class HttpFixture {
     }
     Await.until("all servers to serve", () -> servers.stream().allMatch(QuorateServer::serves));
     return at(1);
+  }
+
+  MeterRegistry newMeters() {
+    return new SimpleMeterRegistry();
   }
 
   @AfterEach

@@ -11,8 +11,6 @@ import java.util.concurrent.CompletableFuture;
  * needs no connection, so it neither writes to the log nor moves the session to this server.
  */
 public final class Renewals {
-  private static final int EPHEMERALS_MAX = 1_000;
-
   /** The answer to a renewal. */
   public sealed interface Outcome {}
 
@@ -46,10 +44,15 @@ public final class Renewals {
 
   /**
    * @param ephemeralsMax a session with more ephemeral znodes is not renewed
+   * @param listedMax the number of paths that the result may have
    * @param result the caller may complete it to give up
    */
   public void renew(
-      long sessionId, byte[] secret, int ephemeralsMax, CompletableFuture<Outcome> result) {
+      long sessionId,
+      byte[] secret,
+      int ephemeralsMax,
+      int listedMax,
+      CompletableFuture<Outcome> result) {
     if (!gate.takesSessions()) {
       result.complete(new Unavailable(server.whyNoSessions()));
       return;
@@ -57,15 +60,15 @@ public final class Renewals {
     byte[] secretHash = hash.of(secret);
     Runnable touch =
         () -> {
-          Outcome before = look(sessionId, secretHash, false);
-          if (before instanceof Open open && open.ephemerals().size() <= ephemeralsMax) {
+          if (applied.machine().mayAttach(sessionId, secretHash)
+              && applied.machine().ephemeralCount(sessionId) <= ephemeralsMax) {
             confirmations.add(
                 new Confirmations.Waiter(
                     () -> !result.isDone(),
                     sessionId,
-                    () -> result.complete(look(sessionId, secretHash, true))));
+                    () -> result.complete(look(sessionId, secretHash, listedMax, true))));
           } else {
-            result.complete(before);
+            result.complete(look(sessionId, secretHash, listedMax, false));
           }
         };
     if (applied.machine().session(sessionId) == null) {
@@ -76,12 +79,12 @@ public final class Renewals {
     }
   }
 
-  private Outcome look(long sessionId, byte[] secretHash, boolean renewed) {
+  private Outcome look(long sessionId, byte[] secretHash, int listedMax, boolean renewed) {
     SessionInfo session = applied.machine().session(sessionId);
     if (session == null || !applied.machine().mayAttach(sessionId, secretHash)) {
       return new Ended();
     }
-    List<String> paths = applied.machine().ephemeralsAfter(sessionId, "", EPHEMERALS_MAX).paths();
+    List<String> paths = applied.machine().ephemeralsAfter(sessionId, "", listedMax).paths();
     return new Open(renewed, session.timeoutMillis(), paths);
   }
 }
