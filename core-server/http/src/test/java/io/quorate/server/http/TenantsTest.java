@@ -350,6 +350,26 @@ class TenantsTest extends HttpFixture {
     assertThat(admin.exists("/bob/b")).isEmpty();
   }
 
+  @Test
+  void requestLimit_holdsBackOnlyItsIdentity() throws Exception {
+    QuorateClient admin = startTenants("limits.identity.requests", "100000; user:bob 1");
+    usual.remove("lease");
+    int requests = 100; // the limit spreads them over more time than this test may take
+    byte[] ofBob = call(BOB, "createZnode", "sequential", true).bytes();
+    Call ofAnn = call(ANN, "createZnode", "path", "/ann/a", "sequential", true);
+    for (int i = 0; i < requests; i++) {
+      connect().send(ofBob);
+    }
+    Await.until("his first znode", () -> !admin.childrenAsync("/bob").join().names().isEmpty());
+
+    RawConnection ann = connect();
+    for (int i = 0; i < requests; i++) {
+      ann.ask(ofAnn).text("revision");
+    }
+
+    assertThat(admin.children("/bob").names()).hasSizeLessThan(requests);
+  }
+
   private void awaitAudit(String text) {
     Await.until(
         this::audit,
