@@ -1,5 +1,7 @@
 package io.quorate.server.http;
 
+import static java.util.stream.Collectors.toUnmodifiableMap;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -11,6 +13,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +24,9 @@ final class Description {
   /**
    * @param id the {@code operationId}
    * @param schema of the body, or of the query as an object
+   * @param patterns the compiled patterns of the schema, by their text
    */
-  record Operation(String id, String method, JsonNode schema) {
+  record Operation(String id, String method, JsonNode schema, Map<String, Pattern> patterns) {
     boolean canWait() {
       return schema.path("properties").has("waitMillis");
     }
@@ -43,13 +47,23 @@ final class Description {
       String method = path.getValue().fieldNames().next();
       JsonNode operation = path.getValue().path(method);
       JsonNode body = operation.at("/requestBody/content/application~1json/schema");
+      JsonNode schema = inline(body.isMissingNode() ? queryOf(operation) : body);
       operations.put(
           path.getKey(),
           new Operation(
               operation.path("operationId").asText(),
               method.toUpperCase(Locale.ROOT),
-              inline(body.isMissingNode() ? queryOf(operation) : body)));
+              schema,
+              patternsIn(schema)));
     }
+  }
+
+  private static Map<String, Pattern> patternsIn(JsonNode schema) {
+    // Unlike in JavaScript, $ also matches before a final line break in Java.
+    return schema.findValuesAsText("pattern").stream()
+        .distinct()
+        .collect(
+            toUnmodifiableMap(text -> text, text -> Pattern.compile(text.replace("$", "\\z"))));
   }
 
   private JsonNode queryOf(JsonNode operation) {

@@ -3,6 +3,7 @@ package io.quorate.server.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.micrometer.core.instrument.Counter;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -46,6 +47,8 @@ public final class HttpApi implements HttpProtocol {
     CompletableFuture<?> answer(Request request, Parameters in);
   }
 
+  private record Outcome(String operation, int status) {}
+
   private final QuorateServer server;
   private final EventLoops loops;
   private final EventLoop loop;
@@ -59,6 +62,8 @@ public final class HttpApi implements HttpProtocol {
 
   /** By the {@code operationId} of the description. */
   private final Map<String, Endpoint> endpoints = new HashMap<>();
+
+  private final Map<Outcome, Counter> counters = new HashMap<>();
 
   private volatile boolean closed;
 
@@ -223,21 +228,22 @@ public final class HttpApi implements HttpProtocol {
         .exceptionally(failure -> Problem.of(failure).response())
         .thenApply(
             response -> {
-              count(operation == null ? "unknown" : operation.id(), response.status());
+              String id = operation == null ? "unknown" : operation.id();
+              counters
+                  .computeIfAbsent(new Outcome(id, response.status()), this::counter)
+                  .increment();
               return response;
             });
   }
 
-  private void count(String operation, int status) {
-    meters
-        .counter(
-            "quorate.server.http.requests",
-            "Requests of the HTTP API that have ended, by operation and status.",
-            "operation",
-            operation,
-            "status",
-            String.valueOf(status))
-        .increment();
+  private Counter counter(Outcome outcome) {
+    return meters.counter(
+        "quorate.server.http.requests",
+        "Requests of the HTTP API that have ended, by operation and status.",
+        "operation",
+        outcome.operation(),
+        "status",
+        String.valueOf(outcome.status()));
   }
 
   /** A page in a browser must not use the address or the certificate of its visitor. */
@@ -286,10 +292,10 @@ public final class HttpApi implements HttpProtocol {
   private static Parameters parametersOf(Description.Operation operation, Request request) {
     Map<String, List<String>> query = queryOf(request.uri());
     if (operation.method().equals("GET") && request.body().length == 0) {
-      return Parameters.ofQuery(operation.schema(), query);
+      return Parameters.ofQuery(operation, query);
     }
     if (operation.method().equals("POST") && query.isEmpty()) {
-      return Parameters.ofBody(operation.schema(), request.body());
+      return Parameters.ofBody(operation, request.body());
     }
     throw Problem.Code.INVALID_REQUEST.because(
         "Expected the parameters of a GET in its query, and those of a POST in its body.");

@@ -22,21 +22,25 @@ import org.jspecify.annotations.Nullable;
  */
 final class Parameters {
   private static final int SHOWN_CHARS_MAX = 80;
+  private static final Pattern INTEGER = Pattern.compile("-?[0-9]{1,18}");
 
+  private final Map<String, Pattern> patterns;
   private final JsonNode schema;
   private final JsonNode values;
 
-  private Parameters(JsonNode schema, JsonNode values) {
+  private Parameters(Map<String, Pattern> patterns, JsonNode schema, JsonNode values) {
+    this.patterns = patterns;
     check("the request", schema, values);
     this.schema = schema;
     this.values = values;
   }
 
-  static Parameters ofBody(JsonNode schema, byte[] body) {
-    return new Parameters(schema, HttpJson.read(body));
+  static Parameters ofBody(Description.Operation operation, byte[] body) {
+    return new Parameters(operation.patterns(), operation.schema(), HttpJson.read(body));
   }
 
-  static Parameters ofQuery(JsonNode schema, Map<String, List<String>> query) {
+  static Parameters ofQuery(Description.Operation operation, Map<String, List<String>> query) {
+    JsonNode schema = operation.schema();
     ObjectNode values = JsonNodeFactory.instance.objectNode();
     query.forEach(
         (name, texts) -> {
@@ -45,16 +49,16 @@ final class Parameters {
           }
           String text = texts.get(0);
           String type = schema.path("properties").path(name).path("type").asText();
-          if (type.equals("integer") && text.matches("-?[0-9]{1,18}")) {
+          if (type.equals("integer") && INTEGER.matcher(text).matches()) {
             values.put(name, Long.parseLong(text));
           } else {
             values.put(name, text);
           }
         });
-    return new Parameters(schema, values);
+    return new Parameters(operation.patterns(), schema, values);
   }
 
-  private static void check(String name, JsonNode schema, JsonNode value) {
+  private void check(String name, JsonNode schema, JsonNode value) {
     String expected =
         switch (schema.path("type").asText()) {
           case "string" -> value.isTextual() ? expectedText(schema, value.asText()) : "a string";
@@ -85,15 +89,17 @@ final class Parameters {
     }
   }
 
-  private static @Nullable String expectedText(JsonNode schema, String text) {
+  private @Nullable String expectedText(JsonNode schema, String text) {
     int min = schema.path("minLength").asInt(0);
     int max = schema.path("maxLength").asInt(Integer.MAX_VALUE);
     if (text.length() < min || text.length() > max) {
       return min + " to " + max + " characters";
     }
-    // Unlike in JavaScript, $ also matches before a final line break in Java.
     String pattern = schema.path("pattern").asText("");
-    if (!pattern.isEmpty() && !Pattern.compile(pattern.replace("$", "\\z")).matcher(text).find()) {
+    if (!pattern.isEmpty()
+        && !Invariant.present(patterns.get(pattern), "a pattern is not compiled")
+            .matcher(text)
+            .find()) {
       return "a string that matches " + pattern;
     }
     JsonNode choices = schema.path("enum");
@@ -152,7 +158,7 @@ final class Parameters {
   }
 
   Parameters object(String name) {
-    return new Parameters(schema.path("properties").path(name), get(name));
+    return new Parameters(patterns, schema.path("properties").path(name), get(name));
   }
 
   /** Returns an object of strings; empty if it is missing. */
