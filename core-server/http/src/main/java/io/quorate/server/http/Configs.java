@@ -147,7 +147,7 @@ final class Configs {
     Write write = new Write(clients, request, in, path);
     return write.repeat(
         clients.of(request.user()),
-        inTime ->
+        (inTime, further) ->
             clients.read(
                 request.user(),
                 limited ->
@@ -156,12 +156,18 @@ final class Configs {
                         path,
                         data,
                         in,
-                        write)));
+                        write,
+                        further)));
   }
 
   /** Copies the present value into the history, so even a short value can need much memory. */
   private static CompletableFuture<Write.Written> setOnce(
-      QuorateClient client, String path, byte[] data, Parameters in, Write write) {
+      QuorateClient client,
+      String path,
+      byte[] data,
+      Parameters in,
+      Write write,
+      Write.Further further) {
     return Znodes.find(client, path, Consistency.LINEARIZABLE)
         .thenCompose(
             found -> {
@@ -169,7 +175,7 @@ final class Configs {
               write.checkRevision(stat);
               return versionsToKeep(client, path, in, found.isPresent())
                   .thenCompose(
-                      kept -> replace(client, path, found.orElse(null), data, kept, write));
+                      kept -> replace(client, path, found.orElse(null), data, kept, further));
             })
         .thenApply(now -> Write.Written.of(path, ZnodeRevision.of(now.stat())));
   }
@@ -180,8 +186,8 @@ final class Configs {
       @Nullable Znode current,
       byte[] data,
       int kept,
-      Write write) {
-    List<Op> also = write.also(current == null ? null : current.stat());
+      Write.Further further) {
+    List<Op> also = further.ops(current == null ? null : current.stat());
     return Settled.recover(
         IllegalArgumentException.class, // the client refuses a transaction that is too large
         ConfigZnodes.replace(client, path, current, data, kept, also),

@@ -44,9 +44,17 @@ final class Write {
     }
   }
 
-  /** One transaction that includes the operations of {@link #also}. */
+  /** One transaction, which must include the further operations. */
   interface Attempt {
-    CompletableFuture<Written> run(QuorateClient client);
+    CompletableFuture<Written> run(QuorateClient client, Further further);
+  }
+
+  /** Supplies the guard and the creation of the receipt. */
+  interface Further {
+    /**
+     * @param before the znode that the transaction replaces; null if it creates one
+     */
+    List<Op> ops(@Nullable ZnodeStat before);
   }
 
   private final LocalClients clients;
@@ -55,7 +63,6 @@ final class Write {
   private final Parameters in;
   private final @Nullable String key;
   private final List<Op> guard;
-  private @Nullable String receipt;
 
   Write(LocalClients clients, Request request, Parameters in, String path) {
     this.clients = clients;
@@ -87,18 +94,11 @@ final class Write {
     }
   }
 
-  /**
-   * Returns the guard and the creation of the receipt.
-   *
-   * @param before the znode that the transaction replaces; null if it creates one
-   */
-  List<Op> also(@Nullable ZnodeStat before) {
+  private List<Op> withReceipt(String receipt, @Nullable ZnodeStat before) {
+    String revision = before == null ? "" : ZnodeRevision.of(before).next().toString();
+    CreateOptions options = CreateOptions.DEFAULT.withExpiry(RECEIPT_TIME).withParents();
     List<Op> ops = new ArrayList<>(guard);
-    if (receipt != null) {
-      String revision = before == null ? "" : ZnodeRevision.of(before).next().toString();
-      CreateOptions options = CreateOptions.DEFAULT.withExpiry(RECEIPT_TIME).withParents();
-      ops.add(Op.create(receipt, (fingerprint() + revision).getBytes(UTF_8), options));
-    }
+    ops.add(Op.create(receipt, (fingerprint() + revision).getBytes(UTF_8), options));
     return ops;
   }
 
@@ -111,16 +111,14 @@ final class Write {
   CompletableFuture<Written> run(QuorateClient client, Attempt attempt) {
     request.requireCurrent();
     if (key == null) {
-      return attempt.run(client);
+      return attempt.run(client, before -> guard);
     }
     return placeReceipt(client)
         .thenCompose(
-            at -> {
-              receipt = at;
-              return completedFuture(client)
-                  .thenCompose(attempt::run)
-                  .exceptionallyCompose(failure -> firstAnswerOr(client, at, failure));
-            });
+            at ->
+                completedFuture(client)
+                    .thenCompose(it -> attempt.run(it, before -> withReceipt(at, before)))
+                    .exceptionallyCompose(failure -> firstAnswerOr(client, at, failure)));
   }
 
   private String fingerprint() {

@@ -124,8 +124,8 @@ final class Znodes {
     Op create = Op.create(path, in.data(), in.flag("parents") ? options.withParents() : options);
     Write write = new Write(clients, request, in, path);
     Write.Attempt attempt =
-        client ->
-            multi(client, List.of(create), write.also(null))
+        (client, further) ->
+            multi(client, List.of(create), further.ops(null))
                 .thenApply(done -> done.created(0))
                 .thenApply(it -> Write.Written.of(it.path(), ZnodeRevision.of(it.stat())));
     if (!in.has("lease")) {
@@ -159,13 +159,13 @@ final class Znodes {
       // This needs no read, and so no permission to read.
       return write.run(
           client,
-          once ->
-              multi(once, List.of(change.apply(WriteOp.ANY_VERSION)), write.also(null))
+          (once, further) ->
+              multi(once, List.of(change.apply(WriteOp.ANY_VERSION)), further.ops(null))
                   .thenApply(done -> written(path, done.results().get(0).stat())));
     }
     return write.repeat(
         client,
-        inTime ->
+        (inTime, further) ->
             inTime
                 .existsAsync(path, Consistency.LINEARIZABLE)
                 .thenCompose(
@@ -177,7 +177,7 @@ final class Znodes {
                       }
                       List<Op> ops =
                           List.of(Op.checkCzxid(path, stat.czxid()), change.apply(stat.version()));
-                      return multi(inTime, ops, write.also(stat))
+                      return multi(inTime, ops, further.ops(stat))
                           .thenApply(done -> written(path, done.results().get(1).stat()));
                     }));
   }
