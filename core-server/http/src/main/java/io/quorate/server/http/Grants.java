@@ -14,7 +14,10 @@ import io.quorate.recipes.internal.LeasedQueue;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.Settled;
 import io.quorate.recipes.lock.LockQueue;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -23,12 +26,24 @@ import org.jspecify.annotations.Nullable;
 final class Grants {
   private static final int HOLDERS_MAX = 100;
 
+  /** A longer name is not from this API, and would take much memory. */
+  private static final int NAME_CHARS_MAX = 100;
+
+  private static final int GRANTED_MAX = 10_000;
+
   private final Turns turns;
   private final LocalClients clients;
   private final Leases leases;
   private final Function<String, LeasedQueue> queues;
   private final Feeds<LeasedQueue.Order> orders;
   private final View view;
+
+  /**
+   * The names of requests that this server has seen first in their queues, by fencing token. Such a
+   * request stays first as long as it exists, so its renewal reads only its own znode. The least
+   * recently used one comes first.
+   */
+  private final Map<Long, String> granted = new LinkedHashMap<>();
 
   record Grant(
       String path, String znode, String fencingToken, long safeForMillis, boolean recalled) {
@@ -136,7 +151,21 @@ final class Grants {
 
   CompletableFuture<Grant> acquire(Request request, Parameters in) {
     return new Waiter(turns, clients, leases, orders, queues.apply(in.text("path")), request, in)
-        .begin();
+        .begin()
+        .thenApply(this::remember);
+  }
+
+  private Grant remember(Grant grant) {
+    Long token = Long.valueOf(grant.fencingToken());
+    String name = ZnodePath.name(grant.znode());
+    granted.remove(token);
+    if (name.length() <= NAME_CHARS_MAX) {
+      granted.put(token, name);
+    }
+    if (granted.size() > GRANTED_MAX) {
+      granted.remove(granted.keySet().iterator().next());
+    }
+    return grant;
   }
 
   CompletableFuture<Grant> renew(Request request, Parameters in) {
@@ -148,8 +177,7 @@ final class Grants {
         .renew(request, lease)
         .thenCompose(
             open ->
-                clients
-                    .read(request.user(), queue::holder)
+                holder(request.user(), queue, token)
                     .thenApply(
                         found -> {
                           LeasedQueue.Holder holder =
@@ -160,8 +188,17 @@ final class Grants {
                           long safe =
                               Leases.safeForMillis(
                                   request, request.arrivedNanos(), open.timeoutMillis());
-                          return Grant.of(holder.znode(), safe, holder.recalled());
+                          return remember(Grant.of(holder.znode(), safe, holder.recalled()));
                         }));
+  }
+
+  /** Returns the holder if it has this token. Otherwise the result is empty, or has another one. */
+  private CompletableFuture<Optional<LeasedQueue.Holder>> holder(
+      User user, LeasedQueue queue, long token) {
+    String name = granted.get(token);
+    return name == null
+        ? clients.read(user, queue::holder)
+        : queue.holderNamed(clients.of(user), name);
   }
 
   private static Problem lost(LeasedQueue queue, long token) {

@@ -39,6 +39,20 @@ class MemoryTest extends HttpFixture {
   }
 
   @Test
+  void renewalOfAKnownGrant_doesNotReadItsQueue() throws InterruptedException {
+    Caller http = start(1, "limits.memory.budget", SMALL_BUDGET);
+    QuorateClient client = java("java").client();
+    String lease = http.lease();
+    Caller.Reply grant = http.acquire("/a", lease, "me", 0);
+    for (int i = 1; i <= 100; i++) {
+      client.create("/a/" + "n".repeat(60_000) + "-lock-%010d".formatted(100 + i), null);
+    }
+
+    assertRefused(http, "locks?path=/a");
+    http.about("locks/renew", lease, grant).ok();
+  }
+
+  @Test
   void readOfManyLargeZnodes_isRefused() throws InterruptedException {
     Caller http = start(1, "limits.memory.budget", SMALL_BUDGET);
     QuorateClient client = java("java").client();

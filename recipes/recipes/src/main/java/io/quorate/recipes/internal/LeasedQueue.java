@@ -92,21 +92,24 @@ public final class LeasedQueue {
   public CompletableFuture<Optional<Holder>> holder(QuorateClient client) {
     return read(client)
         .thenCompose(
-            order -> {
-              if (order.view.contenders().isEmpty()) {
-                return completedFuture(Optional.empty());
-              }
-              String first = order.first();
-              return client
-                  .existsAsync(first)
-                  .thenApply(
-                      found ->
-                          found.map(
-                              stat ->
-                                  new Holder(
-                                      new Ephemeral(first, stat.czxid(), stat.ephemeralOwner()),
-                                      stat.version() > 0)));
-            });
+            order ->
+                order.view.contenders().isEmpty()
+                    ? completedFuture(Optional.empty())
+                    : holderNamed(client, order.view.contenders().get(0).name()));
+  }
+
+  /** Reads a request that the caller has seen first in this queue; empty if it has left. */
+  public CompletableFuture<Optional<Holder>> holderNamed(QuorateClient client, String name) {
+    String first = ZnodePath.child(path, name);
+    return client
+        .existsAsync(first)
+        .thenApply(
+            found ->
+                found.map(
+                    stat ->
+                        new Holder(
+                            new Ephemeral(first, stat.czxid(), stat.ephemeralOwner()),
+                            stat.version() > 0)));
   }
 
   /** Deletes an ephemeral znode with its aliases. Returns false if it was gone already. */
