@@ -126,7 +126,7 @@ record ConfigCommand(QuorateCommand quorate) {
               List.of(
                   String.valueOf(each.version()),
                   String.valueOf(each.bytes()),
-                  Display.time(each.storedMillis())));
+                  each.storedMillis() == 0 ? "unknown" : Display.time(each.storedMillis())));
     }
   }
 

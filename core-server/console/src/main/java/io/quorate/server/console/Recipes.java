@@ -358,11 +358,10 @@ record Recipes(ReadableTree tree, Journal journal) {
         zxid = Objects.requireNonNullElse(writes.lowerKey(version.stat().mzxid()), 0L);
       }
       JournalEntry write = writes.get(zxid);
-      long storedMillis = version.isPlain() ? 0 : version.stat().mtimeMillis();
       versions.add(
           new Version(
               entry.getKey(),
-              write == null ? storedMillis : write.timeMillis(),
+              write == null ? ConfigZnodes.storedMillis(kept, entry.getKey()) : write.timeMillis(),
               write == null ? null : Changes.row(write),
               before == null ? null : Difference.of(before, data),
               data.length <= Value.SHOWN_BYTES_MAX ? data : null));

@@ -57,6 +57,24 @@ class DataTest extends HttpFixture {
   }
 
   @Test
+  void history_hasTheTimeOfEachWrite_orNone() throws InterruptedException {
+    Caller http = start(1);
+    http.post("config/set", "path", "/app/limit", "value", "1").ok();
+    QuorateClient client = java("app").client();
+    long first = client.get("/app/limit").stat().mtimeMillis();
+    Await.until("a later time", () -> System.currentTimeMillis() > first + 10);
+    http.post("config/set", "path", "/app/limit", "value", "2").ok();
+    long second = client.get("/app/limit").stat().mtimeMillis();
+    client.set("/app/limit", new byte[] {'3'});
+    http.post("config/set", "path", "/app/limit", "value", "4").ok();
+    long last = client.get("/app/limit").stat().mtimeMillis();
+
+    assertThat(http.get("config/history?path=/app/limit").ok().path("versions"))
+        .extracting(it -> it.path("storedMillis").asLong())
+        .containsExactly(first, second, 0L, last);
+  }
+
+  @Test
   void requests_thatCannotWork_sayWhy() {
     Caller http = start(1);
     String lease = http.lease();

@@ -9,6 +9,7 @@ import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.internal.RecipePaths;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
@@ -58,6 +59,21 @@ public final class ConfigZnodes {
       }
     }
     return versions;
+  }
+
+  /**
+   * Returns when a version was written, by the wall clock of the leader.
+   *
+   * @param versions the result of {@link #inspect}
+   * @param number one of its keys
+   * @return milliseconds since 1970; 0 if the writer kept no history, so that the time is unknown
+   */
+  public static long storedMillis(NavigableMap<Long, Version> versions, long number) {
+    if (number == 0) {
+      return versions.lastEntry().getValue().stat().ctimeMillis();
+    }
+    Version version = Objects.requireNonNull(versions.get(number));
+    return version.isPlain() ? 0 : version.stat().mtimeMillis();
   }
 
   /**

@@ -142,12 +142,13 @@ final class VersionedZnode {
         .thenApply(
             all ->
                 all.entrySet().stream()
-                    .map(each -> revision(each.getKey(), each.getValue().stat()))
+                    .map(
+                        each ->
+                            new Revision(
+                                each.getKey(),
+                                ConfigZnodes.storedMillis(all, each.getKey()),
+                                each.getValue().stat().dataLength()))
                     .toList());
-  }
-
-  private static Revision revision(long version, ZnodeStat stat) {
-    return new Revision(version, stat.mtimeMillis(), stat.dataLength());
   }
 
   /** Returns the znode as it was with one of the {@link #versions}. */
