@@ -29,7 +29,8 @@ export const Config = ({ parameters }) => html`<${RecipeDetail} kind="CONFIG" pa
 <//>`;
 
 const Current = ({ path }) => html`<div><${Loaded} result=${useApi('znode', { path })}>${({ value }) => html`
-  <${Data} path=${path} value=${value}><${Note}>Watched by <${Watchers} path=${path} />.<//><//>`}<//></div>`;
+  <${Data} path=${path} value=${value}><${Note}>Watched by <${Watchers} path=${path} />.${' '}
+    An application that rejects this value keeps its last good one, which the servers cannot see.<//><//>`}<//></div>`;
 
 function Versions({ config: { path, version: current, versions } }) {
   const [shown, pager] = usePages(versions, [10, 5]);
@@ -40,13 +41,16 @@ function Versions({ config: { path, version: current, versions } }) {
         <span class="note">${timeMillis > 0 && html` <${Ago} millis=${timeMillis} />`}${change?.name && ', by ' + change.name}</span>
         ${change?.places > 0 && html`<div class="data"><${Highlights} row=${change} /></div>`}
       </summary>
-      <${Difference} lines=${difference} />
+      ${(difference || !change?.places) && html`<${Difference} lines=${difference} />`}
       ${change && html`<${Note}>Written at ${clock(timeMillis)} by <${Actor} row=${change} /> from ${change.address}.<//>`}
       ${version !== current && data != null && html`<p>
         <${EditButton} edit=${{ title: 'Roll back to version ' + version, action: 'SET', path, data }}>Roll back to version ${version}<//>
       </p>`}
     </details>`)}
     ${pager}
+    ${versions.length === 1 && current > 0 && html`<${Note}>
+      Earlier versions were written without a history, so you cannot roll back. <code>quorate config set</code> keeps one.
+    <//>`}
     ${versions.length > 1 && html`<${EditHint}>roll back to an earlier version<//>`}
   <//>`;
 }

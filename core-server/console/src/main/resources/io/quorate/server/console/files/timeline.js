@@ -32,9 +32,19 @@ export function lengthOf(span) {
   return millis < 1000 ? `${millis} ms` : millis < 10_000 ? `${(millis / 1000).toFixed(1)} s` : duration(millis);
 }
 
-/** Shortens billing-1 to b1, for narrow bars. Leaves out the names that would become equal. */
+/** Uses the unit of the step between two ticks, so that no label is rounded. */
+function tickLabel(agoMillis, stepMillis) {
+  const [millis, unit] = [[3_600_000, 'h'], [60_000, 'min'], [1000, 's']].find(([length]) => stepMillis >= length);
+  return `−${agoMillis / millis} ${unit}`;
+}
+
+/**
+ * Shortens billing-1 to b1, and "shop on n1 pid 8425" to 8425, for narrow bars. Leaves out the names that would become
+ * equal.
+ */
 function shortNames(names) {
-  const shorten = (name) => (name.match(/\p{L}+|\d+/gu) ?? []).map((word) => (/\d/.test(word) ? word : [...word][0])).join('');
+  const shorten = (name) => /\bpid (\d+)$/.exec(name)?.[1] ??
+    (name.match(/\p{L}+|\d+/gu) ?? []).map((word) => (/\d/.test(word) ? word : [...word][0])).join('');
   const groups = Map.groupBy(new Set(names), shorten);
   return new Map([...groups].filter(([short, all]) => short && all.length === 1).map(([short, [name]]) => [name, short]));
 }
@@ -126,7 +136,7 @@ export function Timeline({ chart: { fromMillis, rows, elections }, locks, kind }
       <div class="row" aria-hidden="true">
         <div class="axis" ref=${axis}>
           ${ticks.filter((millis) => width * share(millis) > TICK_PIXELS_MIN / 3).map((millis) =>
-            html`<span style=${{ left: 100 * share(millis) + '%' }}>${millis === endMillis ? clock(millis) : '−' + duration(endMillis - millis)}</span>`)}
+            html`<span style=${{ left: 100 * share(millis) + '%' }}>${millis === endMillis ? clock(millis) : tickLabel(endMillis - millis, step)}</span>`)}
         </div>
       </div>
       ${pager}
