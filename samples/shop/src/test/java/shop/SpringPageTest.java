@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.contentOf;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
+import io.quorate.recipes.Codec;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
 import java.io.File;
@@ -12,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -70,7 +70,7 @@ class SpringPageTest {
             .start();
     try {
       awaitLine(ensemble, shop, log, "charged 7, limit 100");
-      Quorate.on(client).configTree("/config/shop").update(Map.of("limits.max", "200"));
+      Quorate.on(client).config("/config/shop/limits.max", Codec.TEXT).history(100).set("200");
       awaitLine(ensemble, shop, log, "charged 7, limit 200");
     } finally {
       shop.destroyForcibly().waitFor();

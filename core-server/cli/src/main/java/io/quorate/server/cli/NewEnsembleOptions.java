@@ -82,7 +82,7 @@ final class NewEnsembleOptions {
     out.print(
         """
         Next:
-          1. Stop all old servers for good, and give the new ones a new peer.secret.
+          1. Make sure that no old server can run, and give the new ones a new peer.secret.
           2. Wait until the old servers have been down for session.timeout.max (default 60s).
              Until then, a client can still rely on a lock of the old ensemble.
           3. Start the voter with the lowest id on this directory, and the others on empty ones.
