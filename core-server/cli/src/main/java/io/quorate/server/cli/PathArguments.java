@@ -3,8 +3,11 @@ package io.quorate.server.cli;
 import io.quorate.data.ZnodePath;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
 /**
@@ -14,6 +17,18 @@ import picocli.CommandLine.ParseResult;
  * @param directory the current directory of the shell; null outside, where paths must be absolute
  */
 record PathArguments(@Nullable String directory) {
+  /** The commands that delete or replace data. */
+  private static final Set<String> DESTRUCTIVE =
+      Set.of(
+          "quorate rm",
+          "quorate set",
+          "quorate set-acl",
+          "quorate import",
+          "quorate config set",
+          "quorate config rollback",
+          "quorate quota set",
+          "quorate quota rm");
+
   static boolean isPath(PositionalParamSpec parameter) {
     return parameter.paramLabel().equals("PATH");
   }
@@ -25,6 +40,7 @@ record PathArguments(@Nullable String directory) {
         continue;
       }
       if (parsed.matchedPositionals().contains(parameter)) {
+        refuseIfRisky(parsed.commandSpec(), typed);
         // The name of a sequential znode can be its number alone.
         boolean keepsSlash = typed.endsWith("/") && parsed.hasMatchedOption("--sequential");
         parameter.setValue(keepsSlash ? ZnodePath.child(resolve(typed), "") : resolve(typed));
@@ -34,6 +50,25 @@ record PathArguments(@Nullable String directory) {
     }
     if (parsed.hasSubcommand()) {
       resolveAll(parsed.subcommand());
+    }
+  }
+
+  /** With an empty variable, {@code rm -r /tenants/$NAME} would delete all tenants. */
+  private void refuseIfRisky(CommandSpec command, String typed) {
+    String path = resolve(typed);
+    if (!ZnodePath.isValid(path) || path.equals(typed)) {
+      return;
+    }
+    String name = command.qualifiedName();
+    boolean lacksName =
+        typed.endsWith("/")
+            ? DESTRUCTIVE.contains(name)
+            : name.equals("quorate rm") && typed.matches("(.*/)?\\.\\.?");
+    if (lacksName) {
+      throw new ParameterException(
+          command.commandLine(),
+          "'%s' does not end with a name, so nothing was changed. If you mean %s, write that."
+              .formatted(typed, path));
     }
   }
 

@@ -23,7 +23,6 @@ import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.Parser;
 import org.jline.reader.SyntaxError;
 import org.jline.reader.UserInterruptException;
-import org.jline.reader.impl.DefaultParser;
 import org.jline.reader.impl.history.DefaultHistory;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
@@ -41,7 +40,7 @@ final class Shell {
 
   private final CliContext context;
   private final ClientOptions client;
-  private final Parser parser = new DefaultParser().eofOnUnclosedQuote(true);
+  private final Parser parser = new ShellParser();
 
   /** The exit code of the last command. */
   private int exitCode;

@@ -135,7 +135,8 @@ class HelpTest {
 
   /** Puts each form of a path into an example of each command that takes one. */
   @Test
-  void everyPath_canEndWithASlash_andBeRelativeInTheShell() {
+  void everyPath_canBeRelativeInTheShell_andEndWithASlashUnlessDataIsAtRisk() {
+    List<String> refusing = new ArrayList<>();
     int checked = 0;
     for (CommandSpec command : commands()) {
       List<PositionalParamSpec> parameters = command.positionalParameters();
@@ -149,10 +150,24 @@ class HelpTest {
               .filter(words -> words.stream().anyMatch(word -> word.startsWith("/")))
               .findFirst()
               .orElse(words(command.qualifiedName() + " /path"));
-      assertThat(resolved(example, new PathArguments(null), "/a/b/")).isEqualTo("/a/b");
-      assertThat(resolved(example, new PathArguments("/a/c"), "./../b/")).isEqualTo("/a/b");
+      assertThat(resolved(example, new PathArguments("/a/c"), "./../b")).isEqualTo("/a/b");
+      try {
+        assertThat(resolved(example, new PathArguments(null), "/a/b/")).isEqualTo("/a/b");
+      } catch (CommandLine.ParameterException e) {
+        refusing.add(command.qualifiedName().substring("quorate ".length()));
+      }
       checked++;
     }
+    assertThat(refusing)
+        .containsExactlyInAnyOrder(
+            "rm",
+            "set",
+            "set-acl",
+            "import",
+            "config set",
+            "config rollback",
+            "quota set",
+            "quota rm");
     assertThat(checked).isGreaterThan(30);
   }
 

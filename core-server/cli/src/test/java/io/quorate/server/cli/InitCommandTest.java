@@ -184,6 +184,9 @@ class InitCommandTest {
           .doesNotContain("user:admin");
       assertThat(as("admin/token", port, "whoami --tls " + root.resolve("admin")).out())
           .contains("user:admin");
+      assertThat(as("admin/token", port, "--tls " + root.resolve("billing") + " whoami").out())
+          .contains("x509:CN=billing")
+          .doesNotContain("user:admin");
       Map<String, String> withAuth =
           Map.of(
               "QUORATE_CONNECT", "localhost:" + port,
@@ -200,6 +203,8 @@ class InitCommandTest {
       Path old = Files.createFile(backups.resolve("quorate-20200101T000000Z-a1.backup"));
       String backup = "backup https://localhost:" + ports.get(1) + " ";
       assertThat(as("monitoring/token", port, backup + backups + " --keep-days 7").err())
+          .contains("role operator");
+      assertThat(as("admin/token", port, backup + "- --tls " + root.resolve("billing")).err())
           .contains("role operator");
       assertThat(old).exists();
       assertThat(

@@ -76,6 +76,22 @@ class ShellTest {
   }
 
   @Test
+  void rm_refusesAPathThatDoesNotEndWithAName() throws InterruptedException {
+    assertThat(shell("create -p /kept/a/b").exitCode()).isZero();
+
+    for (String path : new String[] {".", "..", "../", "b/..", "/kept/"}) {
+      CommandRun run = shell("cd /kept/a\nrm -r " + path);
+
+      assertThat(run.exitCode()).as(path).isEqualTo(ExitCodes.USAGE);
+      assertThat(run.err()).contains("If you mean /kept");
+    }
+    // A script runs "rm -r /kept/$NAME" with an empty variable.
+    assertThat(CommandRun.of(ensemble.connectString(), "rm", "-r", "/kept/").exitCode())
+        .isEqualTo(ExitCodes.USAGE);
+    assertThat(ensemble.client("test").exists("/kept/a/b")).isPresent();
+  }
+
+  @Test
   void helpAndSuggestions_fitTheShell() {
     assertThat(shell("help").out())
         .startsWith("Examples:\n  locks ")
@@ -153,6 +169,11 @@ class ShellTest {
       terminal.enter("get n-1986\t\r", "value 1986");
       terminal.enter("get ../ma\tn-1985\t\r", "value 1985");
       assertThat(terminal.output()).contains("quorate /many> ");
+
+      terminal.enter("set ../ma\t parent\r", "version = 1");
+      client.create("/many/o'n \"e\\", "odd name".getBytes(UTF_8));
+      terminal.enter("sync\r", "");
+      terminal.enter("get o\t\r", "odd name");
 
       terminal.type("top\r");
       terminal.expect("Press q to quit.");
