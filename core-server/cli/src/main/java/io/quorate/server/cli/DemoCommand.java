@@ -25,6 +25,8 @@ import picocli.CommandLine.Option;
     })
 final class DemoCommand implements Callable<Integer> {
   private static final int SERVERS = 3;
+  private static final String STAGED =
+      "Parts of the shop fail on purpose, so that the console has problems to show.";
 
   private final CliContext context;
 
@@ -53,7 +55,11 @@ final class DemoCommand implements Callable<Integer> {
         shop.start();
         context
             .out()
-            .println("The shop runs on " + servers + ". Watch it in the console of a server.");
+            .println(
+                "The shop runs on "
+                    + servers
+                    + ". Watch it in the console of a server.\n"
+                    + STAGED);
         context.stop().await();
       }
       return ExitCodes.OK;
@@ -71,7 +77,7 @@ final class DemoCommand implements Callable<Integer> {
                   "quorate service ls",
                   "quorate lock /locks/stock -- echo 'I hold the lock.'",
                   "quorate shell"),
-              "Ctrl-C ends the demo and deletes its data.");
+              STAGED + "\nCtrl-C ends the demo and deletes its data.");
           ensemble.awaitStop();
         }
       }

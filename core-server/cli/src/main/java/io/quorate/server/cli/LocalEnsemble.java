@@ -26,6 +26,9 @@ import java.util.Optional;
 final class LocalEnsemble implements AutoCloseable {
   static final String LOG_FILE = "quorate.log";
 
+  /** A user creates this file in the directory of a stopped server to start it again. */
+  private static final String RESTART_FILE = "restart";
+
   private static final Duration POLL = Duration.ofMillis(50);
 
   /** Each survey opens three connections, and takes processor time from the starting servers. */
@@ -39,6 +42,8 @@ final class LocalEnsemble implements AutoCloseable {
   private final CliContext context;
   private final List<ServerProcess> all = new ArrayList<>();
   private final List<ServerProcess> up = new ArrayList<>();
+
+  private List<Path> directories = List.of();
 
   private final Path root;
   private final PrintStream log;
@@ -65,12 +70,31 @@ final class LocalEnsemble implements AutoCloseable {
   /** Starts a server in each directory, and logs a line about it. */
   void start(List<Path> directories) throws IOException {
     context.stop().arm();
-    List<String> jvmOptions = ManagementFactory.getRuntimeMXBean().getInputArguments();
+    this.directories = directories;
     for (Path directory : directories) {
-      ServerProcess child = ServerProcess.start(directory, ServerProcess.program(jvmOptions));
-      all.add(child);
-      up.add(child);
-      log.println(child.describe());
+      all.add(launch(directory));
+    }
+  }
+
+  private ServerProcess launch(Path directory) throws IOException {
+    Files.deleteIfExists(directory.resolve(RESTART_FILE));
+    List<String> jvmOptions = ManagementFactory.getRuntimeMXBean().getInputArguments();
+    ServerProcess child = ServerProcess.start(directory, ServerProcess.program(jvmOptions));
+    up.add(child);
+    log.println(child.describe());
+    return child;
+  }
+
+  /** A server that the user started directly would outlive this command and its directory. */
+  private void restartRequested() throws IOException {
+    for (int i = 0; i < all.size(); i++) {
+      if (!up.contains(all.get(i)) && Files.exists(directories.get(i).resolve(RESTART_FILE))) {
+        ServerProcess child = launch(directories.get(i));
+        all.set(i, child);
+        context
+            .err()
+            .printf("Server %d starts again. Its pid is %d.%n", i + 1, child.process().pid());
+      }
     }
   }
 
@@ -121,6 +145,7 @@ final class LocalEnsemble implements AutoCloseable {
           "  kill -9 %-8s # server %s, console %s%n",
           child.process().pid(), all.indexOf(child) + 1, child.consoleUrl());
     }
+    out.println("This window then shows the command that starts the server again.");
     out.println();
     out.println(ending);
   }
@@ -140,6 +165,7 @@ final class LocalEnsemble implements AutoCloseable {
   void awaitStop() throws IOException, InterruptedException {
     boolean running = true;
     while (running) {
+      restartRequested();
       running = continues(POLL, () -> {});
     }
   }
@@ -174,6 +200,10 @@ final class LocalEnsemble implements AutoCloseable {
               all.indexOf(child) + 1, up.size(), all.size());
     } else {
       child.explainEnd(context.err());
+    }
+    if (ready && !up.isEmpty()) {
+      Path request = directories.get(all.indexOf(child)).resolve(RESTART_FILE);
+      context.err().println("  To start it again: touch " + quoted(request.toString()));
     }
   }
 

@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.contentOf;
 import io.quorate.client.QuorateClient;
 import io.quorate.server.embedded.FreePorts;
 import io.quorate.server.process.ServerProcesses;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -44,6 +46,19 @@ class DemoTest {
       String pid = terminal.output().replaceAll("(?s).*kill -9 (\\d+) +# server 3.*", "$1");
       ProcessHandle.of(Long.parseLong(pid)).orElseThrow().destroyForcibly();
       terminal.expect("Server 3 was stopped. 2 of 3 servers still run.");
+
+      assertThat(terminal.output()).contains("on purpose");
+      terminal.expect("restart\r\n");
+      Files.createFile(Path.of(terminal.output().replaceAll("(?s).*touch (\\S+).*", "$1")));
+      terminal.expect("Server 3 starts again.");
+      String third = servers.substring(servers.lastIndexOf(',') + 1);
+      try (QuorateClient client =
+          QuorateClient.builder(third).requestTimeout(Duration.ofMinutes(1)).build()) {
+        assertThat(client.exists("/locks")).isPresent();
+      }
+      pid = terminal.output().replaceAll("(?s).*kill -9 (\\d+) +# server 2.*", "$1");
+      ProcessHandle.of(Long.parseLong(pid)).orElseThrow().destroyForcibly();
+      terminal.expect("Server 2 was stopped. 2 of 3 servers still run.");
 
       terminal.type(Terminal.CTRL_C);
 
