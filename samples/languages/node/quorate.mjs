@@ -86,8 +86,8 @@ export class Quorate {
   }
 
   /** Calls a function with a new lease. Then revokes the lease, with its locks and instances. */
-  async lease(name, use) {
-    const lease = await this.call('/v1/leases/create', { name, ttlMillis: this.ttlMillis });
+  async lease(name, use, patience = 30_000) {
+    const lease = await this.call('/v1/leases/create', { name, ttlMillis: this.ttlMillis }, { patience });
     try {
       return await use(lease);
     } finally {
@@ -121,10 +121,12 @@ export class Quorate {
   async register(service, host, port, work) {
     let working;
     let stopping = false;
+    const patience = 6000; // a stop waits for the current call
     const stayRegistered = async ({ lease, ttlMillis }) => {
+      if (stopping) return;
       const instance = { service, id: `${host}:${port}`, lease };
       const interval = ttlMillis / 5;
-      await this.call('/v1/services/register', { ...instance, host, port });
+      await this.call('/v1/services/register', { ...instance, host, port }, { patience });
       if (!working) {
         working = Promise.resolve().then(work);
         working.catch(() => {}).then(() => (stopping = true)); // the caller gets the failure at the end
@@ -137,7 +139,7 @@ export class Quorate {
       await sleep(interval); // callers finish their requests
     };
     while (!stopping) {
-      await this.lease(service, stayRegistered).catch(async (problem) => {
+      await this.lease(service, stayRegistered, patience).catch(async (problem) => {
         // After a crash, the old instance exists until its lease ends.
         if (!working && !problem.temporary && problem.code !== 'already-exists') throw problem;
         console.error(`The instance of ${service} is not registered: ${problem.message}`);

@@ -91,9 +91,9 @@ class Quorate:
                 yield state
 
     @contextlib.contextmanager
-    def lease(self, name):
+    def lease(self, name, patience=30):
         """Creates a lease. The end of the block revokes it, with its locks and instances."""
-        lease = self.call("/v1/leases/create", {"name": name, "ttlMillis": self.ttl_millis})
+        lease = self.call("/v1/leases/create", {"name": name, "ttlMillis": self.ttl_millis}, patience)
         try:
             yield lease
         finally:
@@ -130,7 +130,7 @@ class Quorate:
         def stay_registered(lease):
             instance = {"service": service, "id": f"{host}:{port}", "lease": lease["lease"]}
             interval = lease["ttlMillis"] / 5000
-            self.call("/v1/services/register", {**instance, "host": host, "port": port})
+            self.call("/v1/services/register", {**instance, "host": host, "port": port}, patience=6)
             if not registered.done():
                 registered.set_result(None)
             while not stopping.wait(interval):
@@ -142,8 +142,9 @@ class Quorate:
         def run():
             while not stopping.is_set():
                 try:
-                    with self.lease(service) as lease:
-                        stay_registered(lease)
+                    with self.lease(service, patience=6) as lease:  # a stop waits for this call
+                        if not stopping.is_set():
+                            stay_registered(lease)
                 except Exception as error:
                     # After a crash, the old instance exists until its lease ends.
                     passes = isinstance(error, Problem) and (error.temporary or error.code == "already-exists")

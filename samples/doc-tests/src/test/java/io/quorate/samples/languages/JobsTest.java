@@ -27,6 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -203,6 +205,43 @@ class JobsTest {
           .isEqualTo(Stream.of(20, 30, 40, 50, 60, 70).map(it -> "the limit is " + it).toList());
     }
     watch.awaitLine("reloaded with 70");
+  }
+
+  @Test
+  void register_thatIsStoppedDuringAnOutage_doesNotRegisterAgain() throws Exception {
+    for (Language language : List.of(Language.PYTHON, Language.NODE)) {
+      List<String> calls = new CopyOnWriteArrayList<>();
+      AtomicInteger refusals = new AtomicInteger(Integer.MAX_VALUE);
+      HttpServer server =
+          HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+      // Each renewal reports that the instance is gone. Then no lease is available for a while.
+      server.createContext(
+          "/",
+          exchange -> {
+            String call = exchange.getRequestURI().getPath();
+            boolean refuses =
+                call.endsWith("/create") && !calls.isEmpty() && refusals.getAndDecrement() > 0;
+            calls.add(call);
+            exchange.sendResponseHeaders(refuses ? 503 : 200, 0);
+            exchange
+                .getResponseBody()
+                .write("{\"lease\":\"1\",\"ttlMillis\":1000,\"znodes\":[]}".getBytes(UTF_8));
+            exchange.close();
+          });
+      server.start();
+      try {
+        examples.set("QUORATE_CONNECT", "127.0.0.1:" + server.getAddress().getPort());
+        Program instance = examples.start(language, "register", "10.0.0.7", "1");
+        ServerProcesses.await("the outage", () -> refusals.get() < Integer.MAX_VALUE);
+        send(Signal.TERM, List.of(instance));
+        refusals.set(10);
+
+        awaitSuccess(instance);
+        assertThat(calls).containsOnlyOnce("/v1/services/register");
+      } finally {
+        server.stop(0);
+      }
+    }
   }
 
   @Test
