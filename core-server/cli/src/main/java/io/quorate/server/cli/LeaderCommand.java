@@ -2,6 +2,7 @@ package io.quorate.server.cli;
 
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.leader.Participant;
+import io.quorate.recipes.lock.LockQueue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -60,8 +61,8 @@ record LeaderCommand(QuorateCommand quorate) {
     return RecipeSearch.of(
         quorate.client.connect(),
         root,
-        RecipeSearch.Among.PARENTS,
-        (tree, path) -> election(path, LocksCommand.requestsAt(tree, path)));
+        RecipeSearch.Among.LOCKS,
+        (tree, path) -> election(path, LockQueue.describe(tree, path)));
   }
 
   private static Optional<Election> election(String path, List<LockRequest> requests) {

@@ -44,7 +44,7 @@ final class LocksCommand implements Callable<Integer> {
       int waiters,
       List<String> warnings) {
     static Optional<Lock> at(ZnodeReader tree, String path) {
-      List<LockRequest> requests = requestsAt(tree, path);
+      List<LockRequest> requests = LockQueue.describe(tree, path);
       if (requests.isEmpty()) {
         return Optional.empty();
       }
@@ -107,13 +107,8 @@ final class LocksCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns the requests at a znode. Reads only a few names of a znode that is no lock. */
-  static List<LockRequest> requestsAt(ZnodeReader tree, String path) {
-    return LockQueue.isAt(tree, path) ? LockQueue.describe(tree, path) : List.of();
-  }
-
   static RecipeSearch<Lock> search(Quorate recipes, String root) throws InterruptedException {
-    return RecipeSearch.of(recipes.client(), root, RecipeSearch.Among.PARENTS, Lock::at);
+    return RecipeSearch.of(recipes.client(), root, RecipeSearch.Among.LOCKS, Lock::at);
   }
 
   @Override

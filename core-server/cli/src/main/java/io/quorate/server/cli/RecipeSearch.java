@@ -3,12 +3,18 @@ package io.quorate.server.cli;
 import io.quorate.client.NoAuthException;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.QuorateClient;
+import io.quorate.data.ZnodePath;
 import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.internal.RemoteTree;
-import java.util.ArrayList;
+import io.quorate.recipes.lock.LockQueue;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -25,9 +31,13 @@ import java.util.stream.Stream;
  */
 record RecipeSearch<T>(String root, boolean exists, List<T> found, List<String> unreadable) {
   private static final int NAMED_MAX = 5;
+  private static final Comparator<String> PARENTS_FIRST =
+      Comparator.comparing(path -> path.replace('/', '\0'));
 
   /** The znodes that can be a recipe. */
   enum Among {
+    /** The parents of requests, however many other children they have. */
+    LOCKS,
     PARENTS,
     ALL
   }
@@ -44,23 +54,34 @@ record RecipeSearch<T>(String root, boolean exists, List<T> found, List<String> 
       Among among,
       BiFunction<ZnodeReader, String, Optional<T>> inspection)
       throws InterruptedException {
-    List<T> found = new ArrayList<>();
+    SortedMap<String, T> found = new TreeMap<>(PARENTS_FIRST);
     SortedSet<String> unreadable = new TreeSet<>();
+    Set<String> locks = new HashSet<>();
     RequestWindow window = new RequestWindow();
     Subtree.Walk walk = new Subtree(client, root).walk(unreadable::add);
     try {
       for (String next = walk.next(); next != null; next = walk.next()) {
-        if (among == Among.PARENTS && !walk.hasChildren()) {
+        boolean isRequest =
+            among == Among.LOCKS
+                && !next.equals(root)
+                && LockQueue.Request.parse(ZnodePath.name(next)) != null;
+        String path = isRequest ? ZnodePath.parent(next) : next;
+        boolean isCandidate =
+            switch (among) {
+              case LOCKS -> isRequest && locks.add(path);
+              case PARENTS -> walk.hasChildren();
+              case ALL -> true;
+            };
+        if (!isCandidate) {
           continue;
         }
-        String path = next;
         CompletableFuture<Optional<T>> result =
             RemoteTree.read(client, tree -> inspection.apply(tree, path));
         window.add(
             RequestWindow.READ_BYTES,
             () -> {
               try {
-                client.join(result).ifPresent(found::add);
+                client.join(result).ifPresent(recipe -> found.put(path, recipe));
               } catch (NoAuthException e) {
                 unreadable.add(path);
               }
@@ -70,7 +91,7 @@ record RecipeSearch<T>(String root, boolean exists, List<T> found, List<String> 
       return new RecipeSearch<>(root, false, List.of(), List.of());
     }
     window.drain();
-    return new RecipeSearch<>(root, true, found, List.copyOf(unreadable));
+    return new RecipeSearch<>(root, true, List.copyOf(found.values()), List.copyOf(unreadable));
   }
 
   /** Returns the lines of a table, followed by a warning for each znode that was left out. */

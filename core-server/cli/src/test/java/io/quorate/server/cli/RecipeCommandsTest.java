@@ -103,6 +103,28 @@ class RecipeCommandsTest {
   }
 
   @Test
+  void locks_findsARequestBehindManyOtherChildren() throws InterruptedException {
+    succeed("create", "-p", "/crowded/accounts");
+    ann.client()
+        .multi(
+            IntStream.range(0, 50)
+                .mapToObj(i -> Op.create("/crowded/accounts/customer-" + i, null))
+                .toList());
+    ann.lock("/crowded/accounts/customer-1").acquire();
+    bob.client()
+        .create(
+            "/crowded/accounts/faf14c1e__lock__",
+            Codec.TEXT.encode("host"),
+            CreateMode.EPHEMERAL_SEQUENTIAL);
+
+    for (String command : List.of("locks", "who")) {
+      assertThat(succeed(command, "/crowded"))
+          .containsPattern(
+              "\n/crowded/accounts +lock +host .*\n/crowded/accounts/customer-1 +lock +ann ");
+    }
+  }
+
+  @Test
   void commandsOnAParent_nameTheRecipesBelowIt() throws InterruptedException {
     ann.lock("/parent/lock").acquire();
     ann.leader("/parent/election", "a").start().await(PATIENCE);
