@@ -30,8 +30,8 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Measures the figures of docs/operations/sizing.md on three server processes. Rates are per second
- * of processor time, so other work on the machine affects them little. Needs Linux.
+ * Measures the figures of docs/operations/internals/sizing.md on three server processes. Rates are
+ * per second of processor time, so other work on the machine affects them little. Needs Linux.
  *
  * <p>Argument of {@link #main}: heap of each server in MiB (default 512, as in bin/quorate).
  */
