@@ -65,11 +65,6 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <groupId>com.google.errorprone</groupId>
-      <artifactId>error_prone_annotations</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-client</artifactId>
       <type>test-jar</type>

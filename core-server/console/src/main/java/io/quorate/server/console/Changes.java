@@ -67,7 +67,10 @@ record Changes(ReadableTree tree, Journal journal) {
    * aliases of requests appear only with {@code traffic=aliases}.
    */
   Rows all(Query query) {
-    String root = query.text("path").strip().replaceFirst("(?<=.)/$", "");
+    String typed = query.text("path");
+    // The name of a znode can end in a space.
+    boolean isExact = ZnodePath.isValid(typed) && tree.at(typed) != null;
+    String root = isExact ? typed : typed.strip().replaceFirst("(?<=.)/$", "");
     Predicate<String> isWanted =
         root.startsWith(ZnodePath.ROOT)
             ? path -> ZnodePath.isInSubtree(path, root)

@@ -32,7 +32,12 @@ record Overview(
     long znodes,
     List<Server> servers,
     List<Warning> warnings) {
-  private static final int MEMORY_PERCENT = 80;
+  /**
+   * With the default budget, this is the third of the heap at which the alert QuorateMemoryFilling
+   * fires. The server begins to refuse writes at 75 percent.
+   */
+  private static final int MEMORY_PERCENT = 55;
+
   private static final long DISK_BYTES = 1L << 30;
 
   /**

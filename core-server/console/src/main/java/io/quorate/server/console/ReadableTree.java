@@ -1,6 +1,5 @@
 package io.quorate.server.console;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.client.Znode;
 import io.quorate.data.Acl;
 import io.quorate.data.OpResult;
@@ -14,12 +13,17 @@ import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.ZnodeCursor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The state at one zxid, without the znodes that a user may not read. */
-record ReadableTree(StateView state, User user, Budget budget)
+/**
+ * The state at one zxid, without the znodes that a user may not read.
+ *
+ * @param refusals counts how often it has hidden a znode, so that a view can say that it is partial
+ */
+record ReadableTree(StateView state, User user, Budget budget, AtomicInteger refusals)
     implements ZnodeReader, AutoCloseable {
   /** Recipes are not sought at longer paths, and their ancestors are not looked up. */
   static final int PATH_CHARS_MAX = 1 << 10;
@@ -27,11 +31,23 @@ record ReadableTree(StateView state, User user, Budget budget)
   /** A recipe with more children appears incomplete. */
   private static final int CHILDREN_MAX = 100_000;
 
+  ReadableTree(StateView state, User user, Budget budget) {
+    this(state, user, budget, new AtomicInteger());
+  }
+
   /** Returns null if the znode does not exist, or if the user may not read it. */
   @Nullable FoundZnode at(String path) {
     checkLimits();
     FoundZnode znode = state.tree().at(path);
-    return znode != null && user.may(Acl.READ, znode.acl()) ? znode : null;
+    return znode != null && mayRead(znode) ? znode : null;
+  }
+
+  private boolean mayRead(FoundZnode znode) {
+    boolean isReadable = user.may(Acl.READ, znode.acl());
+    if (!isReadable) {
+      refusals.incrementAndGet();
+    }
+    return isReadable;
   }
 
   /** Returns a znode, or throws an {@link ApiException} that says why the user cannot see it. */
@@ -101,16 +117,13 @@ record ReadableTree(StateView state, User user, Budget budget)
    * Visits the readable znodes at and below a path, parents first.
    *
    * @param visitor returns whether it wants to see the children of the znode
-   * @return false if it has skipped a znode that the user may not read
    */
-  @CanIgnoreReturnValue
-  boolean walk(String root, BiPredicate<String, FoundZnode> visitor) {
-    return walk(root, () -> true, visitor);
+  void walk(String root, BiPredicate<String, FoundZnode> visitor) {
+    walk(root, () -> true, visitor);
   }
 
   /** As above, but asks before each znode whether to go on. */
-  boolean walk(String root, BooleanSupplier goesOn, BiPredicate<String, FoundZnode> visitor) {
-    boolean isAllReadable = true;
+  void walk(String root, BooleanSupplier goesOn, BiPredicate<String, FoundZnode> visitor) {
     ZnodeCursor cursor = state.tree().cursor();
     for (boolean more = cursor.next(); more && goesOn.getAsBoolean(); ) {
       checkLimits();
@@ -118,16 +131,13 @@ record ReadableTree(StateView state, User user, Budget budget)
       boolean descends;
       if (ZnodePath.isInSubtree(path, root)) {
         FoundZnode znode = cursor.znode();
-        boolean isReadable = user.may(Acl.READ, znode.acl());
-        isAllReadable &= isReadable;
         // A closed root must not hide the subtrees that the user may read.
-        descends = isReadable ? visitor.test(path, znode) : path.equals(ZnodePath.ROOT);
+        descends = mayRead(znode) ? visitor.test(path, znode) : path.equals(ZnodePath.ROOT);
       } else {
         descends = ZnodePath.isInSubtree(root, path);
       }
       more = descends ? cursor.next() : cursor.skipSubtree();
     }
-    return isAllReadable;
   }
 
   private void checkLimits() {

@@ -19,6 +19,7 @@ record RecipeFinder(ReadableTree tree) {
 
   private static final String CONFIG_ROOT = "/config";
   private static final int CONFIGS_PER_FOLDER_MAX = 1_000;
+  private static final int NAMES_TO_RECOGNIZE_A_SERVICE = 12;
 
   /**
    * Reports each recipe at a wanted path. It skips folders of leaves, so a million of them cost
@@ -34,47 +35,45 @@ record RecipeFinder(ReadableTree tree) {
           tree.budget().spend(path.length());
           found.accept(kind, path);
         };
-    boolean isAllReadable =
-        tree.walk(
-            ZnodePath.ROOT,
-            (path, znode) -> {
-              if (znode.childCount() == 0) {
-                return false;
-              }
-              if (path.length() > ReadableTree.PATH_CHARS_MAX) {
-                gaps.add("Very long paths were skipped.");
-                return false;
-              }
-              boolean isHistory = ConfigZnodes.isHistory(path);
-              if (isHistory || ZnodePath.isInSubtree(path, CONFIG_ROOT)) {
-                ConfigZnodes.namedIn(tree, path, CONFIGS_PER_FOLDER_MAX)
-                    .filter(config -> config.length() <= ReadableTree.PATH_CHARS_MAX)
-                    .filter(config -> wanted.test(config) && configs.add(config))
-                    .forEach(config -> report.accept(RecipeKind.CONFIG, config));
-                if (znode.childCount() > CONFIGS_PER_FOLDER_MAX) {
-                  gaps.add(
-                      "Only the first %d configurations of a folder were read."
-                          .formatted(CONFIGS_PER_FOLDER_MAX));
-                }
-              }
-              if (isHistory) {
-                return false;
-              }
-              RecipeKind kind = wanted.test(path) ? ofFolder(path) : null;
-              if (kind != null) {
-                report.accept(kind, path);
-              }
-              boolean holdsServices = isService(ZnodePath.child(path, "any"));
-              if (holdsServices) {
-                tree.children(path).stream()
-                    .map(name -> ZnodePath.child(path, name))
-                    .filter(service -> isEmptyService(service) && wanted.test(service))
-                    .forEach(service -> report.accept(RecipeKind.SERVICE, service));
-              }
-              return znode.descendants() > znode.childCount()
-                  && !new QueueZnodes(tree, path).exists();
-            });
-    if (!isAllReadable) {
+    tree.walk(
+        ZnodePath.ROOT,
+        (path, znode) -> {
+          if (znode.childCount() == 0) {
+            return false;
+          }
+          if (path.length() > ReadableTree.PATH_CHARS_MAX) {
+            gaps.add("Very long paths were skipped.");
+            return false;
+          }
+          boolean isHistory = ConfigZnodes.isHistory(path);
+          if (isHistory || ZnodePath.isInSubtree(path, CONFIG_ROOT)) {
+            ConfigZnodes.namedIn(tree, path, CONFIGS_PER_FOLDER_MAX)
+                .filter(config -> config.length() <= ReadableTree.PATH_CHARS_MAX)
+                .filter(config -> wanted.test(config) && configs.add(config))
+                .forEach(config -> report.accept(RecipeKind.CONFIG, config));
+            if (znode.childCount() > CONFIGS_PER_FOLDER_MAX) {
+              gaps.add(
+                  "Only the first %d configurations of a folder were read."
+                      .formatted(CONFIGS_PER_FOLDER_MAX));
+            }
+          }
+          if (isHistory) {
+            return false;
+          }
+          RecipeKind kind = wanted.test(path) ? ofFolder(path) : null;
+          if (kind != null) {
+            report.accept(kind, path);
+          }
+          boolean holdsServices = isService(ZnodePath.child(path, "any"));
+          if (holdsServices) {
+            tree.children(path).stream()
+                .map(name -> ZnodePath.child(path, name))
+                .filter(service -> isEmptyService(service) && wanted.test(service))
+                .forEach(service -> report.accept(RecipeKind.SERVICE, service));
+          }
+          return znode.descendants() > znode.childCount() && !new QueueZnodes(tree, path).exists();
+        });
+    if (tree.refusals().get() > 0) {
       gaps.add(UNREADABLE);
     }
     return gaps;
@@ -106,7 +105,9 @@ record RecipeFinder(ReadableTree tree) {
     if (LockQueue.isAt(tree, path)) {
       return kindOf(LockQueue.inspect(tree, path).kind());
     }
-    return ServiceZnodes.inspect(tree, path, 1).isEmpty() ? null : RecipeKind.SERVICE;
+    // A stray or unreadable znode in front of the instances must not hide the service.
+    int names = isService(path) ? NAMES_TO_RECOGNIZE_A_SERVICE : 1;
+    return ServiceZnodes.inspect(tree, path, names).isEmpty() ? null : RecipeKind.SERVICE;
   }
 
   /** A service that has lost its last instance must not vanish from the console. */

@@ -70,6 +70,7 @@ record Recipes(ReadableTree tree, Journal journal) {
       String path,
       LockQueue.Kind kind,
       List<Request> requests,
+      int holders,
       int waiters,
       boolean blocks,
       long delayedUntilMillis,
@@ -78,6 +79,7 @@ record Recipes(ReadableTree tree, Journal journal) {
   record Member(String path, Instance instance, String session, long sinceMillis) {}
 
   /**
+   * @param count includes the instances that the user may not read
    * @param health how many of the first 100 instances are in each state
    * @param instances the unhealthy ones first
    */
@@ -237,6 +239,7 @@ record Recipes(ReadableTree tree, Journal journal) {
         path,
         queue.kind(),
         requests,
+        holders.size(),
         waiters,
         longWaitSinceMillis(tree, path, queue) > 0,
         queue.delayedUntilMillis(),
@@ -283,8 +286,10 @@ record Recipes(ReadableTree tree, Journal journal) {
   // ---- services
 
   private Service service(String path, int instancesMax) {
+    int refusals = tree.refusals().get();
     List<ServiceZnodes.Entry> entries =
         new ArrayList<>(ServiceZnodes.inspect(tree, path, LIST_MAX));
+    int unreadable = tree.refusals().get() - refusals;
     entries.sort(Comparator.comparing(entry -> entry.instance().health() == Health.UP));
     Map<Health, Integer> health = new EnumMap<>(Health.class);
     entries.forEach(entry -> health.merge(entry.instance().health(), 1, Integer::sum));
@@ -296,7 +301,8 @@ record Recipes(ReadableTree tree, Journal journal) {
       members.add(new Member(entry.path(), entry.instance(), session, stat.ctimeMillis()));
     }
     int children = tree.childCount(path);
-    return new Service(path, children > LIST_MAX ? children : entries.size(), health, members);
+    return new Service(
+        path, children > LIST_MAX ? children : entries.size() + unreadable, health, members);
   }
 
   // ---- queues

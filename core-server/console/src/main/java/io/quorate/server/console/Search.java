@@ -102,19 +102,18 @@ final class Search {
 
   private void findZnodes() {
     boolean inPath = query.text("q").contains("/");
-    boolean isAllReadable =
-        tree.walk(
-            ZnodePath.ROOT,
-            () -> ++visits <= VISITS_MAX,
-            (path, znode) -> {
-              if (query.matches("q", inPath ? path : znode.name())
-                  && !LockQueue.isAlias(znode.name())
-                  && hasRoom(znodes, path)) {
-                znodes.put(path, new Znodes(tree).row(path, znode));
-              }
-              return true;
-            });
-    if (!isAllReadable) {
+    tree.walk(
+        ZnodePath.ROOT,
+        () -> ++visits <= VISITS_MAX,
+        (path, znode) -> {
+          if (query.matches("q", inPath ? path : znode.name())
+              && !LockQueue.isAlias(znode.name())
+              && hasRoom(znodes, path)) {
+            znodes.put(path, new Znodes(tree).row(path, znode));
+          }
+          return true;
+        });
+    if (tree.refusals().get() > 0) {
       gaps.add(RecipeFinder.UNREADABLE);
     }
     if (visits > VISITS_MAX) {

@@ -97,16 +97,18 @@ final class Summary {
   }
 
   private void checkService(String path) {
+    int refusals = tree.refusals().get();
     List<Instance> all =
         ServiceZnodes.inspect(tree, path, INSTANCES_MAX).stream()
             .map(ServiceZnodes.Entry::instance)
             .toList();
+    boolean isReadable = tree.refusals().get() == refusals;
     boolean isComplete = tree.childCount(path) <= INSTANCES_MAX;
     if (!isComplete) {
       gaps.add("Only the first %d instances of a service were checked.".formatted(INSTANCES_MAX));
     }
     List<Instance> unhealthy = all.stream().filter(each -> each.health() != Health.UP).toList();
-    boolean isDown = isComplete && all.stream().noneMatch(Instance::isAvailable);
+    boolean isDown = isComplete && isReadable && all.stream().noneMatch(Instance::isAvailable);
     if (!isDown && unhealthy.isEmpty()) {
       return;
     }

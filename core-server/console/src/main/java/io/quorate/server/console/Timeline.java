@@ -12,6 +12,7 @@ import io.quorate.server.tree.FoundZnode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -42,6 +43,10 @@ final class Timeline {
   private final long fromMillis;
   private final Map<String, History> histories = new HashMap<>();
   private final List<Election> elections = new ArrayList<>();
+
+  /** The paths of the requests that ended in the period, until the replay finds their creation. */
+  private final Set<String> unfinished = new HashSet<>();
+
   private long knownFromMillis;
 
   /**
@@ -53,10 +58,11 @@ final class Timeline {
   record Owner(String name, String session, String token) {}
 
   /**
+   * @param mode "read", "write", a number of permits, or empty
    * @param fromMillis 0 if it began before the journal
    * @param toMillis 0 if it lasts
    */
-  record Span(Owner owner, long fromMillis, long toMillis) {}
+  record Span(Owner owner, String mode, long fromMillis, long toMillis) {}
 
   /**
    * @param knownFromMillis earlier spans are missing
@@ -68,7 +74,7 @@ final class Timeline {
   record Chart(long fromMillis, List<Row> rows, List<Election> elections) {}
 
   /**
-   * Replays the journal back to {@code fromMillis}, or further for the present holders.
+   * Replays the journal back to {@code fromMillis}, or further for requests that are older.
    *
    * @param present paths that have requests now
    * @param wanted selects further paths, which had requests earlier
@@ -90,7 +96,7 @@ final class Timeline {
     Iterator<JournalEntry> entries =
         journal.newestFirst(path -> path.isEmpty() || belongsToALock(path, wanted)).iterator();
     long lastMillis = System.currentTimeMillis();
-    while (entries.hasNext() && lastMillis >= oldestMillis) {
+    while (entries.hasNext() && (lastMillis >= oldestMillis || !unfinished.isEmpty())) {
       tree.budget().checkTime();
       JournalEntry entry = entries.next();
       if (entry.operation().equals(JournalEntry.GAP)) {
@@ -128,6 +134,9 @@ final class Timeline {
           && tree.reveals(path)
           && Changes.isVisible(tree, entry)) {
         histories.computeIfAbsent(path, History::new);
+      }
+      if (entry.change().type() == WatchEvent.Type.NODE_CREATED) {
+        unfinished.remove(entry.path());
       }
       History history = histories.get(path);
       if (history != null && history.truncatedAtMillis == 0) {
@@ -228,7 +237,10 @@ final class Timeline {
         queue.remove(request);
       } else if (isDeletion) {
         queue.add(request);
-        requesters.put(request, new Requester(HIDDEN));
+        requesters.put(request, new Requester(HIDDEN, request.mode()));
+        if (entry.timeMillis() >= fromMillis) {
+          unfinished.add(entry.path());
+        }
         if (queue.first(1).contains(request)) {
           queue.setDelayed(false); // a delay begins with the loss of the holder
         }
@@ -236,12 +248,13 @@ final class Timeline {
         return;
       }
       if (Changes.isVisible(tree, entry)) {
+        // Any client can delete a request. The end of its own session leaves no data.
+        boolean isByOwner = isCreation || change.before() == null;
+        byte[] data = isCreation ? change.after() : change.before();
         requesterOf(request).owner =
-            owner(
-                isCreation ? change.after() : change.before(),
-                actor.clientName(),
-                actor.sessionId(),
-                isCreation ? entry.zxid() : 0);
+            isByOwner
+                ? owner(data, actor.clientName(), actor.sessionId(), isCreation ? entry.zxid() : 0)
+                : owner(data, "(unknown)", 0, 0);
       }
       setHolders(queue.holders(), entry.timeMillis());
     }
@@ -274,23 +287,31 @@ final class Timeline {
               .limit(SPANS_MAX + 1)
               .map(
                   tenure ->
-                      new Span(tenure.requester().owner, tenure.fromMillis(), tenure.toMillis()))
+                      new Span(
+                          tenure.requester().owner,
+                          tenure.requester().mode,
+                          tenure.fromMillis(),
+                          tenure.toMillis()))
               .toList();
       return new Row(path, queue.kind(), spans, Math.max(knownFromMillis, truncatedAtMillis));
     }
 
     private Requester requesterOf(LockQueue.Request request) {
       return requesters.computeIfAbsent(
-          request, present -> new Requester(ownerOf(tree, ZnodePath.child(path, present.name()))));
+          request,
+          present ->
+              new Requester(ownerOf(tree, ZnodePath.child(path, present.name())), present.mode()));
     }
   }
 
   /** The owner of one znode. The replay learns its token last, when it reaches the creation. */
   private static final class Requester {
+    final String mode;
     Owner owner;
 
-    Requester(Owner owner) {
+    Requester(Owner owner, String mode) {
       this.owner = owner;
+      this.mode = mode;
     }
   }
 }

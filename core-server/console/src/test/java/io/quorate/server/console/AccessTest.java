@@ -8,6 +8,9 @@ import io.quorate.client.WatchScope;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Credential;
 import io.quorate.data.Zxid;
+import io.quorate.recipes.discovery.Health;
+import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.discovery.ServiceZnodes;
 import io.quorate.server.access.AclText;
 import io.quorate.server.security.Users;
 import java.io.IOException;
@@ -177,6 +180,28 @@ class AccessTest extends ConsoleFixture {
     assertThat(views).allMatch(view -> get(view).path("gaps").toString().contains("may not read"));
     signIn("ada", "secret");
     assertThat(views).allMatch(view -> get(view).path("gaps").isEmpty());
+  }
+
+  @Test
+  void unreadableLeaves_areNamedAsAGap_andRaiseNoFalseAlarm() throws Exception {
+    startWithUsers();
+    QuorateClient admin = admin();
+    CreateOptions hidden = acl(CreateMode.PERSISTENT, "user:otto:r");
+    admin.create("/config", null);
+    admin.create("/config/broken", bytes("{\"a\""), hidden);
+    signIn("vera", "secret");
+    assertThat(get("summary").path("gaps").toString()).contains("may not read");
+
+    admin.delete("/config/broken");
+    admin.create("/services", null);
+    admin.create("/services/pay", null);
+    Instance instance = Instance.at("host", 80);
+    admin.create("/services/pay/a", ServiceZnodes.data("pay", instance.health(Health.DOWN), ""));
+    admin.create("/services/pay/b", ServiceZnodes.data("pay", instance, ""), hidden);
+    assertThat(get("summary").path("gaps").toString()).contains("may not read");
+    assertThat(each(get("summary").path("findings"), "/text"))
+        .containsExactly("has 1 unhealthy instance");
+    assertThat(get("recipes").at("/services/0/count").asInt()).isEqualTo(2);
   }
 
   @Test

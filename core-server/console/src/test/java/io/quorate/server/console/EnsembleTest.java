@@ -103,12 +103,12 @@ class EnsembleTest extends ConsoleFixture {
     start(1);
     ServerReport own = ServerReport.of(servers.get(0), new LoadHistory());
     ServerReport full =
-        new ServerReport(own.status(), own.vitals(), "", 5 << 20, 85, 100, own.console(), 0, "");
+        new ServerReport(own.status(), own.vitals(), "", 5 << 20, 56, 100, own.console(), 0, "");
 
     assertThat(Overview.of(1, new TreeMap<>(Map.of(1, full))).warnings())
         .map(Overview.Warning::text)
         .contains(
-            "Server 1 uses 85% of its memory budget.",
+            "Server 1 uses 56% of its memory budget.",
             "Server 1 has only 5 MiB of free disk space.");
   }
 

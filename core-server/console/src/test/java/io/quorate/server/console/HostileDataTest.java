@@ -39,6 +39,15 @@ class HostileDataTest extends ConsoleFixture {
     return CreateOptions.DEFAULT.withAcl(AclText.parse(acl));
   }
 
+  @Test
+  void nameThatEndsInASpace_hasItsOwnChanges() throws InterruptedException {
+    QuorateClient client = client();
+    client.create("/a", null);
+    client.create("/a ", null);
+
+    assertThat(each(get("changes?path=/a%20").path("rows"), "/path")).containsExactly("/a ");
+  }
+
   /** A copy of the list for each operation would need more memory than this JVM has. */
   @Test
   void hugeTransactionOnALongAccessControlList_stopsNoServer() throws Exception {

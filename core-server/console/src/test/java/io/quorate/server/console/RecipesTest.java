@@ -180,6 +180,10 @@ class RecipesTest extends ConsoleFixture {
 
     assertThat(each(requests("/rw"), "/holds")).containsExactly("true", "true", "false", "false");
     assertThat(each(requests("/s"), "/holds")).containsExactly("true", "true", "false");
+    JsonNode rows = get("recipes").at("/timeline/rows");
+    assertThat(each(rows.at("/0/spans"), "/mode")).containsExactly("read", "read");
+    assertThat(each(rows.at("/1/spans"), "/mode")).containsExactly("1", "1");
+    assertThat(each(get("recipes").path("locks"), "/holders")).containsExactly("2", "2");
   }
 
   private CuratorFramework curator() {

@@ -78,6 +78,16 @@ class SummaryTest extends ConsoleFixture {
   }
 
   @Test
+  void serviceWithAStrayZnode_isStillChecked() throws InterruptedException {
+    start(1);
+    Quorate app = connect("app");
+    app.register("pay", Instance.at("b", 80).id("b").health(Health.DOWN)).start().await(PATIENT);
+    app.client().create("/services/pay/a", bytes("a note"));
+
+    assertThat(findings()).containsExactly("/services/pay has no available instance");
+  }
+
+  @Test
   void longLists_sayThatTheyAreCut_andKeepTheSevereFindings() throws InterruptedException {
     start(1);
     Quorate app = connect("app");

@@ -103,7 +103,11 @@ class BrowserTest {
     browser.awaitText("Largest subtrees");
     browser.click("Locks");
     // The name on a bar, and a token in decimal
-    check(browser, "Who held which lock[^§]*billing-\\d[^§]*Held now", "\\d s\\s+\\d{10,}");
+    check(
+        browser,
+        "Who held which lock[^§]*billing-\\d[^§]*Held now",
+        "/locks/prices\\s+readers share it",
+        "\\d s\\s+\\d{10,}");
     browser.click("/locks/invoices");
     check(browser, "Holder\\s+[a-z]+-", "Requests, in order", "Who held it");
     assertThat(browser.url()).endsWith("/#/lock?path=/locks/invoices");
@@ -270,11 +274,11 @@ class BrowserTest {
     Map<String, String> views = new LinkedHashMap<>();
     views.put("", "1–4 of 1\\d\\d[^§]*Servers");
     views.put("locks", "This is incomplete[^§]*1–5 of 100");
-    views.put("lock?path=/big-lock", "1–5 of 100");
+    views.put("lock?path=/big-lock", "and 199 more[^§]*1–5 of 100");
     views.put("leaders", "1–5 of 100");
     views.put("leader?path=/big-election", "Next in line\\s+199");
     views.put("services", "1–8 of 100");
-    views.put("service?path=/services/big", "1–4 of 100");
+    views.put("service?path=/services/big", "100 not checked[^§]*1–4 of 100");
     views.put("configuration", "1–8 of 100");
     views.put("config?path=/config/big", "1–5 of 20");
     views.put("queues", "1–8 of 100");
@@ -320,6 +324,9 @@ class BrowserTest {
 
   /** The view of the largest subtrees loads only once, so no regular update can repair it. */
   private static void failFirstRequests(Browser browser, String url) throws IOException {
+    browser.block("*/console/app.js");
+    browser.open(url);
+    assertThat(browser.text()).contains("Loading…");
     for (String method : List.of("me", "largest")) {
       browser.open("about:blank");
       browser.block("*/console/api/" + method + "*");

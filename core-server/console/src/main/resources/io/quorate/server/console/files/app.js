@@ -169,6 +169,7 @@ function App() {
     <main ref=${main} tabindex="-1">
       <p class=${announcement ? 'announcement' : 'hidden'} role="status">${announcement}</p>
       <${Outage} overview=${overview} problem=${problem} />
+      ${!me && !problem && html`<p class="note loading">Loading…</p>`}
       ${me && (me.mayView && !signsIn
         ? html`<${View} key=${page} parameters=${parameters} view=${name} overview=${overview} summary=${summary} />`
         : html`<${SignIn} me=${me} />`)}
@@ -187,4 +188,6 @@ function App() {
 /** A new identity starts with a new frame, so that it sees no data of the last one. */
 const Root = () => html`<${App} key=${String(useShared().me?.identities ?? '')} />`;
 
-preact.render(html`<${Root} />`, document.getElementById('app'));
+const app = document.getElementById('app');
+app.replaceChildren();
+preact.render(html`<${Root} />`, app);

@@ -55,8 +55,10 @@ function Rows({ rows, pageSizes }) {
     ]} /></div>`;
 }
 
-export const Actor = ({ row: { session, name, identities } }) =>
-  html`<${ClientLink} id=${session} name=${session ? name : 'the servers'} />${identities.length > 0 && ` (${identities.join(', ')})`}`;
+export function Actor({ row: { session, name, identities } }) {
+  const names = identities.filter((identity) => identity !== 'super:'); // the servers' own mark for an admin
+  return html`<${ClientLink} id=${session} name=${session ? name : 'the servers'} />${names.length > 0 && ` (${names.join(', ')})`}`;
+}
 
 const Replaced = ({ before, after }) => html`${before != null && html`<del>${before}</del>`}${
   before != null && after != null && ' → '}${after != null && html`<ins>${after}</ins>`}`;

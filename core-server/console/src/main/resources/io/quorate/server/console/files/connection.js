@@ -37,9 +37,10 @@ export function Age({ overview }) {
 function consoleOf(server, own) {
   const { host, port, local, tls } = server.report.console;
   const isDirect = Number(location.port) === own.report.console?.port; // a tunnel or a proxy often has another port
-  const isBeside = hostOf(server) === hostOf(own);
+  const isBeside = hostOf(server) === hostOf(own) || [server, own].map(hostOf).every(isLoopback);
   if (local && !(isBeside && isDirect && isLoopback(location.hostname))) return null;
-  const name = local || (!host && isBeside && isDirect) ? location.hostname : host || hostOf(server);
+  const hasSameAddress = host === own.report.console?.host; // quorate init gives each local server its own
+  const name = (local && hasSameAddress) || (!host && isBeside && isDirect) ? location.hostname : host || hostOf(server);
   const scheme = { OFF: 'http:', REQUIRED: 'https:' }[tls] ?? location.protocol;
   return `${scheme}//${name.includes(':') && !name.startsWith('[') ? `[${name}]` : name}:${port}/${location.hash}`;
 }

@@ -24,7 +24,7 @@ export function EditingSwitch() {
   }
   if (!me.mayEdit) return null;
   return editing
-    ? html`<button class="editing" onClick=${() => update({ editing: null })}>Stop editing (until ${clock(editing.untilMillis).slice(0, 5)})</button>`
+    ? html`<button class="editing" onClick=${() => update({ editing: null })}>Stop editing (until ${clock(editing.untilMillis).slice(-8, -3)})</button>`
     : html`<button onClick=${enable}>Enable editing</button>`;
 }
 

@@ -2,7 +2,7 @@
 import { useApi } from './api.js';
 import { Badge, ClientLink, Empty, Filters, Notice, Section, Table, Tiles, clock, count, html, number, since } from './parts.js';
 import { RecipeDetail, RecipeList, pathColumn, pathOf } from './recipes.js';
-import { LongestHold, Timeline, lengthOf, longestFirst } from './timeline.js';
+import { LongestHold, Timeline, lengthOf, longestFirst, modeOf } from './timeline.js';
 
 const KINDS = { LOCK: 'lock', READ_WRITE_LOCK: 'read-write lock', SEMAPHORE: 'semaphore', ELECTION: 'election' };
 const PERIODS = { 1: 'Last minute', 5: 'Last 5 minutes', 60: 'Last hour', 360: 'Last 6 hours' };
@@ -35,7 +35,7 @@ function List({ kind, parameters, minutes, headings: [past, present, recipe, hol
         <${Table} rows=${locks.toSorted((one, other) => urgency(other) - urgency(one))} id=${pathOf} empty=${noMatch || empty} columns=${[
           pathColumn(recipe, kind),
           ['State', (lock) => html`<${State} lock=${lock} />`],
-          [holder, (lock) => html`<${Owners} requests=${holdersOf(lock)} total=${holdersOf(lock).length} />`],
+          [holder, (lock) => html`<${Owners} requests=${holdersOf(lock)} total=${lock.holders} />`],
           [time, (lock) => holdersOf(lock).slice(0, 1).map(timeOf), 'short'],
           ['Fencing token', (lock) => holdersOf(lock)[0]?.owner.token, 'data short extra'],
           [waiters, (lock) => html`<${Owners} requests=${waitersOf(lock)} total=${lock.waiters} />`, 'wide'],
@@ -52,7 +52,7 @@ function Numbers({ locks, rows }) {
     .sort((one, other) => one.request.requestedMillis - other.request.requestedMillis);
   const spans = longestFirst(rows.flatMap((row) => row.spans));
   return html`<${Tiles} tiles=${[
-    { label: 'Locks in use', value: number(locks.length), note: count(locks.flatMap(holdersOf).length, 'holder') },
+    { label: 'Locks in use', value: number(locks.length), note: count(locks.reduce((sum, lock) => sum + lock.holders, 0), 'holder') },
     { label: 'Waiters', value: number(contended.reduce((sum, lock) => sum + lock.waiters, 0)), note: 'for ' + count(contended.length, 'lock') },
     { label: 'Longest wait now', value: first ? timeOf(first.request) : '–', note: first?.lock.path, tone: first?.lock.blocks ? 'weak' : '' },
     { label: 'Median hold', value: spans.length > 0 ? lengthOf(spans[spans.length >> 1]) : '–', note: 'of ' + count(spans.length, 'grant') },
@@ -73,8 +73,6 @@ function State({ lock }) {
 
 const Owner = ({ request: { owner, mode, library } }) => html`<${ClientLink} id=${owner.session} name=${owner.name} />${
   (mode || library !== 'Quorate') && html`<span class="note"> ${[modeOf(mode), library !== 'Quorate' && library].filter(Boolean).join(', ')}</span>`}`;
-
-const modeOf = (mode) => mode && (isNaN(mode) ? mode : count(Number(mode), 'permit'));
 
 const Owners = ({ requests, total }) => html`${
   requests.slice(0, NAMED_MAX).map((request, index) => html`${index > 0 && ', '}<${Owner} request=${request} />`)}${
@@ -104,8 +102,7 @@ export function Lock({ parameters, view }) {
 }
 
 function Present({ lock }) {
-  const holders = holdersOf(lock);
-  const [holder] = holders;
+  const [holder] = holdersOf(lock);
   const leads = lock.kind === 'ELECTION';
   const address = useApi(holder?.owner.session ? 'session' : null, { id: holder?.owner.session }, 0).data?.session.connection?.address;
   const [waiter] = waitersOf(lock);
@@ -118,7 +115,7 @@ function Present({ lock }) {
       {
         label: leads ? 'Leader' : 'Holder',
         value: holder ? html`<${ClientLink} id=${holder.owner.session} name=${holder.owner.name} />` : 'nobody',
-        note: holders.length > 1 ? `and ${number(holders.length - 1)} more` : address && 'at ' + address,
+        note: lock.holders > 1 ? `and ${number(lock.holders - 1)} more` : address && 'at ' + address,
       },
       { label: leads ? 'Has led for' : 'Held for', value: holder ? timeOf(holder) : '–', note: holder?.heldSinceMillis > 0 && 'since ' + clock(holder.heldSinceMillis) },
       { label: 'Fencing token', value: html`<span class="token">${holder?.owner.token || '–'}</span>` },

@@ -54,8 +54,9 @@ function Numbers({ overview: { servers, sessions, znodes, warnings, leader }, su
     return { ...tile, note: !tally || summary.problem ? 'not checked' : summary.data.gaps.length > 0 ? 'partly checked' : 'no warnings' };
   };
   return html`<${Tiles} tiles=${[
-    old && leader >= 0
-      ? { label: 'Servers in service', value: 'unknown', note: `last known: ${serving} of ${servers.length}` }
+    // The servers that this one cannot reach may have a quorum of their own.
+    old && (leader >= 0 || reports.length < servers.length)
+      ? { label: 'Servers in service', value: 'unknown', note: leader >= 0 ? `last known: ${serving} of ${servers.length}` : `${reports.length} of ${servers.length} reached` }
       : { label: 'Servers in service', value: `${serving} of ${servers.length}`, tone, note: tone === 'good' ? 'healthy' : count(warnings.length, 'warning') },
     { label: 'Clients', value: number(sessions), note: `${number(writes)} writes/s`, href: to('clients') },
     ...['LOCK', 'SERVICE', 'QUEUE'].map(ofRecipes),

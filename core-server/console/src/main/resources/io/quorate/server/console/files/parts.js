@@ -40,7 +40,12 @@ export function duration(millis) {
 
 export const since = (millis) => duration(now() - millis);
 
-export const clock = (millis) => new Date(millis).toLocaleTimeString('en-GB');
+/** Adds the day unless it is today, because the journal of a quiet ensemble reaches back for weeks. */
+export function clock(millis) {
+  const date = new Date(millis);
+  const day = date.toDateString() === new Date(now()).toDateString() ? '' : date.toLocaleDateString('en-GB', { day: 'numeric', month: 'short' }) + ', ';
+  return day + date.toLocaleTimeString('en-GB');
+}
 
 export const Ago = ({ millis }) =>
   html`<time datetime=${new Date(millis).toISOString()} title=${new Date(millis).toString()}>${since(millis)} ago</time>`;

@@ -7,9 +7,12 @@ const TONES = { UP: 'good', DEGRADED: 'weak', DOWN: 'bad' };
 
 const isUnhealthy = ({ count, health }) => count === 0 || Object.keys(health).some((state) => state !== 'UP');
 
-const HealthCounts = ({ service: { count, health } }) => (count === 0
-  ? html`<${Badge} tone="weak">no instance<//>`
-  : Object.entries(health).map(([state, instances]) => html`<${Badge} tone=${TONES[state]}>${instances} ${state.toLowerCase()}<//> `));
+function HealthCounts({ service: { count, health } }) {
+  if (count === 0) return html`<${Badge} tone="weak">no instance<//>`;
+  const unchecked = Object.values(health).reduce((rest, instances) => rest - instances, count);
+  return html`${Object.entries(health).map(([state, instances]) => html`<${Badge} tone=${TONES[state]}>${instances} ${state.toLowerCase()}<//> `)}
+    ${unchecked > 0 && html`<${Badge}>${number(unchecked)} not checked<//>`}`;
+}
 
 export const Services = ({ parameters }) => html`<${RecipeList} kind="SERVICE" parameters=${parameters}>
   ${({ services }, noMatch) => html`<${Section}>
@@ -50,6 +53,6 @@ const Instances = ({ service: { path, count, instances } }) => html`
       ['Attributes', ({ instance }) => Object.entries(instance.attributes).map((pair) => pair.join('=')).join(', '), 'wide'],
       ['Registered', (member) => html`<${Ago} millis=${member.sinceMillis} />`, 'extra'],
     ]} />
-    ${count > instances.length && html`<${Note}>The table and the numbers above cover the first ${instances.length} instances.<//>`}
+    ${count > instances.length && html`<${Note}>The table and the numbers above cover only ${instances.length} of ${number(count)} instances.<//>`}
     <${Note}>Watched by <${Watchers} path=${path} />.<//>
   <//>`;

@@ -1,6 +1,6 @@
 // Who held which lock and when, with the elections of the servers across all rows.
 import { now } from './api.js';
-import { ClientLink, RecipeLink, Table, clock, duration, html, to, usePages } from './parts.js';
+import { ClientLink, RecipeLink, Table, clock, count, duration, html, to, usePages } from './parts.js';
 
 const { useLayoutEffect, useRef, useState } = preactHooks;
 
@@ -14,6 +14,11 @@ const SHOWN_MILLIS_MIN = 10_000;
 /** The mean width of a letter in a bar, and the room around the name. */
 const LETTER_PIXELS = 6;
 const PADDING_PIXELS = 4;
+
+/** Readers and the holders of permits may overlap. */
+const isShared = (span) => span.mode !== '' && span.mode !== 'write';
+
+export const modeOf = (mode) => mode && (isNaN(mode) ? mode : count(Number(mode), 'permit'));
 
 /** Puts spans that overlap, such as those of readers, into different levels. */
 function inLevels(spans) {
@@ -98,8 +103,9 @@ export function Timeline({ chart: { fromMillis, rows, elections }, locks, kind }
   const leads = rows.every((row) => row.kind === 'ELECTION');
   const shorts = shortNames(all.map((span) => span.owner.name));
   const shortened = new Set();
-  function labelOf(name, pixels) {
+  function labelOf(name, mode, pixels) {
     const fits = (text) => text && text.length * LETTER_PIXELS + PADDING_PIXELS <= pixels;
+    if (mode && fits(`${name} · ${mode}`)) return `${name} · ${mode}`;
     if (fits(name) || pixels >= TICK_PIXELS_MIN) return name;
     if (!fits(shorts.get(name))) return '';
     shortened.add(name);
@@ -110,17 +116,21 @@ export function Timeline({ chart: { fromMillis, rows, elections }, locks, kind }
     const { name, session, token } = span.owner;
     const [from, until] = [span.fromMillis || row.knownFromMillis, span.toMillis || endMillis];
     const tone = span.toMillis ? '' : blocking.has(row.path) ? 'weak' : 'holds';
-    return html`<a class=${`span ${tone} ${pointed === name ? 'pointed' : ''}`} tabindex="-1"
+    return html`<a class=${`span ${tone} ${isShared(span) ? 'shared' : ''} ${pointed === name ? 'pointed' : ''}`} tabindex="-1"
       href=${session ? to('client', { id: session }) : undefined}
-      title=${`${name}: ${lengthOf(span)}, token ${token || 'unknown'}`}
+      title=${`${name}: ${span.mode && modeOf(span.mode) + ', '}${lengthOf(span)}, token ${token || 'unknown'}`}
       onPointerEnter=${() => setPointed(name)} onPointerLeave=${() => setPointed()}
-      style=${{ ...place(from, until), '--level': span.level }}>${labelOf(name || session, width * (share(until) - share(from)))}</a>`;
+      style=${{ ...place(from, until), '--level': span.level }}>${labelOf(name || session, modeOf(span.mode), width * (share(until) - share(from)))}</a>`;
   }
 
   const tracks = shown.map((row) => {
     const spans = inLevels(row.spans);
+    const sharer = spans.find(isShared);
     return html`<div class="row" key=${row.path}>
-      ${kind && html`<${RecipeLink} kind=${kind} path=${row.path} />`}
+      ${kind && html`<div class="subject">
+        <${RecipeLink} kind=${kind} path=${row.path} />
+        ${sharer && html`<span class="note">${sharer.mode === 'read' ? 'readers share it' : 'semaphore'}</span>`}
+      </div>`}
       <div class="track" aria-hidden="true" style=${{ '--levels': 1 + Math.max(...spans.map((span) => span.level)) }}>
         ${ticks.map((millis) => html`<span class="tick" style=${{ left: 100 * share(millis) + '%' }} />`)}
         ${row.knownFromMillis > startMillis && html`<span class="unrecorded" title="Not recorded" style=${place(startMillis, row.knownFromMillis)} />`}
@@ -144,15 +154,17 @@ export function Timeline({ chart: { fromMillis, rows, elections }, locks, kind }
     ${listed && html`<${Table} rows=${all.sort((one, other) => other.fromMillis - one.fromMillis)} pageSizes=${[10, 4]} columns=${[
       ['Path', (span) => span.path, 'data'],
       ['Client', ({ owner }) => html`<${ClientLink} id=${owner.session} name=${owner.name} />`],
+      all.some(isShared) && ['Mode', (span) => modeOf(span.mode)],
       ['From', (span) => (span.fromMillis ? clock(span.fromMillis) : 'unknown')],
       ['For', lengthOf],
       ['Fencing token', (span) => span.owner.token, 'data extra'],
-    ]} />`}
+    ].filter(Boolean)} />`}
     <div class="legend">
       ${!listed && html`
         <span><span class="swatch holds" /> ${leads ? 'leads' : 'holds'} now</span>
         ${blocking.size > 0 && html`<span><span class="swatch weak" /> keeps others waiting long</span>`}
         <span><span class="swatch" /> ${leads ? 'led' : 'held'} earlier</span>
+        ${all.some(isShared) && html`<span><span class="swatch shared" /> shared, may overlap</span>`}
         ${[...shortened].sort().slice(0, LEGEND_MAX).map((name) => html`<span class="short-name"><strong>${shorts.get(name)}</strong> ${name}</span>`)}
         ${marks.slice(0, ELECTIONS_NAMED_MAX).map((election) => html`<span><span class="swatch election" /> ${clock(election.timeMillis)}: ${election.text.split(' (')[0]}</span>`)}`}
       <button class="quiet" onClick=${() => setListed(!listed)}>${listed ? 'Show as bars' : 'Show as a table'}</button>
