@@ -31,10 +31,9 @@ public final class GrantsEndpoint {
    *
    * @param path the path of what is held
    * @param since when it was granted, to the second
-   * @param fencingToken the token of the grant in decimal. It is a string, because many JSON
-   *     parsers round large numbers
+   * @param fencingToken the token of the grant
    */
-  public record Held(String path, Instant since, String fencingToken) {}
+  public record Held(String path, Instant since, long fencingToken) {}
 
   /** {@return the grants and the problems of this process} */
   @ReadOperation
@@ -47,7 +46,7 @@ public final class GrantsEndpoint {
                     new Held(
                         grant.path(),
                         now.minus(grant.heldFor()).truncatedTo(ChronoUnit.SECONDS),
-                        Long.toString(grant.fencingToken())))
+                        grant.fencingToken()))
             .toList(),
         ProblemSource.problems(sources));
   }

@@ -135,8 +135,8 @@ class ApplicationTest {
     assertThat(endpoint.grants().grants())
         .extracting(GrantsEndpoint.Held::path, GrantsEndpoint.Held::fencingToken)
         .containsExactlyInAnyOrder(
-            tuple("/locks/held", Long.toString(grant.fencingToken())),
-            tuple("/leaders/shop", Long.toString(leadership.term().orElseThrow().fencingToken())));
+            tuple("/locks/held", grant.fencingToken()),
+            tuple("/leaders/shop", leadership.term().orElseThrow().fencingToken()));
     assertThat(endpoint.grants().grants())
         .allSatisfy(held -> assertThat(held.since()).isBetween(before, Instant.now()));
 

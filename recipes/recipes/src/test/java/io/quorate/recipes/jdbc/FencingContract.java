@@ -228,7 +228,7 @@ abstract class FencingContract {
 
     assertThatThrownBy(() -> bill(source, OLD, "old"))
         .isInstanceOf(GrantLostException.class)
-        .hasMessageContainingAll(LOCK, "0x64", "0xc8");
+        .hasMessageContainingAll(LOCK, "token is 100", "token 200");
     assertThat(state()).isEqualTo("new");
   }
 
