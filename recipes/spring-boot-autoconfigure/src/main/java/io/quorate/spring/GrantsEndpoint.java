@@ -1,5 +1,6 @@
 package io.quorate.spring;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import io.quorate.Quorate;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -31,9 +32,11 @@ public final class GrantsEndpoint {
    *
    * @param path the path of what is held
    * @param since when it was granted, to the second
-   * @param fencingToken the token of the grant
+   * @param fencingToken the token of the grant. In JSON it is a string, because many parsers round
+   *     large numbers
    */
-  public record Held(String path, Instant since, long fencingToken) {}
+  public record Held(
+      String path, Instant since, @JsonFormat(shape = JsonFormat.Shape.STRING) long fencingToken) {}
 
   /** {@return the grants and the problems of this process} */
   @ReadOperation

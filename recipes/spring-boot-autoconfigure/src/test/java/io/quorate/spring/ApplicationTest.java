@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
@@ -137,6 +138,9 @@ class ApplicationTest {
         .containsExactlyInAnyOrder(
             tuple("/locks/held", grant.fencingToken()),
             tuple("/leaders/shop", leadership.term().orElseThrow().fencingToken()));
+    assertThat(
+            new ObjectMapper().findAndRegisterModules().valueToTree(endpoint.grants()).toString())
+        .contains("\"fencingToken\":\"" + grant.fencingToken() + "\"");
     assertThat(endpoint.grants().grants())
         .allSatisfy(held -> assertThat(held.since()).isBetween(before, Instant.now()));
 
