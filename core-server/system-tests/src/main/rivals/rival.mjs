@@ -15,7 +15,7 @@ const quorate = new Quorate(TTL);
 const nanoTime = () => process.hrtime.bigint();
 
 function note(kind, path, token, value = 0, text = SHARE, nanos = nanoTime()) {
-  const fields = [nanos, WHO, kind, path, BigInt(token).toString(16), value, text];
+  const fields = [nanos, WHO, kind, path, token, value, text];
   appendFileSync(process.env.TORTURE_HISTORY, `${fields.join('\t')}\n`);
 }
 

@@ -22,7 +22,7 @@ SHARE = "1/1"
 
 def note(kind, path, token, value=0, text=SHARE, nanos=None):
     """Appends an Entry. Python and Java read the same monotonic clock."""
-    fields = (nanos or time.monotonic_ns(), WHO, kind, path, f"{int(token):x}", value, text)
+    fields = (nanos or time.monotonic_ns(), WHO, kind, path, token, value, text)
     os.write(HISTORY, ("\t".join(map(str, fields)) + "\n").encode())
 
 
