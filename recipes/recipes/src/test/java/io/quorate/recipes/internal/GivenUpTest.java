@@ -88,16 +88,20 @@ class GivenUpTest extends EnsembleFixture {
     }
   }
 
+  /** The servers can be faster than the caller. Then it has a grant, which it must close. */
   @Test
   void requestThatItsCallerEndsAtOnce_isWithdrawn() throws Exception {
     QuorateClient caller = client("caller");
-    REQUESTS.forEach(
-        (what, request) ->
-            WAYS.forEach(
-                (way, end) -> {
-                  String place = path + "/" + what.replace(' ', '-') + "/" + way;
-                  end.accept(request.apply(Quorate.on(caller), place));
-                }));
+    for (String what : REQUESTS.keySet()) {
+      for (String way : WAYS.keySet()) {
+        String place = path + "/" + what.replace(' ', '-') + "/" + way;
+        CompletableFuture<?> request = REQUESTS.get(what).apply(Quorate.on(caller), place);
+        WAYS.get(way).accept(request);
+        if (!request.isCompletedExceptionally() && request.join() instanceof AutoCloseable grant) {
+          grant.close();
+        }
+      }
+    }
 
     await("nothing to be left of them", () -> caller.ephemerals().isEmpty());
   }
