@@ -71,7 +71,7 @@ record Value(
     return text.length() > PREVIEW_CHARS_MAX ? text.substring(0, PREVIEW_CHARS_MAX) + "…" : text;
   }
 
-  /** Whether data begins like a JSON object with a field, but is none. */
+  /** Whether data begins like a JSON object with a field, but is not valid JSON. */
   static boolean isBrokenJson(byte[] data) {
     String start = textOf(data, PREVIEW_CHARS_MAX);
     if (start == null || !JSON_OBJECT.matcher(start).lookingAt()) {

@@ -44,7 +44,7 @@ export function useShared() {
 /** The time of the server at its last answer. Durations must not grow while the data is old. */
 export const now = () => serverMillis;
 
-/** When the oldest data on the page was loaded, by the clock of the browser; 0 if there is none. */
+/** When the oldest data on the page was loaded, by the clock of the browser; 0 if the page has no data. */
 export const loadedMillis = () => (loadTimes.size === 0 ? 0 : Math.min(...loadTimes.values()));
 
 export const reload = () => update({ revision: shared.revision + 1 });
