@@ -61,11 +61,11 @@ final class Api {
       case "sessions" -> new Sessions(tree, node, reports).all(query);
       case "session" -> new Sessions(tree, node, reports).one(query.number("id", 0));
       case "watchers" -> new Sessions(tree, node, reports).watching(query.path());
-      case "znode" -> new Znodes(tree).one(query.path());
+      case "znode" -> new TreeBrowser(tree).one(query.path());
       case "children" ->
-          new Znodes(tree).children(query.path(), query.text("prefix"), query.text("after"));
+          new TreeBrowser(tree).children(query.path(), query.text("prefix"), query.text("after"));
       case "search" -> Search.of(tree, query);
-      case "largest" -> new Znodes(tree).largest(query);
+      case "largest" -> new TreeBrowser(tree).largest(query);
       case "changes" -> new Changes(tree, journal).all(query);
       case "change" -> new Changes(tree, journal).at(query);
       default -> throw new ApiException(404, "The console has no method " + method + ".");

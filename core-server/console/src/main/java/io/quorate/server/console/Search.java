@@ -23,7 +23,7 @@ final class Search {
   private final Query query;
   private final Map<String, Recipe> recipes = new LinkedHashMap<>();
   private final Map<String, Client> clients = new TreeMap<>();
-  private final Map<String, Znodes.Row> znodes = new LinkedHashMap<>();
+  private final Map<String, TreeBrowser.Row> znodes = new LinkedHashMap<>();
   private final Set<String> gaps = new LinkedHashSet<>();
   private int visits;
 
@@ -38,7 +38,7 @@ final class Search {
    * @param gaps says why matches may be missing; empty if none is
    */
   record Result(
-      List<Recipe> recipes, List<Client> clients, List<Znodes.Row> znodes, Set<String> gaps) {}
+      List<Recipe> recipes, List<Client> clients, List<TreeBrowser.Row> znodes, Set<String> gaps) {}
 
   private Search(ReadableTree tree, Query query) {
     this.tree = tree;
@@ -72,7 +72,7 @@ final class Search {
     int slash = text.lastIndexOf('/');
     String parent = slash <= 0 ? ZnodePath.ROOT : text.substring(0, slash);
     if (text.startsWith("/") && ZnodePath.isValid(parent) && tree.at(parent) != null) {
-      new Znodes(tree)
+      new TreeBrowser(tree)
           .children(parent, text.substring(slash + 1), "").rows().stream()
               .filter(row -> row.preview() != null && !row.alias())
               .forEach(row -> add(znodes, row.path(), row));
@@ -109,7 +109,7 @@ final class Search {
           if (query.matches("q", inPath ? path : znode.name())
               && !LockQueue.isAlias(znode.name())
               && hasRoom(znodes, path)) {
-            znodes.put(path, new Znodes(tree).row(path, znode));
+            znodes.put(path, new TreeBrowser(tree).row(path, znode));
           }
           return true;
         });

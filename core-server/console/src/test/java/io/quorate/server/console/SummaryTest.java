@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** Goal: the overview names every recipe that needs attention, or says that it may miss some. */
 @Tag("slow")
 class SummaryTest extends ConsoleFixture {
-  private static final Duration PATIENT = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private List<String> findings() {
     List<String> texts = new ArrayList<>();
@@ -39,14 +39,14 @@ class SummaryTest extends ConsoleFixture {
     start(1);
     Quorate app = connect("app");
     app.lock("/l").acquire();
-    app.leader("/e", "a").start().await(PATIENT);
+    app.leader("/e", "a").start().await(TIMEOUT);
     app.leader("/e", "b").start();
-    app.register("pay", Instance.at("a", 80)).start().await(PATIENT);
+    app.register("pay", Instance.at("a", 80)).start().await(TIMEOUT);
     app.config("/config/a", Codec.TEXT).set("{\"a\": 1}");
     app.config("/config/b", Codec.TEXT).set("{no: json}");
     WorkQueue<String> queue = app.queue("/q", Codec.TEXT).maxAttempts(1);
     queue.put("done");
-    Objects.requireNonNull(queue.poll(PATIENT)).ack();
+    Objects.requireNonNull(queue.poll(TIMEOUT)).ack();
     Await.until("a candidate", () -> get("recipe?path=/e").at("/locks/0/waiters").asInt() == 1);
 
     assertThat(findings()).isEmpty();
@@ -57,12 +57,12 @@ class SummaryTest extends ConsoleFixture {
 
     var unused = connect("waiter").lock("/l").acquireAsync();
     Await.until("a waiter", () -> get("recipe?path=/l").at("/locks/0/blocks").asBoolean());
-    app.register("pay", Instance.at("b", 80).health(Health.DEGRADED)).start().await(PATIENT);
-    app.register("mail", Instance.at("c", 80).health(Health.DOWN)).start().await(PATIENT);
+    app.register("pay", Instance.at("b", 80).health(Health.DEGRADED)).start().await(TIMEOUT);
+    app.register("mail", Instance.at("c", 80).health(Health.DOWN)).start().await(TIMEOUT);
     app.client().create("/services/gone", null);
     app.client().set("/config/a", bytes("{\"a\": 1,"));
     queue.put("poison");
-    Objects.requireNonNull(queue.poll(PATIENT)).retry("no address");
+    Objects.requireNonNull(queue.poll(TIMEOUT)).retry("no address");
     queue.put("forgotten");
     app.client().create("/e/x-7-", null, CreateMode.EPHEMERAL_SEQUENTIAL);
 
@@ -81,7 +81,7 @@ class SummaryTest extends ConsoleFixture {
   void serviceWithAStrayZnode_isStillChecked() throws InterruptedException {
     start(1);
     Quorate app = connect("app");
-    app.register("pay", Instance.at("b", 80).id("b").health(Health.DOWN)).start().await(PATIENT);
+    app.register("pay", Instance.at("b", 80).id("b").health(Health.DOWN)).start().await(TIMEOUT);
     app.client().create("/services/pay/a", bytes("a note"));
 
     assertThat(findings()).containsExactly("/services/pay has no available instance");
@@ -104,7 +104,7 @@ class SummaryTest extends ConsoleFixture {
   @Test
   void search_findsRecipesClientsAndZnodes() throws InterruptedException {
     start(1);
-    connect("payroll").register("Pay", Instance.at("a", 80)).start().await(PATIENT);
+    connect("payroll").register("Pay", Instance.at("a", 80)).start().await(TIMEOUT);
     connect("payroll").client().sync();
     connect("other").client().sync();
 

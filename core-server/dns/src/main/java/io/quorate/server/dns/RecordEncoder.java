@@ -42,7 +42,7 @@ final class RecordEncoder extends DefaultDnsRecordEncoder {
       if (question.endsWith(dotted.substring(dot))) {
         // In a message, the length of a label takes the place of the dot before it.
         int offset = question.length() - (dotted.length() - dot);
-        out.writeShort(POINTER | (Query.HEADER_BYTES + offset));
+        out.writeShort(POINTER | (ParsedQuery.HEADER_BYTES + offset));
         return;
       }
       out.writeByte(next - dot - 1);

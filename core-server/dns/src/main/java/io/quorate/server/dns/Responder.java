@@ -73,12 +73,12 @@ final class Responder {
 
   private byte @Nullable [] respond(ByteBuf message, boolean isUdp, int bytesMax) {
     // If a response got a response, one forged packet would keep two servers busy forever.
-    if (message.readableBytes() < Query.HEADER_BYTES
+    if (message.readableBytes() < ParsedQuery.HEADER_BYTES
         || (message.getUnsignedShort(2) & RESPONSE) != 0) {
       zones.meters().received(Outcome.DROPPED);
       return null;
     }
-    Query query = Query.decode(message);
+    ParsedQuery query = ParsedQuery.decode(message);
     Answer answer;
     if ((message.getUnsignedShort(2) & OPCODE) != 0) {
       answer = new Answer(Outcome.NOTIMP);
@@ -95,7 +95,7 @@ final class Responder {
               | (message.getUnsignedShort(2) & (OPCODE | RECURSION_DESIRED | CHECKING_DISABLED))
               | (outcome.isAuthoritative() ? AUTHORITATIVE : 0)
               | (outcome.code() & 0xf));
-      out.writeZero(Query.HEADER_BYTES - out.writerIndex());
+      out.writeZero(ParsedQuery.HEADER_BYTES - out.writerIndex());
       if (query != null) {
         writeSections(query, answer, isUdp, bytesMax, out);
       }
@@ -105,7 +105,7 @@ final class Responder {
     }
   }
 
-  private Answer answer(Query query) {
+  private Answer answer(ParsedQuery query) {
     String name = query.name();
     DnsRecordType type = query.question().type();
     if (query.edns() != null && query.edns().version() > 0) {
@@ -141,8 +141,9 @@ final class Responder {
     return new DefaultDnsRawRecord(name, HINFO, ttlSeconds, Unpooled.wrappedBuffer(texts));
   }
 
-  private void writeSections(Query query, Answer answer, boolean isUdp, int bytesMax, ByteBuf out) {
-    Query.Edns edns = query.edns();
+  private void writeSections(
+      ParsedQuery query, Answer answer, boolean isUdp, int bytesMax, ByteBuf out) {
+    ParsedQuery.Edns edns = query.edns();
     int accepted = Math.max(PLAIN_UDP_BYTES_MAX, edns == null ? 0 : edns.udpBytesMax());
     int end = (isUdp ? Math.min(accepted, bytesMax) : bytesMax) - (edns == null ? 0 : OPT_BYTES);
     RecordEncoder encoder = new RecordEncoder(query.name());

@@ -65,13 +65,13 @@ final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
     }
     byte[] bytes = ByteBufUtil.getBytes(query);
     waiting.add(bytes);
-    waitingBytes += weightOf(bytes);
+    waitingBytes += heapBytesOf(bytes);
     if (!responding) {
       respondToNext(context.channel());
     }
   }
 
-  private static int weightOf(byte[] query) {
+  private static int heapBytesOf(byte[] query) {
     return query.length + OVERHEAD_BYTES;
   }
 
@@ -91,7 +91,7 @@ final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
       closeIfDone(channel);
       return;
     }
-    waitingBytes -= weightOf(query);
+    waitingBytes -= heapBytesOf(query);
     byte[] response = responder.overTcp(query);
     if (response == null) {
       Unwatched.close(channel);

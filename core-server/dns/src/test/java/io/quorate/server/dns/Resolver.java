@@ -23,7 +23,7 @@ import java.util.List;
 /** A DNS client that can send any bytes, and shows records in the form of a zone file. */
 public record Resolver(InetSocketAddress server) {
   static final int ID = 0x1234;
-  private static final int PATIENCE_MILLIS = 60_000;
+  private static final int TIMEOUT_MILLIS = 60_000;
 
   /** A response. Each record is a text such as {@code pay.test. 5 A 10.0.0.1}. */
   public record Response(
@@ -132,7 +132,7 @@ public record Resolver(InetSocketAddress server) {
   public Response udp(byte[]... messages) {
     try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress("127.0.0.1", 0))) {
       socket.connect(server);
-      socket.setSoTimeout(PATIENCE_MILLIS);
+      socket.setSoTimeout(TIMEOUT_MILLIS);
       for (byte[] message : messages) {
         socket.send(new DatagramPacket(message, message.length));
       }
@@ -155,7 +155,7 @@ public record Resolver(InetSocketAddress server) {
 
   Socket connect() throws IOException {
     Socket socket = new Socket(server.getAddress(), server.getPort());
-    socket.setSoTimeout(PATIENCE_MILLIS);
+    socket.setSoTimeout(TIMEOUT_MILLIS);
     return socket;
   }
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The endpoints for configurations. */
 final class Configs {
-  /** Followers resume from the history, so a write keeps one unless the client says otherwise. */
+  /** Subscribers resume from the history, so a write keeps one unless the client says otherwise. */
   private static final int HISTORY_MIN = 10;
 
   private final LocalClients clients;
@@ -39,7 +39,7 @@ final class Configs {
       @Nullable Long missed)
       implements View.State {
     static State of(String path, ZnodeRevision at, byte @Nullable [] data, @Nullable Long missed) {
-      Value text = Value.of(data);
+      EncodedValue text = EncodedValue.of(data);
       return new State(
           path, at.toString(), true, at.version(), text.value(), text.valueBase64(), missed);
     }
@@ -47,9 +47,9 @@ final class Configs {
 
   record History(String path, List<Revision> versions) {}
 
-  Configs(Turns turns, LocalClients clients) {
+  Configs(FairScheduler scheduler, LocalClients clients) {
     this.clients = clients;
-    view = new View(turns, clients, WatchScope.ZNODE, true, Configs::read);
+    view = new View(scheduler, clients, WatchScope.ZNODE, true, Configs::read);
   }
 
   private static String pathIn(Parameters in) {
@@ -108,7 +108,7 @@ final class Configs {
         .thenApply(data -> State.of(path, new ZnodeRevision(czxid, (int) version), data, missed));
   }
 
-  CompletableFuture<?> get(Request request, Parameters in) {
+  CompletableFuture<?> get(ApiRequest request, Parameters in) {
     String path = pathIn(in);
     if (!in.has("version")) {
       return view.answer(request, in, path);
@@ -134,14 +134,14 @@ final class Configs {
                         : failure));
   }
 
-  CompletableFuture<History> history(Request request, Parameters in) {
+  CompletableFuture<History> history(ApiRequest request, Parameters in) {
     String path = pathIn(in);
     return clients
         .readLatest(request.user(), client -> recipe(client, path).revisionsAsync())
         .thenApply(versions -> new History(path, versions));
   }
 
-  CompletableFuture<Write.Written> set(Request request, Parameters in) {
+  CompletableFuture<Write.Written> set(ApiRequest request, Parameters in) {
     String path = pathIn(in);
     byte[] data = in.requiredData();
     Write write = new Write(clients, request, in, path);

@@ -28,14 +28,14 @@ final class Feed<S> {
    */
   private static final Duration READ_AGAIN = Duration.ofSeconds(15);
 
-  private final Turns.Share share;
+  private final FairScheduler.UserQueue userQueue;
   private final Function<String, CompletableFuture<S>> reader;
   private final Consumer<Feed<S>> whenUnused;
   private final Watch watch;
   private final Subscription states;
   private final Subscription timer;
 
-  /** The reads that have not begun, by the revision that their followers have. */
+  /** The reads that have not begun, by the revision that their subscribers have. */
   private final Map<String, CompletableFuture<S>> queued = new HashMap<>();
 
   /** The cursors that wait for a change, with their next steps. A change visits no others. */
@@ -50,13 +50,13 @@ final class Feed<S> {
    * @param reader returns the state that follows a revision
    */
   Feed(
-      Turns.Share share,
+      FairScheduler.UserQueue userQueue,
       QuorateClient client,
       String path,
       WatchScope scope,
       Function<String, CompletableFuture<S>> reader,
       Consumer<Feed<S>> whenUnused) {
-    this.share = share;
+    this.userQueue = userQueue;
     this.reader = reader;
     this.whenUnused = whenUnused;
     watch = client.watch(path, scope, event -> wake()).onEnd(this::fail);
@@ -70,7 +70,7 @@ final class Feed<S> {
                 });
     // A read fails if this server stays without a quorum, and the client can go to another one.
     states = client.onStateChange(state -> wake());
-    timer = share.every(READ_AGAIN, this::wake);
+    timer = userQueue.every(READ_AGAIN, this::wake);
   }
 
   Cursor open() {
@@ -90,7 +90,7 @@ final class Feed<S> {
     /** Returns the result of a read that begins after this call, in a task of its own. */
     CompletableFuture<S> read(String revision) {
       seen = changes;
-      return share.nextAfter(Feed.this.read(revision));
+      return userQueue.nextAfter(Feed.this.read(revision));
     }
 
     /** Runs a step as soon as the state may differ from that of the last read. */
@@ -107,7 +107,7 @@ final class Feed<S> {
       seen = NOTHING;
       Runnable step = asleep.remove(this);
       if (step != null) {
-        share.execute(step);
+        userQueue.execute(step);
       }
     }
 
@@ -129,7 +129,7 @@ final class Feed<S> {
 
   private void wake() {
     changes++;
-    asleep.values().forEach(share::execute);
+    asleep.values().forEach(userQueue::execute);
     asleep.clear();
   }
 
@@ -144,7 +144,7 @@ final class Feed<S> {
         key -> {
           CompletableFuture<S> read =
               lastRead
-                  .thenCompose(done -> share.next())
+                  .thenCompose(done -> userQueue.next())
                   .thenCompose(
                       turn -> {
                         queued.remove(key);

@@ -22,14 +22,14 @@ final class Feeds<S> {
 
   private record Key(User user, String path) {}
 
-  private final Turns turns;
+  private final FairScheduler scheduler;
   private final LocalClients clients;
   private final WatchScope scope;
   private final Reader<S> reader;
   private final Map<Key, Feed<S>> feeds = new HashMap<>();
 
-  Feeds(Turns turns, LocalClients clients, WatchScope scope, Reader<S> reader) {
-    this.turns = turns;
+  Feeds(FairScheduler scheduler, LocalClients clients, WatchScope scope, Reader<S> reader) {
+    this.scheduler = scheduler;
     this.clients = clients;
     this.scope = scope;
     this.reader = reader;
@@ -43,7 +43,7 @@ final class Feeds<S> {
       QuorateClient watching = clients.of(user);
       feed =
           new Feed<>(
-              turns.of(user),
+              scheduler.of(user),
               watching,
               path,
               scope,

@@ -31,7 +31,7 @@ final class Grants {
 
   private static final int GRANTED_MAX = 10_000;
 
-  private final Turns turns;
+  private final FairScheduler scheduler;
   private final LocalClients clients;
   private final Leases leases;
   private final Function<String, LeasedQueue> queues;
@@ -69,42 +69,42 @@ final class Grants {
       String path, String revision, List<Holder> holders, int waiters, List<String> warnings)
       implements View.State {}
 
-  /** Has no waiters, so that followers wake up only for a new leader. */
+  /** Has no waiters, so that subscribers wake up only for a new leader. */
   record Election(String path, String revision, @Nullable Holder leader, List<String> warnings)
       implements View.State {}
 
   private Grants(
-      Turns turns,
+      FairScheduler scheduler,
       LocalClients clients,
       Leases leases,
       Function<String, LeasedQueue> queues,
       Function<Lock, View.State> shown) {
-    this.turns = turns;
+    this.scheduler = scheduler;
     this.clients = clients;
     this.leases = leases;
     this.queues = queues;
     orders =
         new Feeds<>(
-            turns,
+            scheduler,
             clients,
             WatchScope.ZNODE,
             (client, path, after) -> queues.apply(path).read(client));
     view =
         new View(
-            turns,
+            scheduler,
             clients,
             WatchScope.ZNODE,
             false,
             (client, path, after) -> read(client, path).thenApply(shown));
   }
 
-  static Grants ofLocks(Turns turns, LocalClients clients, Leases leases) {
-    return new Grants(turns, clients, leases, LeasedQueue::ofLock, lock -> lock);
+  static Grants ofLocks(FairScheduler scheduler, LocalClients clients, Leases leases) {
+    return new Grants(scheduler, clients, leases, LeasedQueue::ofLock, lock -> lock);
   }
 
-  static Grants ofElections(Turns turns, LocalClients clients, Leases leases) {
+  static Grants ofElections(FairScheduler scheduler, LocalClients clients, Leases leases) {
     return new Grants(
-        turns,
+        scheduler,
         clients,
         leases,
         LeasedQueue::ofElection,
@@ -145,12 +145,13 @@ final class Grants {
             });
   }
 
-  CompletableFuture<Response> get(Request request, Parameters in) {
+  CompletableFuture<Response> get(ApiRequest request, Parameters in) {
     return view.answer(request, in, queues.apply(in.text("path")).path());
   }
 
-  CompletableFuture<Grant> acquire(Request request, Parameters in) {
-    return new Waiter(turns, clients, leases, orders, queues.apply(in.text("path")), request, in)
+  CompletableFuture<Grant> acquire(ApiRequest request, Parameters in) {
+    return new Waiter(
+            scheduler, clients, leases, orders, queues.apply(in.text("path")), request, in)
         .begin()
         .thenApply(this::remember);
   }
@@ -168,7 +169,7 @@ final class Grants {
     return grant;
   }
 
-  CompletableFuture<Grant> renew(Request request, Parameters in) {
+  CompletableFuture<Grant> renew(ApiRequest request, Parameters in) {
     LeasedQueue queue = queues.apply(in.text("path"));
     LeaseId lease = LeaseId.in(in);
     long token = in.fencingToken();
@@ -208,7 +209,7 @@ final class Grants {
         queue, token);
   }
 
-  CompletableFuture<Leases.Ended> release(Request request, Parameters in) {
+  CompletableFuture<Leases.Ended> release(ApiRequest request, Parameters in) {
     LeasedQueue queue = queues.apply(in.text("path"));
     long token = in.fencingToken();
     return leases.end(

@@ -44,7 +44,7 @@ public final class HttpApi implements HttpProtocol {
 
   private interface Endpoint {
     /** Returns a future of a {@link Response}, or of a value for its JSON. */
-    CompletableFuture<?> answer(Request request, Parameters in);
+    CompletableFuture<?> answer(ApiRequest request, Parameters in);
   }
 
   private record Outcome(String operation, int status) {}
@@ -52,7 +52,7 @@ public final class HttpApi implements HttpProtocol {
   private final QuorateServer server;
   private final EventLoops loops;
   private final EventLoop loop;
-  private final Turns turns;
+  private final FairScheduler scheduler;
   private final Description description = new Description();
   private final LocalClients clients;
   private final HttpMemory memory;
@@ -72,38 +72,38 @@ public final class HttpApi implements HttpProtocol {
     loops = EventLoops.start("quorate-" + server.id() + "-http", 1);
     loop = loops.next();
     channels = new DefaultChannelGroup("HTTP connections", loop, true);
-    turns = new Turns(loop, server.options().clock());
-    clients = new LocalClients(server, turns);
+    scheduler = new FairScheduler(loop, server.options().clock());
+    clients = new LocalClients(server, scheduler);
     memory = new HttpMemory(server.config().client().pendingBytesMax());
     pauses = new Pauses("quorate-" + server.id() + "-http-clock", server.options().clock());
     meters = new ServerMeters(server.options().meters(), server.id());
 
-    Leases leases = new Leases(server, turns, clients);
+    Leases leases = new Leases(server, scheduler, clients);
     endpoints.put("createLease", leases::create);
     endpoints.put("renewLease", leases::renew);
     endpoints.put("revokeLease", leases::revoke);
-    Grants locks = Grants.ofLocks(turns, clients, leases);
+    Grants locks = Grants.ofLocks(scheduler, clients, leases);
     endpoints.put("getLock", locks::get);
     endpoints.put("acquireLock", locks::acquire);
     endpoints.put("renewLock", locks::renew);
     endpoints.put("releaseLock", locks::release);
-    Grants elections = Grants.ofElections(turns, clients, leases);
+    Grants elections = Grants.ofElections(scheduler, clients, leases);
     endpoints.put("getElection", elections::get);
     endpoints.put("acquireLeadership", elections::acquire);
     endpoints.put("renewLeadership", elections::renew);
     endpoints.put("releaseLeadership", elections::release);
-    Configs configs = new Configs(turns, clients);
+    Configs configs = new Configs(scheduler, clients);
     endpoints.put("getConfig", configs::get);
     endpoints.put("setConfig", configs::set);
     endpoints.put("getHistory", configs::history);
-    Services services = new Services(turns, clients, leases);
+    Services services = new Services(scheduler, clients, leases);
     endpoints.put("getServices", services::names);
     endpoints.put("getInstances", services::instances);
     endpoints.put("getTargets", services::targets);
     endpoints.put("register", services::register);
     endpoints.put("drain", services::drain);
     endpoints.put("deregister", services::deregister);
-    Znodes znodes = new Znodes(turns, clients, leases);
+    Znodes znodes = new Znodes(scheduler, clients, leases);
     endpoints.put("getZnode", znodes::get);
     endpoints.put("getChildren", znodes::children);
     endpoints.put("createZnode", znodes::create);
@@ -134,13 +134,13 @@ public final class HttpApi implements HttpProtocol {
   /** Answers a POST that has arrived at another port. The caller has checked its origin. */
   public CompletableFuture<Response> post(String path, byte[] body, User user) {
     long now = System.nanoTime();
-    Request request =
-        new Request(
+    ApiRequest request =
+        new ApiRequest(
             "POST", path, Map.of(), body, user, now, new CompletableFuture<>(), () -> false, null);
     CompletableFuture<Void> turn = new CompletableFuture<>();
     // In this order, because a turn that is complete already would run the request on this thread.
     CompletableFuture<Response> response = turn.thenCompose(begun -> answer(request, () -> {}));
-    turns.of(user).execute(() -> turn.complete(null));
+    scheduler.of(user).execute(() -> turn.complete(null));
     return response;
   }
 
@@ -168,11 +168,11 @@ public final class HttpApi implements HttpProtocol {
                   + " server.",
               port.config().connectionsMax(), port.config().connectionsPerAddressMax()));
     }
-    return new HandOver(
+    return new EventLoopTransfer(
         loop,
         channel -> {
           channels.add(channel);
-          new HttpConnection(this, turns, memory, pauses, port, channel).install();
+          new HttpConnection(this, scheduler, memory, pauses, port, channel).install();
         });
   }
 
@@ -211,11 +211,11 @@ public final class HttpApi implements HttpProtocol {
   // ---- requests --------------------------------------------------------------------------------
 
   /** Answers a request from the client port. The future never fails. */
-  CompletableFuture<Response> answer(Request request) {
+  CompletableFuture<Response> answer(ApiRequest request) {
     return answer(request, () -> checkOrigin(request));
   }
 
-  private CompletableFuture<Response> answer(Request request, Runnable check) {
+  private CompletableFuture<Response> answer(ApiRequest request, Runnable check) {
     Description.Operation operation = description.at(pathOf(request.uri()));
     return completedFuture(request)
         .thenRun(check)
@@ -247,7 +247,7 @@ public final class HttpApi implements HttpProtocol {
   }
 
   /** A page in a browser must not use the address or the certificate of its visitor. */
-  private void checkOrigin(Request request) {
+  private void checkOrigin(ApiRequest request) {
     if (User.isCrossSite(request.headers())) {
       throw Problem.Code.FORBIDDEN.because("This API does not answer the pages of other sites.");
     }
@@ -264,7 +264,7 @@ public final class HttpApi implements HttpProtocol {
   }
 
   private CompletableFuture<Response> call(
-      Description.@Nullable Operation operation, Request request) {
+      Description.@Nullable Operation operation, ApiRequest request) {
     String path = pathOf(request.uri());
     if (operation == null) {
       throw Problem.Code.NO_SUCH_ENDPOINT.because(
@@ -289,7 +289,7 @@ public final class HttpApi implements HttpProtocol {
             value -> value instanceof Response whole ? whole : Response.ok(HttpJson.write(value)));
   }
 
-  private static Parameters parametersOf(Description.Operation operation, Request request) {
+  private static Parameters parametersOf(Description.Operation operation, ApiRequest request) {
     Map<String, List<String>> query = queryOf(request.uri());
     if (operation.method().equals("GET") && request.body().length == 0) {
       return Parameters.ofQuery(operation, query);
@@ -328,7 +328,7 @@ public final class HttpApi implements HttpProtocol {
   public void close() {
     closed = true;
     channels.close().awaitUninterruptibly(CLOSE_MILLIS_MAX);
-    loop.execute(turns::close);
+    loop.execute(scheduler::close);
     loop.submit(clients::close).awaitUninterruptibly(CLOSE_MILLIS_MAX);
     loops.close();
     pauses.close();

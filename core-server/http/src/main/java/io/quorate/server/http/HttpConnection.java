@@ -56,8 +56,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads the requests of one connection, and answers them one after the other.
  *
- * <p>An event of the socket only copies bytes. All other work waits for its {@linkplain Turns
- * turn}: the decoding in the share of the address, and the request in that of its user.
+ * <p>An event of the socket only copies bytes. All other work waits for its {@linkplain
+ * FairScheduler turn}: the decoding in the queue of the address, and the request in that of its
+ * user.
  */
 final class HttpConnection extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
@@ -77,14 +78,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   private static final byte[] NOTHING = {};
 
   private final HttpApi api;
-  private final Turns turns;
+  private final FairScheduler scheduler;
   private final HttpMemory memory;
   private final Pauses pauses;
   private final ClientPort port;
   private final Channel channel;
   private final List<Identity> ofConnection;
 
-  private final InputScale scale = new InputScale(this::regulate);
+  private final InputBuffer input = new InputBuffer(this::applyBackpressure);
 
   /**
    * By the hash of the header Authorization, which can be long. The server closes the connection if
@@ -107,8 +108,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   /** The request that is running or being answered. */
   private @Nullable Exchange exchange;
 
-  /** The share of the last user, or of the address before the first request. */
-  private Turns.Share share;
+  /** The queue of the last user, or of the address before the first request. */
+  private FairScheduler.UserQueue userQueue;
 
   private boolean decodingIsQueued;
 
@@ -121,31 +122,31 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   private record Part(HttpObject message, long bytes) {}
 
   /**
-   * The sender of input, whose user is not known yet. Short input has its own share, so it also
+   * The sender of input, whose user is not known yet. Short input has its own queue, so it also
    * overtakes the long headers and the pipelines of other users behind the same proxy.
    */
   private record Source(List<Identity> ofConnection, boolean isShort) {}
 
   HttpConnection(
       HttpApi api,
-      Turns turns,
+      FairScheduler scheduler,
       HttpMemory memory,
       Pauses pauses,
       ClientPort port,
       Channel channel) {
     this.api = api;
-    this.turns = turns;
+    this.scheduler = scheduler;
     this.memory = memory;
     this.pauses = pauses;
     this.port = port;
     this.channel = channel;
     ofConnection = Remote.identities(channel);
-    share = turns.of(new Source(ofConnection, true));
+    userQueue = scheduler.of(new Source(ofConnection, true));
   }
 
   /** Adds this handler to the pipeline, behind those that it needs. */
   void install() {
-    channel.pipeline().addLast(scale, scale.codec(), this);
+    channel.pipeline().addLast(input, input.codec(), this);
   }
 
   @Override
@@ -185,9 +186,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   }
 
   /** Reports the heap that the input takes now. */
-  private void weigh() {
+  private void accountInput() {
     if (channel.isActive()) {
-      memory.holdInput(this, scale.heldBytes() + requestBytes() + body.length + laterBytes);
+      memory.holdInput(this, input.heldBytes() + requestBytes() + body.length + laterBytes);
     }
   }
 
@@ -198,33 +199,33 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   // ---- input -----------------------------------------------------------------------------------
 
   /** Queues the decoding of waiting input, and stops reading while there is much of it. */
-  private void regulate() {
-    weigh();
+  private void applyBackpressure() {
+    accountInput();
     // Reading also goes on during a request, in order to notice a client that leaves.
-    channel.config().setAutoRead(scale.isShort());
-    if (!decodingIsQueued && !scale.isEmpty() && (exchange == null || finished)) {
+    channel.config().setAutoRead(input.isShort());
+    if (!decodingIsQueued && !input.isEmpty() && (exchange == null || finished)) {
       decodingIsQueued = true;
-      turns.of(new Source(ofConnection, scale.isShort())).execute(this::decode);
+      scheduler.of(new Source(ofConnection, input.isShort())).execute(this::decode);
     }
   }
 
   private void decode() {
     decodingIsQueued = false;
-    scale.decode(() -> exchange == null && !finished);
+    input.decode(() -> exchange == null && !finished);
     if (finished) {
-      scale.discard();
+      input.discard();
     }
-    regulate();
+    applyBackpressure();
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     if (finished) {
-      scale.take();
+      input.take();
       ReferenceCountUtil.release(message);
       return;
     }
-    Part part = new Part((HttpObject) message, scale.take());
+    Part part = new Part((HttpObject) message, input.take());
     if (exchange != null) {
       later.add(part);
       laterBytes += part.bytes();
@@ -336,7 +337,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     finished = true;
     forgetInput();
     memory.release(this);
-    scale.discard();
+    input.discard();
     if (exchange != null && exchange.started && !exchange.abandoned) {
       exchange.abandoned = true;
       memory.abandon(requestBytes(), exchange.ended);
@@ -374,7 +375,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   private void refuse(PortMeters.Cause cause, Problem problem) {
     port.meters().closed(cause);
     forgetInput();
-    weigh();
+    accountInput();
     finished = true;
     Response response = problem.response();
     Unwatched.write(channel, headOf(response, false));
@@ -384,7 +385,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   /** Closing at once would reset a client that still sends, and it would not get the answer. */
   private void finish() {
     finished = true;
-    regulate();
+    applyBackpressure();
     closeAfter(port.config().lingerTimeout());
     Unwatched.closeOutput((DuplexChannel) channel);
   }
@@ -443,7 +444,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             memory.holdAnswer(this, NOTHING);
             sent.run();
           } else if (waits || to % SENT_BYTES_PER_TASK == 0) {
-            share.execute(() -> send(bytes, to, isLast, sent));
+            userQueue.execute(() -> send(bytes, to, isLast, sent));
           } else {
             send(bytes, to, isLast, sent);
           }
@@ -459,11 +460,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       laterBytes -= part.bytes();
       take(part);
     }
-    regulate();
+    applyBackpressure();
   }
 
   /** One request and its answer. */
-  private final class Exchange implements Request.Events {
+  private final class Exchange implements ApiRequest.Events {
     private final HttpRequest request;
     private final long arrivedNanos = System.nanoTime();
     private final CompletableFuture<Void> left = new CompletableFuture<>();
@@ -488,21 +489,21 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
           Stream.concat(ofConnection.stream(), Stream.ofNullable(login)).toList();
       User user = User.of(headers, identities, port.security().config(), "http");
       started = true;
-      share = turns.of(user);
+      userQueue = scheduler.of(user);
       Settled.then(
-          share.next().thenCompose(turn -> api.answer(handOver(headers, user))),
-          share,
+          userQueue.next().thenCompose(turn -> api.answer(takeRequest(headers, user))),
+          userQueue,
           this::answer,
           cause -> Unwatched.close(channel));
     }
 
     /** From now on, the API counts the memory of the body. */
-    private Request handOver(Map<String, String> headers, User user) {
+    private ApiRequest takeRequest(Map<String, String> headers, User user) {
       byte[] whole = content;
       content = NOTHING;
-      weigh();
+      accountInput();
       boolean wantsEvents = headers.getOrDefault("accept", "").contains("text/event-stream");
-      return new Request(
+      return new ApiRequest(
           request.method().name(),
           request.uri(),
           headers,

@@ -30,7 +30,7 @@ final class HttpMemory {
   private final Map<HttpConnection, Long> inputs = new HashMap<>();
   private final Map<HttpConnection, byte[]> answers = new HashMap<>();
 
-  /** Many followers can send the same array, which counts once. */
+  /** Many subscribers can send the same array, which counts once. */
   private final IdentityHashMap<byte[], Integer> users = new IdentityHashMap<>();
 
   private long heldBytes;
@@ -40,7 +40,8 @@ final class HttpMemory {
   private long abandonedBytes;
 
   /**
-   * @param bytesMax for what the connections hold, and again for the bodies of running requests
+   * @param bytesMax the limit for the input and the answers of all connections. The bodies of
+   *     running requests have a separate limit of the same size
    */
   HttpMemory(long bytesMax) {
     this.bytesMax = bytesMax;

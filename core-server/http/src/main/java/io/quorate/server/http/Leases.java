@@ -42,7 +42,7 @@ final class Leases {
   private static final int LISTED_MAX = 1_000;
 
   private final QuorateServer server;
-  private final Turns turns;
+  private final FairScheduler scheduler;
   private final LocalClients clients;
 
   /** The least recently used one comes first. */
@@ -56,9 +56,9 @@ final class Leases {
 
   record Ended(boolean ended) {}
 
-  Leases(QuorateServer server, Turns turns, LocalClients clients) {
+  Leases(QuorateServer server, FairScheduler scheduler, LocalClients clients) {
     this.server = server;
-    this.turns = turns;
+    this.scheduler = scheduler;
     this.clients = clients;
   }
 
@@ -68,13 +68,13 @@ final class Leases {
    *
    * @param renewedNanos when this server sent a write or a renewal that the ensemble has confirmed
    */
-  static long safeForMillis(Request request, long renewedNanos, long ttlMillis) {
+  static long safeForMillis(ApiRequest request, long renewedNanos, long ttlMillis) {
     long waited = renewedNanos - request.arrivedNanos();
     long safe = SessionMachine.safeSpan(TimeUnit.MILLISECONDS.toNanos(ttlMillis));
     return TimeUnit.NANOSECONDS.toMillis(waited - waited / CLOCK_DRIFT_PART + safe);
   }
 
-  CompletableFuture<Lease> create(Request request, Parameters in) {
+  CompletableFuture<Lease> create(ApiRequest request, Parameters in) {
     LeaseSession session =
         LeaseSession.open(clients, request.user(), in.number("ttlMillis"), in.text("name"));
     return inTime(session, session.ready())
@@ -88,24 +88,24 @@ final class Leases {
             });
   }
 
-  CompletableFuture<Lease> renew(Request request, Parameters in) {
+  CompletableFuture<Lease> renew(ApiRequest request, Parameters in) {
     LeaseId id = LeaseId.in(in);
     return renew(request, id)
         .thenApply(open -> lease(request, id, open.timeoutMillis(), open.ephemerals()));
   }
 
-  private static Lease lease(Request request, LeaseId id, long ttlMillis, List<String> znodes) {
+  private static Lease lease(ApiRequest request, LeaseId id, long ttlMillis, List<String> znodes) {
     long safe = safeForMillis(request, request.arrivedNanos(), ttlMillis);
     return new Lease(id.text(), Zxid.format(id.sessionId()), ttlMillis, safe, znodes);
   }
 
-  CompletableFuture<Ended> revoke(Request request, Parameters in) {
+  CompletableFuture<Ended> revoke(ApiRequest request, Parameters in) {
     return end(request, LeaseId.in(in), session -> session.revoke().thenApply(done -> true));
   }
 
   /** Runs a change that removes something. It has nothing to do if the lease has ended. */
   CompletableFuture<Ended> end(
-      Request request, LeaseId id, Function<LeaseSession, CompletableFuture<Boolean>> removal) {
+      ApiRequest request, LeaseId id, Function<LeaseSession, CompletableFuture<Boolean>> removal) {
     return change(request, id, true, removal)
         .exceptionallyCompose(
             failure ->
@@ -116,7 +116,7 @@ final class Leases {
   }
 
   /** Renews a lease, and deletes the remains of requests that an operator has deleted. */
-  CompletableFuture<Renewals.Open> renew(Request request, LeaseId id) {
+  CompletableFuture<Renewals.Open> renew(ApiRequest request, LeaseId id) {
     return renew(request, id, Integer.MAX_VALUE, LISTED_MAX)
         .thenApply(
             open -> {
@@ -130,16 +130,16 @@ final class Leases {
   }
 
   /** Renews a lease unless it owns more than {@code znodesMax} znodes. Lists none of them. */
-  CompletableFuture<Renewals.Open> keepAlive(Request request, LeaseId id, int znodesMax) {
+  CompletableFuture<Renewals.Open> keepAlive(ApiRequest request, LeaseId id, int znodesMax) {
     return renew(request, id, znodesMax, 0);
   }
 
   private CompletableFuture<Renewals.Open> renew(
-      Request request, LeaseId id, int znodesMax, int listedMax) {
-    Turns.Share share = turns.of(request.user());
+      ApiRequest request, LeaseId id, int znodesMax, int listedMax) {
+    FairScheduler.UserQueue userQueue = scheduler.of(request.user());
     CompletableFuture<Renewals.Outcome> outcome = new CompletableFuture<>();
     Subscription timer =
-        share.after(
+        userQueue.after(
             LocalClients.TIMEOUT, () -> outcome.complete(new Renewals.Unavailable(noAnswer())));
     server.post(
         node ->
@@ -147,7 +147,7 @@ final class Leases {
                 () ->
                     node.renewals()
                         .renew(id.sessionId(), id.secret(), znodesMax, listedMax, outcome)));
-    return share
+    return userQueue
         .nextAfter(outcome)
         .thenApply(
             answer -> {
@@ -168,7 +168,7 @@ final class Leases {
    * @param idempotent whether it may run again if another server takes the session meanwhile
    */
   <T> CompletableFuture<T> change(
-      Request request,
+      ApiRequest request,
       LeaseId id,
       boolean idempotent,
       Function<LeaseSession, CompletableFuture<T>> action) {
@@ -181,12 +181,12 @@ final class Leases {
             (result, failure) -> {
               busy.remove(id, done);
               // Not at once, or a long line would overflow the stack.
-              turns.of(request.user()).execute(() -> done.complete(null));
+              scheduler.of(request.user()).execute(() -> done.complete(null));
             });
   }
 
   private <T> CompletableFuture<T> attempt(
-      Request request,
+      ApiRequest request,
       LeaseId id,
       boolean idempotent,
       Function<LeaseSession, CompletableFuture<T>> action,
@@ -220,11 +220,11 @@ final class Leases {
             });
   }
 
-  private CompletableFuture<Void> pause(Request request, int attempt) {
+  private CompletableFuture<Void> pause(ApiRequest request, int attempt) {
     long millis = ThreadLocalRandom.current().nextInt(attempt * PAUSE_MILLIS_PER_ATTEMPT);
     CompletableFuture<Void> over = new CompletableFuture<>();
     var unused =
-        turns.of(request.user()).after(Duration.ofMillis(millis), () -> over.complete(null));
+        scheduler.of(request.user()).after(Duration.ofMillis(millis), () -> over.complete(null));
     return over;
   }
 
@@ -254,7 +254,7 @@ final class Leases {
 
   private <T> CompletableFuture<T> inTime(LeaseSession session, CompletableFuture<T> work) {
     Subscription timer =
-        turns.of(session.user()).after(LocalClients.TIMEOUT, () -> session.detach(noAnswer()));
+        scheduler.of(session.user()).after(LocalClients.TIMEOUT, () -> session.detach(noAnswer()));
     return work.whenComplete((result, failure) -> timer.close());
   }
 

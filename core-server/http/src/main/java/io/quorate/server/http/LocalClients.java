@@ -26,11 +26,13 @@ final class LocalClients {
   /** The longest time that a request waits for the ensemble. */
   static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** Longer than the pause between two reads of a {@link Feed}, so followers keep their client. */
+  /**
+   * Longer than the pause between two reads of a {@link Feed}, so subscribers keep their client.
+   */
   private static final Duration IDLE_MAX = Duration.ofMinutes(1);
 
   private final QuorateServer server;
-  private final Turns turns;
+  private final FairScheduler scheduler;
 
   /** Negative, so that no id equals that of a socket. */
   private final AtomicLong lastConnectionId = new AtomicLong();
@@ -38,12 +40,12 @@ final class LocalClients {
   /** The least recently used one comes first. */
   private final Map<User, Used> clients = new LinkedHashMap<>();
 
-  private record Used(QuorateClient client, WideReads reads, long nanos) {}
+  private record Used(QuorateClient client, ReadLimiter reads, long nanos) {}
 
-  LocalClients(QuorateServer server, Turns turns) {
+  LocalClients(QuorateServer server, FairScheduler scheduler) {
     this.server = server;
-    this.turns = turns;
-    var unused = Threads.every(turns.loop(), TIMEOUT, this::closeIdle);
+    this.scheduler = scheduler;
+    var unused = Threads.every(scheduler.loop(), TIMEOUT, this::closeIdle);
   }
 
   /** Returns the client of a user. Its futures and listeners run on the event loop. */
@@ -51,7 +53,7 @@ final class LocalClients {
     return use(user).client();
   }
 
-  /** Runs a read whose size depends on the tree, within the limits of {@link WideReads}. */
+  /** Runs a read whose size depends on the tree, within the limits of {@link ReadLimiter}. */
   <T> CompletableFuture<T> read(User user, Function<QuorateClient, CompletableFuture<T>> read) {
     Used used = use(user);
     return used.reads().run(used.client(), read);
@@ -73,10 +75,10 @@ final class LocalClients {
                 .build()
                 .spi()
                 .onIoThread();
-    WideReads reads =
+    ReadLimiter reads =
         before != null
             ? before.reads()
-            : new WideReads(turns.of(user), server.config().client().pendingBytesMax());
+            : new ReadLimiter(scheduler.of(user), server.config().client().pendingBytesMax());
     Used used = new Used(client, reads, System.nanoTime());
     clients.put(user, used);
     closeIdle();
@@ -98,13 +100,13 @@ final class LocalClients {
 
   /** Returns a builder for a client with a session of its own. Thread-safe. */
   QuorateClientBuilder builder(User user) {
-    return builder(new LocalIo(server, turns, user, lastConnectionId::decrementAndGet));
+    return builder(new LocalIo(server, scheduler, user, lastConnectionId::decrementAndGet));
   }
 
   /** Returns a client whose requests run in the session of a lease. */
   QuorateClient inSession(User user, LeaseSession session) {
     LocalIo io =
-        new LocalIo(server, turns, user, lastConnectionId::decrementAndGet) {
+        new LocalIo(server, scheduler, user, lastConnectionId::decrementAndGet) {
           @Override
           public SessionRunner runner(
               SessionConfig config,

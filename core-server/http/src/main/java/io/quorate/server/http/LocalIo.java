@@ -28,27 +28,27 @@ class LocalIo implements SessionIo {
 
   private final QuorateServer server;
   private final EventLoop loop;
-  private final Turns.Share share;
+  private final FairScheduler.UserQueue userQueue;
   private final User user;
   private final LongSupplier connectionIds;
 
-  LocalIo(QuorateServer server, Turns turns, User user, LongSupplier connectionIds) {
+  LocalIo(QuorateServer server, FairScheduler scheduler, User user, LongSupplier connectionIds) {
     this.server = server;
-    loop = turns.loop();
-    share = turns.of(user);
+    loop = scheduler.loop();
+    userQueue = scheduler.of(user);
     this.user = user;
     this.connectionIds = connectionIds;
   }
 
   @Override
   public void execute(Runnable task) {
-    share.execute(task);
+    userQueue.execute(task);
   }
 
   @Override
   public Runnable schedule(long delayNanos, Runnable task) {
     try {
-      return share.after(Duration.ofNanos(delayNanos), task)::close;
+      return userQueue.after(Duration.ofNanos(delayNanos), task)::close;
     } catch (RejectedExecutionException e) {
       return () -> {};
     }

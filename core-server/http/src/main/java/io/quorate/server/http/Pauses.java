@@ -37,11 +37,11 @@ final class Pauses implements AutoCloseable {
     awakeNanos = clock.monotonicNanos();
     resumedNanos = awakeNanos - BACKLOG.toNanos();
     ticker = new Worker(threadName);
-    ticker.every(TICK, this::look);
+    ticker.every(TICK, this::readClock);
   }
 
   /** Returns the number of pauses so far. */
-  private synchronized long look() {
+  private synchronized long readClock() {
     long now = clock.monotonicNanos();
     if (now - awakeNanos >= PAUSE_MIN.toNanos()) {
       pauses++;
@@ -55,9 +55,9 @@ final class Pauses implements AutoCloseable {
    * Returns a test whether a request that arrives now has been delayed by a pause, then or later.
    */
   synchronized BooleanSupplier sinceNow() {
-    look();
+    readClock();
     long before = awakeNanos - resumedNanos < BACKLOG.toNanos() ? pauses - 1 : pauses;
-    return () -> look() != before;
+    return () -> readClock() != before;
   }
 
   @Override

@@ -78,12 +78,12 @@ final class Services {
   /** A group of targets, in the format of Prometheus. */
   record Targets(List<String> targets, Map<String, String> labels) {}
 
-  Services(Turns turns, LocalClients clients, Leases leases) {
+  Services(FairScheduler scheduler, LocalClients clients, Leases leases) {
     this.clients = clients;
     this.leases = leases;
     view =
         new View(
-            turns,
+            scheduler,
             clients,
             WatchScope.RECURSIVE,
             false,
@@ -145,11 +145,11 @@ final class Services {
     return Instance.parse(id, Objects.requireNonNullElse(znode.data(), new byte[0]));
   }
 
-  CompletableFuture<Response> instances(Request request, Parameters in) {
+  CompletableFuture<Response> instances(ApiRequest request, Parameters in) {
     return view.answer(request, in, pathIn(in));
   }
 
-  CompletableFuture<Names> names(Request request, Parameters in) {
+  CompletableFuture<Names> names(ApiRequest request, Parameters in) {
     String root = rootIn(in);
     return clients
         .readLatest(request.user(), client -> Discovery.services(client, root))
@@ -157,7 +157,7 @@ final class Services {
   }
 
   /** Includes instances that drain or are down, because their metrics matter most. */
-  CompletableFuture<List<Targets>> targets(Request request, Parameters in) {
+  CompletableFuture<List<Targets>> targets(ApiRequest request, Parameters in) {
     String root = rootIn(in);
     if (in.has("service")) {
       String path = pathIn(in);
@@ -206,7 +206,7 @@ final class Services {
     return all;
   }
 
-  CompletableFuture<Shown> register(Request request, Parameters in) {
+  CompletableFuture<Shown> register(ApiRequest request, Parameters in) {
     Instance at = Instance.at(in.text("host"), in.number("port"));
     Instance wanted =
         new Instance(
@@ -223,7 +223,7 @@ final class Services {
     return store(request, in, wanted.id(), was -> wanted.draining(was != null && was.draining()));
   }
 
-  CompletableFuture<Shown> drain(Request request, Parameters in) {
+  CompletableFuture<Shown> drain(ApiRequest request, Parameters in) {
     String id = in.text("id");
     return store(
         request,
@@ -242,7 +242,7 @@ final class Services {
    * @param change gets the instance that the lease has registered, if any
    */
   private CompletableFuture<Shown> store(
-      Request request, Parameters in, String id, Function<@Nullable Instance, Instance> change) {
+      ApiRequest request, Parameters in, String id, Function<@Nullable Instance, Instance> change) {
     String path = pathIn(in, id);
     LeaseId lease = LeaseId.in(in);
     return leases.change(
@@ -281,7 +281,7 @@ final class Services {
     }
   }
 
-  CompletableFuture<Leases.Ended> deregister(Request request, Parameters in) {
+  CompletableFuture<Leases.Ended> deregister(ApiRequest request, Parameters in) {
     String path = pathIn(in, in.text("id"));
     LeaseId lease = LeaseId.in(in);
     return leases.end(

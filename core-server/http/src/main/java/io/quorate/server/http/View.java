@@ -19,24 +19,24 @@ final class View {
     String revision();
   }
 
-  /** A state whose JSON many followers share. */
+  /** A state whose JSON many subscribers share. */
   record Encoded(String revision, byte[] json) {}
 
-  private final Turns turns;
+  private final FairScheduler scheduler;
   private final LocalClients clients;
   private final Feeds.Reader<Encoded> reader;
   private final Feeds<Encoded> feeds;
 
-  /** Whether the reader needs the client's revision. If not, all followers share each read. */
+  /** Whether the reader needs the client's revision. If not, all subscribers share each read. */
   private final boolean readsHistory;
 
   View(
-      Turns turns,
+      FairScheduler scheduler,
       LocalClients clients,
       WatchScope scope,
       boolean readsHistory,
       Feeds.Reader<State> states) {
-    this.turns = turns;
+    this.scheduler = scheduler;
     this.clients = clients;
     this.readsHistory = readsHistory;
     reader =
@@ -44,7 +44,7 @@ final class View {
             states
                 .read(client, path, revision)
                 .thenApply(state -> new Encoded(state.revision(), HttpJson.write(state)));
-    feeds = new Feeds<>(turns, clients, scope, reader);
+    feeds = new Feeds<>(scheduler, clients, scope, reader);
   }
 
   /** Returns the revision of a state that has no version: it changes only with the content. */
@@ -52,11 +52,11 @@ final class View {
     return RecipePaths.sha256(new String(HttpJson.write(content), UTF_8)).substring(0, 16);
   }
 
-  static boolean isFollowed(Request request, Parameters in) {
+  static boolean isFollowed(ApiRequest request, Parameters in) {
     return request.events() != null || in.has("after");
   }
 
-  CompletableFuture<Response> answer(Request request, Parameters in, String path) {
+  CompletableFuture<Response> answer(ApiRequest request, Parameters in, String path) {
     if (in.has("waitMillis") && !in.has("after")) {
       throw Problem.Code.INVALID_REQUEST.because(
           "Expected after with waitMillis. Send the revision of the last answer in it.");
@@ -72,7 +72,7 @@ final class View {
       return clients
           .of(request.user())
           .syncAsync()
-          .thenCompose(done -> new Follower(request, path, revision).begin(wait));
+          .thenCompose(done -> new Subscriber(request, path, revision).begin(wait));
     }
     return clients
         .readLatest(request.user(), client -> reader.read(client, path, ""))
@@ -86,36 +86,36 @@ final class View {
   }
 
   /** A long poll, which ends with the first new state, or a stream, which sends each of them. */
-  private final class Follower {
+  private final class Subscriber {
     /** A stream without events sends a comment after this time, or after the next read. */
     private static final Duration SILENCE = Duration.ofSeconds(10);
 
-    private final Request request;
+    private final ApiRequest request;
     private final Feed<Encoded>.Cursor cursor;
     private final CompletableFuture<Response> result = new CompletableFuture<>();
     private String revision;
     private long sentNanos = System.nanoTime() - SILENCE.toNanos();
     private boolean timeIsOver;
 
-    Follower(Request request, String path, String revision) {
+    Subscriber(ApiRequest request, String path, String revision) {
       this.request = request;
       this.revision = revision;
       cursor = feeds.follow(request.user(), path);
     }
 
     CompletableFuture<Response> begin(Duration wait) {
-      Turns.Share share = turns.of(request.user());
+      FairScheduler.UserQueue userQueue = scheduler.of(request.user());
       Subscription timer =
-          share.after(
+          userQueue.after(
               wait,
               () -> {
                 timeIsOver = true;
                 cursor.wake();
               });
-      look();
+      read();
       Settled.then(
           request.left(),
-          share,
+          userQueue,
           left -> result.completeExceptionally(Problem.clientLeft()),
           result::completeExceptionally);
       return result.whenComplete(
@@ -125,7 +125,7 @@ final class View {
           });
     }
 
-    private void look() {
+    private void read() {
       if (!result.isDone()) {
         Settled.then(
             cursor.read(readsHistory ? revision : ""),
@@ -137,7 +137,7 @@ final class View {
 
     private void onState(Encoded state) {
       boolean isNew = !state.revision().equals(revision);
-      Request.Events events = request.events();
+      ApiRequest.Events events = request.events();
       if (result.isDone()) {
         return;
       }
@@ -156,14 +156,14 @@ final class View {
       }
     }
 
-    private void send(Request.Events events, String head, byte[] data) {
+    private void send(ApiRequest.Events events, String head, byte[] data) {
       sentNanos = System.nanoTime();
       events.send(head, data, this::next);
     }
 
     private void next() {
       if (!result.isDone()) {
-        cursor.afterChange(this::look);
+        cursor.afterChange(this::read);
       }
     }
   }

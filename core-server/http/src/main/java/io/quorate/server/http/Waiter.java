@@ -35,12 +35,12 @@ final class Waiter {
   /** A waiter renews its lease so many times in one time to live, like the pings of a client. */
   private static final int RENEWALS_PER_TTL = 4;
 
-  private final Turns.Share share;
+  private final FairScheduler.UserQueue userQueue;
   private final LocalClients clients;
   private final Leases leases;
   private final Feeds<LeasedQueue.Order> orders;
   private final LeasedQueue queue;
-  private final Request request;
+  private final ApiRequest request;
   private final LeaseId lease;
   private final String owner;
   private final Duration wait;
@@ -56,14 +56,14 @@ final class Waiter {
   private boolean timeIsOver;
 
   Waiter(
-      Turns turns,
+      FairScheduler scheduler,
       LocalClients clients,
       Leases leases,
       Feeds<LeasedQueue.Order> orders,
       LeasedQueue queue,
-      Request request,
+      ApiRequest request,
       Parameters in) {
-    share = turns.of(request.user());
+    userQueue = scheduler.of(request.user());
     this.clients = clients;
     this.leases = leases;
     this.orders = orders;
@@ -136,7 +136,7 @@ final class Waiter {
     if (cursor == null) {
       cursor = orders.follow(request.user(), queue.path());
       untilOver.add(cursor::close);
-      untilOver.add(share.every(ttl.dividedBy(RENEWALS_PER_TTL), this::keepAlive));
+      untilOver.add(userQueue.every(ttl.dividedBy(RENEWALS_PER_TTL), this::keepAlive));
       var unused = request.left().thenRun(this::giveUp);
     }
     return cursor;
@@ -151,16 +151,16 @@ final class Waiter {
       withdraw(znode, order);
     } else if (!hasTimer) {
       hasTimer = true;
-      untilOver.add(share.after(timeLeft(order.patience(znode, wait)), this::giveUp));
+      untilOver.add(userQueue.after(timeLeft(order.patience(znode, wait)), this::giveUp));
       read(znode); // finds what changed before the watch was there
     } else {
       follow().afterChange(() -> read(znode));
     }
   }
 
-  private Duration timeLeft(Duration patience) {
+  private Duration timeLeft(Duration timeout) {
     return Duration.ofNanos(
-        Math.max(0, patience.toNanos() - (System.nanoTime() - request.arrivedNanos())));
+        Math.max(0, timeout.toNanos() - (System.nanoTime() - request.arrivedNanos())));
   }
 
   private void giveUp() {

@@ -59,12 +59,12 @@ final class Write {
 
   private final LocalClients clients;
   private final String path;
-  private final Request request;
+  private final ApiRequest request;
   private final Parameters in;
   private final @Nullable String key;
   private final List<Op> guard;
 
-  Write(LocalClients clients, Request request, Parameters in, String path) {
+  Write(LocalClients clients, ApiRequest request, Parameters in, String path) {
     this.clients = clients;
     this.request = request;
     this.in = in;

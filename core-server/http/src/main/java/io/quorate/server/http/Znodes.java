@@ -72,10 +72,10 @@ final class Znodes {
 
   record Done(String path) {}
 
-  Znodes(Turns turns, LocalClients clients, Leases leases) {
+  Znodes(FairScheduler scheduler, LocalClients clients, Leases leases) {
     this.clients = clients;
     this.leases = leases;
-    view = new View(turns, clients, WatchScope.ZNODE, false, Znodes::read);
+    view = new View(scheduler, clients, WatchScope.ZNODE, false, Znodes::read);
   }
 
   /** Reads a znode that may be missing. */
@@ -93,18 +93,18 @@ final class Znodes {
                 return new State(path, ZnodeRevision.MISSING, false, null, null, null);
               }
               ZnodeStat stat = found.get().stat();
-              Value data = Value.of(found.get().data());
+              EncodedValue data = EncodedValue.of(found.get().data());
               String revision = ZnodeRevision.textOf(stat);
               return new State(
                   path, revision, true, data.value(), data.valueBase64(), Stat.of(stat));
             });
   }
 
-  CompletableFuture<Response> get(Request request, Parameters in) {
+  CompletableFuture<Response> get(ApiRequest request, Parameters in) {
     return view.answer(request, in, in.path("path"));
   }
 
-  CompletableFuture<Page> children(Request request, Parameters in) {
+  CompletableFuture<Page> children(ApiRequest request, Parameters in) {
     String path = in.path("path");
     return clients
         .readLatest(
@@ -113,7 +113,7 @@ final class Znodes {
         .thenApply(page -> new Page(path, page.names(), page.more()));
   }
 
-  CompletableFuture<Write.Written> create(Request request, Parameters in) {
+  CompletableFuture<Write.Written> create(ApiRequest request, Parameters in) {
     String path = in.text("path"); // the name of a sequential znode can be empty
     boolean isSequential = in.flag("sequential");
     CreateMode mode =
@@ -135,13 +135,13 @@ final class Znodes {
         request, LeaseId.in(in), write.hasKey(), session -> write.run(session.client(), attempt));
   }
 
-  CompletableFuture<Write.Written> set(Request request, Parameters in) {
+  CompletableFuture<Write.Written> set(ApiRequest request, Parameters in) {
     String path = in.path("path");
     byte[] data = in.requiredData();
     return replace(request, in, version -> Op.set(path, data, version));
   }
 
-  CompletableFuture<Done> delete(Request request, Parameters in) {
+  CompletableFuture<Done> delete(ApiRequest request, Parameters in) {
     String path = in.path("path");
     return replace(request, in, version -> Op.delete(path, version))
         .thenApply(written -> new Done(path));
@@ -151,7 +151,7 @@ final class Znodes {
    * @param change returns the operation for an expected version
    */
   private CompletableFuture<Write.Written> replace(
-      Request request, Parameters in, IntFunction<Op> change) {
+      ApiRequest request, Parameters in, IntFunction<Op> change) {
     String path = in.path("path");
     Write write = new Write(clients, request, in, path);
     QuorateClient client = clients.of(request.user());
@@ -194,7 +194,7 @@ final class Znodes {
     return client.multiAsync(Stream.concat(ops.stream(), also.stream()).toList());
   }
 
-  CompletableFuture<Done> requeue(Request request, Parameters in) {
+  CompletableFuture<Done> requeue(ApiRequest request, Parameters in) {
     String path = in.path("path");
     String queue = QueueZnodes.queueOfDeadLetter(path);
     if (queue == null) {

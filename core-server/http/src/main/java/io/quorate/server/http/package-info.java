@@ -6,7 +6,7 @@
  * identities of the user, so permissions, quotas, limits and the audit log need no code here. One
  * event loop runs all connections and these clients. Classes are confined to it unless they say
  * otherwise, and nothing on it may block. Work for a client goes through {@link
- * io.quorate.server.http.Turns}, never directly to the loop.
+ * io.quorate.server.http.FairScheduler}, never directly to the loop.
  *
  * <p>Starting points: {@link io.quorate.server.http.HttpApi}, {@link io.quorate.server.http.Leases}
  * and {@link io.quorate.server.http.Waiter}.

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 final class Caller {
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   final int port;
   private final Map<String, String> headers;
@@ -106,7 +106,7 @@ final class Caller {
 
   private HttpRequest.Builder request(String uri) {
     HttpRequest.Builder builder =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + uri)).timeout(PATIENCE);
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + uri)).timeout(TIMEOUT);
     headers.forEach(builder::header);
     return builder;
   }

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Leases, locks and elections. The comments name the reports that the cases come from. */
 @Tag("slow")
 class LocksTest extends HttpFixture {
-  private static final Duration PATIENCE = Duration.ofSeconds(50);
+  private static final Duration TIMEOUT = Duration.ofSeconds(50);
 
   @Test
   @Tag("smoke")
@@ -40,7 +40,7 @@ class LocksTest extends HttpFixture {
     Caller http = start(1);
     DistributedLock lock = java("billing").lock("/locks/a");
     String lease = http.lease();
-    Grant first = lock.acquire(PATIENCE);
+    Grant first = lock.acquire(TIMEOUT);
 
     Reply refused = http.acquire("/locks/a", lease, "script", 0);
     assertThat(refused.code()).isEqualTo("not-granted");
@@ -61,7 +61,7 @@ class LocksTest extends HttpFixture {
 
     assertThat(http.about("locks/release", lease, grant).text("ended")).isEqualTo("true");
     assertThat(http.post("leases/renew", "lease", lease).ok().path("znodes")).isEmpty();
-    assertThat(lock.acquire(PATIENCE).fencingToken()).isGreaterThan(token);
+    assertThat(lock.acquire(TIMEOUT).fencingToken()).isGreaterThan(token);
   }
 
   @Test
@@ -83,7 +83,7 @@ class LocksTest extends HttpFixture {
   void acquire_withoutAWait_getsALockThatJavaOnlyCaches() throws Exception {
     Caller http = start(1);
     DistributedLock cached = java("billing").lock("/a").cached();
-    cached.acquire(PATIENCE).close();
+    cached.acquire(TIMEOUT).close();
     String lease = http.lease();
     Await.until("the cache to yield", () -> http.acquire("/a", lease, "script", 0).status() == 200);
   }
@@ -370,7 +370,7 @@ class LocksTest extends HttpFixture {
     http.about("elections/release", lease, term).ok();
 
     assertThat(leaders.next().at("/leader/fencingToken").asText())
-        .isEqualTo(Long.toString(latch.await(PATIENCE).fencingToken()));
+        .isEqualTo(Long.toString(latch.await(TIMEOUT).fencingToken()));
   }
 
   @Test

@@ -17,7 +17,7 @@ import java.util.Map;
 
 /** An HTTP client for tests that must control the connection, or send what no library would. */
 public final class RawConnection implements AutoCloseable {
-  private static final int PATIENCE_MILLIS = 60_000;
+  private static final int TIMEOUT_MILLIS = 60_000;
   private static final String DATA = "data: ";
 
   private final Socket socket;
@@ -55,7 +55,7 @@ public final class RawConnection implements AutoCloseable {
 
   public RawConnection(Socket socket) throws IOException {
     this.socket = socket;
-    socket.setSoTimeout(PATIENCE_MILLIS);
+    socket.setSoTimeout(TIMEOUT_MILLIS);
     socket.setTcpNoDelay(true);
     in = new BufferedInputStream(socket.getInputStream());
   }

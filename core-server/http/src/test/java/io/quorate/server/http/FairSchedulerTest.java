@@ -14,13 +14,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** The order of tasks on a real event loop. Only the tasks advance the clock. */
-class TurnsTest {
+class FairSchedulerTest {
   private final EventLoops loops = EventLoops.start("turns", 1);
   private final EventLoop loop = loops.next();
   private final AtomicLong nanos = new AtomicLong();
   private final StringBuffer order = new StringBuffer();
-  private final Turns turns =
-      new Turns(
+  private final FairScheduler scheduler =
+      new FairScheduler(
           loop,
           new NodeClock() {
             @Override
@@ -41,7 +41,7 @@ class TurnsTest {
 
   @Test
   void manyShortTasks_giveWayAfterOneTurn() {
-    String turn = "a".repeat(Turns.TASKS_PER_TURN);
+    String turn = "a".repeat(FairScheduler.TASKS_PER_TURN);
 
     loop.execute(
         () -> {
@@ -56,8 +56,8 @@ class TurnsTest {
   void longTasks_giveWayAfterEachOne() {
     loop.execute(
         () -> {
-          queue("a", 3, Turns.TURN);
-          queue("b", 2, Turns.TURN);
+          queue("a", 3, FairScheduler.TURN);
+          queue("b", 2, FairScheduler.TURN);
           queue("c", 3, Duration.ZERO);
         });
 
@@ -69,14 +69,14 @@ class TurnsTest {
   void senderThatArrivesDuringALongTask_isNext() {
     loop.execute(
         () -> {
-          turns
+          scheduler
               .of("a")
               .execute(
                   () -> {
                     var unused =
                         Threads.after(loop, Duration.ZERO, () -> queue("b", 1, Duration.ZERO));
                   });
-          queue("a", 3, Turns.TURN);
+          queue("a", 3, FairScheduler.TURN);
         });
 
     assertOrder("abaa");
@@ -86,11 +86,11 @@ class TurnsTest {
   void timer_waitsBehindEarlierTasks_whichCanStillCancelIt() {
     loop.execute(
         () -> {
-          Turns.Share share = turns.of("a");
-          Subscription timeout = share.after(Duration.ZERO, () -> order.append("timeout"));
-          var unused = share.after(Duration.ZERO, () -> order.append("!"));
-          queue("a", 3, Turns.TURN);
-          share.execute(timeout::close);
+          FairScheduler.UserQueue userQueue = scheduler.of("a");
+          Subscription timeout = userQueue.after(Duration.ZERO, () -> order.append("timeout"));
+          var unused = userQueue.after(Duration.ZERO, () -> order.append("!"));
+          queue("a", 3, FairScheduler.TURN);
+          userQueue.execute(timeout::close);
         });
 
     assertOrder("aaa!");
@@ -100,9 +100,9 @@ class TurnsTest {
   void shutdown_runsAllTasks() {
     loop.execute(
         () -> {
-          queue("a", 100, Turns.TURN);
-          turns.close();
-          queue("b", 1, Turns.TURN);
+          queue("a", 100, FairScheduler.TURN);
+          scheduler.close();
+          queue("b", 1, FairScheduler.TURN);
         });
     loops.close();
 
@@ -111,7 +111,7 @@ class TurnsTest {
 
   private void queue(String sender, int tasks, Duration each) {
     for (int i = 0; i < tasks; i++) {
-      turns
+      scheduler
           .of(sender)
           .execute(
               () -> {

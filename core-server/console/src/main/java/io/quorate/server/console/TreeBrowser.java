@@ -19,7 +19,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The tree: single znodes, pages of children, and the largest subtrees. */
-record Znodes(ReadableTree tree) {
+record TreeBrowser(ReadableTree tree) {
   private static final int PAGE_MAX = 100;
   private static final int LARGEST_MAX = 30;
 

@@ -12,14 +12,14 @@ import java.util.function.Function;
  * Limits the reads of one user that can be large, such as all instances of a service. An ordinary
  * client collects their results in its own heap, but here they are in that of the server.
  */
-final class WideReads {
+final class ReadLimiter {
   /** This also bounds the work that one user can queue in front of the others. */
   private static final int RUNNING_MAX = 4;
 
   /** A version from the history of a configuration needs a few znodes of the largest size. */
   private static final long BYTES_MIN = 4 << 20;
 
-  private final Executor share;
+  private final Executor userQueue;
   private final long bytesMax;
   private final Queue<Runnable> waiting = new ArrayDeque<>();
   private int running;
@@ -27,8 +27,8 @@ final class WideReads {
   /**
    * @param bytesMax for all running reads together
    */
-  WideReads(Executor share, long bytesMax) {
-    this.share = share;
+  ReadLimiter(Executor userQueue, long bytesMax) {
+    this.userQueue = userQueue;
     this.bytesMax = Math.max(BYTES_MIN, bytesMax / RUNNING_MAX);
   }
 
@@ -65,7 +65,7 @@ final class WideReads {
     if (oldest == null) {
       running--;
     } else {
-      share.execute(oldest); // a long line would overflow the stack
+      userQueue.execute(oldest); // a long line would overflow the stack
     }
   }
 }

@@ -21,12 +21,12 @@ import java.util.function.Function;
  *
  * <p>Each sender has a queue of tasks, and the queues take short turns (round robin). The loop
  * reads its sockets between them. Netty alone would run all tasks in their order, for up to a
- * second without a look at the sockets.
+ * second without reading the sockets.
  *
  * <p>A task cannot be interrupted, so work for many connections needs one task for each of them.
  * The queues have no limit of their own, because each connection runs one request at a time.
  */
-final class Turns {
+final class FairScheduler {
   static final Duration TURN = Duration.ofMillis(1);
   static final int TASKS_PER_TURN = 32;
 
@@ -42,7 +42,7 @@ final class Turns {
 
   private boolean closed;
 
-  Turns(EventLoop loop, NodeClock clock) {
+  FairScheduler(EventLoop loop, NodeClock clock) {
     this.loop = loop;
     this.clock = clock;
   }
@@ -52,19 +52,19 @@ final class Turns {
   }
 
   /**
-   * Returns the share of a sender. Thread-safe.
+   * Returns the queue of a sender. Thread-safe.
    *
-   * @param sender usually a {@link User}; equal senders have the same share
+   * @param sender usually a {@link User}; equal senders have the same queue
    */
-  Share of(Object sender) {
-    return new Share(sender);
+  UserQueue of(Object sender) {
+    return new UserQueue(sender);
   }
 
   /** Runs the tasks of one sender on the event loop, in their order. */
-  final class Share implements Executor {
+  final class UserQueue implements Executor {
     private final Object sender;
 
-    private Share(Object sender) {
+    private UserQueue(Object sender) {
       this.sender = sender;
     }
 

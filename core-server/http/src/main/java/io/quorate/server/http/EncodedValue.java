@@ -6,12 +6,12 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /** The data of a znode as text, or in Base64 if it is not UTF-8. Both are null without data. */
-record Value(@Nullable String value, @Nullable String valueBase64) {
-  static Value of(byte @Nullable [] data) {
+record EncodedValue(@Nullable String value, @Nullable String valueBase64) {
+  static EncodedValue of(byte @Nullable [] data) {
     try {
-      return new Value(data == null ? null : Codec.TEXT.decode(data), null);
+      return new EncodedValue(data == null ? null : Codec.TEXT.decode(data), null);
     } catch (CodecException e) {
-      return new Value(null, Base64.getEncoder().encodeToString(data));
+      return new EncodedValue(null, Base64.getEncoder().encodeToString(data));
     }
   }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param questionBytes the question as the client has written it
  * @param edns null if the client does not use EDNS
  */
-record Query(DnsQuestion question, ByteBuf questionBytes, @Nullable Edns edns) {
+record ParsedQuery(DnsQuestion question, ByteBuf questionBytes, @Nullable Edns edns) {
   static final int HEADER_BYTES = 12;
 
   /** A query has one OPT record, and perhaps a signature or the SOA record of a transfer. */
@@ -29,7 +29,7 @@ record Query(DnsQuestion question, ByteBuf questionBytes, @Nullable Edns edns) {
   record Edns(int udpBytesMax, int version, boolean wantsDnssec) {}
 
   /** Decodes a message that has a header. Returns null if it is malformed. */
-  static @Nullable Query decode(ByteBuf message) {
+  static @Nullable ParsedQuery decode(ByteBuf message) {
     int records =
         message.getUnsignedShort(6) + message.getUnsignedShort(8) + message.getUnsignedShort(10);
     if (message.getUnsignedShort(4) != 1 || records > RECORDS_MAX) {
@@ -57,7 +57,7 @@ record Query(DnsQuestion question, ByteBuf questionBytes, @Nullable Edns edns) {
           edns = new Edns(record.dnsClass(), (int) (fields >> 16) & 0xff, (fields & 0x8000) != 0);
         }
       }
-      return new Query(question, bytes, edns);
+      return new ParsedQuery(question, bytes, edns);
     } catch (Exception e) { // the decoder has no exception of its own
       return null;
     }

@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  * <p>It also estimates the heap that the decoder uses, which shows nothing until the headers are
  * complete. Short headers take thirty times their size.
  */
-final class InputScale extends ChannelInboundHandlerAdapter {
+final class InputBuffer extends ChannelInboundHandlerAdapter {
   private static final int LINE_BYTES_MAX = 16 << 10;
   private static final int HEADER_BYTES_MAX = 16 << 10;
 
   /** The objects for one header, or for one part of a request. */
   private static final int OBJECT_BYTES = 160;
 
-  /** A slice can end one request and begin the next one, whose share is then not counted. */
+  /** A slice can end one request and begin the next one, whose bytes are then not counted. */
   private static final int SLICE_BYTES = 1 << 10;
 
   private static final int SLICES_PER_TASK = 16;
@@ -42,7 +42,7 @@ final class InputScale extends ChannelInboundHandlerAdapter {
   /** The decoder keeps a buffer for the longest line that it has seen. */
   private long lineBytes;
 
-  InputScale(Runnable afterRead) {
+  InputBuffer(Runnable afterRead) {
     this.afterRead = afterRead;
   }
 

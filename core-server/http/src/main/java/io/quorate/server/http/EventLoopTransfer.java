@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  * Moves a new connection from the node's event loop to that of the API, so that HTTP and JSON delay
  * no other client. It keeps the bytes that arrive meanwhile.
  */
-final class HandOver extends ChannelInboundHandlerAdapter {
+final class EventLoopTransfer extends ChannelInboundHandlerAdapter {
   private final EventLoop target;
   private final Consumer<Channel> arrived;
   private final List<Object> early = new ArrayList<>();
@@ -22,7 +22,7 @@ final class HandOver extends ChannelInboundHandlerAdapter {
   /**
    * @param arrived adds the handlers, on the target loop
    */
-  HandOver(EventLoop target, Consumer<Channel> arrived) {
+  EventLoopTransfer(EventLoop target, Consumer<Channel> arrived) {
     this.target = target;
     this.arrived = arrived;
   }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param paused whether a {@linkplain Pauses pause} of this server has delayed the request
  * @param events sends a stream in place of an answer; null unless the client accepts one
  */
-record Request(
+record ApiRequest(
     String method,
     String uri,
     Map<String, String> headers,
@@ -38,8 +38,9 @@ record Request(
   }
 
   /** Returns a copy that does not keep the body in memory. */
-  Request withoutBody() {
-    return new Request(method, uri, headers, new byte[0], user, arrivedNanos, left, paused, events);
+  ApiRequest withoutBody() {
+    return new ApiRequest(
+        method, uri, headers, new byte[0], user, arrivedNanos, left, paused, events);
   }
 
   /** A stream of server-sent events. The answer of the request ends it. */
