@@ -1,13 +1,16 @@
 package io.quorate.spring;
 
+import io.github.resilience4j.retry.Retry;
 import io.quorate.client.GrantLostException;
 import io.quorate.recipes.Grant;
+import io.quorate.recipes.internal.Retries;
 import io.quorate.recipes.jdbc.FencedTransactions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -183,22 +186,28 @@ final class FencedCall implements MethodInterceptor {
       // A listener after a commit must not join the transaction that has just ended.
       definition.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
     }
-    for (int attempt = 1; true; attempt++) {
-      TransactionStatus transaction = manager.getTransaction(definition);
-      try {
-        check(grant);
-        return transaction;
-      } catch (SQLException e) {
-        rollBack(manager, transaction, e);
-        boolean conflict = e instanceof SQLTransactionRollbackException;
-        if (!conflict || !transaction.isNewTransaction() || attempt == ATTEMPTS) {
-          throw translate(e);
-        }
-      } catch (RuntimeException e) {
-        rollBack(manager, transaction, e);
-        throw e;
-      }
-    }
+    // A conflict rolls the whole transaction back, so a caller's transaction cannot be retried.
+    AtomicBoolean isOwn = new AtomicBoolean();
+    Retry retry =
+        Retries.immediate(
+            ATTEMPTS,
+            failure ->
+                isOwn.get() && failure.getCause() instanceof SQLTransactionRollbackException);
+    return retry.executeSupplier(
+        () -> {
+          TransactionStatus transaction = manager.getTransaction(definition);
+          isOwn.set(transaction.isNewTransaction());
+          try {
+            check(grant);
+            return transaction;
+          } catch (SQLException e) {
+            rollBack(manager, transaction, e);
+            throw translate(e);
+          } catch (RuntimeException e) {
+            rollBack(manager, transaction, e);
+            throw e;
+          }
+        });
   }
 
   private void check(Grant grant) throws SQLException {

@@ -1,13 +1,14 @@
 package io.quorate.recipes.barrier;
 
+import io.github.resilience4j.retry.Retry;
 import io.quorate.client.OverloadedException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.SessionLostException;
 import io.quorate.client.Subscription;
 import io.quorate.client.UnavailableException;
 import io.quorate.recipes.WaitTimeoutException;
-import io.quorate.recipes.internal.Backoff;
 import io.quorate.recipes.internal.RecipeMeters;
+import io.quorate.recipes.internal.Retries;
 import io.quorate.recipes.internal.Settled;
 import java.time.Duration;
 import java.util.Optional;
@@ -81,11 +82,15 @@ final class ZnodeWait {
 
   private void read() {
     if (!result.isDone()) {
+      Retry retry = Retries.withBackoff(client.spi(), PAUSE, PAUSE, ZnodeWait::isTemporary);
       Settled.then(
-          condition.apply(client.spi().withoutRequestTimeout()),
+          Retries.run(
+              retry,
+              this::scheduleUnlessDone,
+              () -> condition.apply(client.spi().withoutRequestTimeout())),
           executor,
           this::onRead,
-          this::onFailure);
+          result::completeExceptionally);
     }
   }
 
@@ -109,15 +114,20 @@ final class ZnodeWait {
     }
   }
 
-  private void onFailure(Throwable failure) {
-    if (failure instanceof SessionLostException
+  private static boolean isTemporary(Throwable failure) {
+    return failure instanceof SessionLostException
         || failure instanceof UnavailableException
-        || failure instanceof OverloadedException) {
-      Duration pause = Backoff.jittered(client.spi(), PAUSE);
-      var unused = client.spi().schedule(pause, () -> executor.execute(this::read));
-    } else {
-      result.completeExceptionally(failure);
-    }
+        || failure instanceof OverloadedException;
+  }
+
+  private void scheduleUnlessDone(Duration pause, Runnable task) {
+    Runnable unlessDone =
+        () -> {
+          if (!result.isDone()) {
+            task.run();
+          }
+        };
+    var unused = client.spi().schedule(pause, () -> executor.execute(unlessDone));
   }
 
   private void onTimeout() {

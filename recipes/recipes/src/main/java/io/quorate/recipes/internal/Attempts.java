@@ -1,5 +1,6 @@
 package io.quorate.recipes.internal;
 
+import io.github.resilience4j.retry.Retry;
 import io.quorate.client.BadVersionException;
 import io.quorate.client.CzxidMismatchException;
 import io.quorate.client.Deadline;
@@ -8,7 +9,6 @@ import io.quorate.client.NodeExistsException;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.SessionLostException;
-import io.quorate.client.Subscription;
 import io.quorate.client.UnavailableException;
 import io.quorate.data.ZnodePath;
 import java.time.Duration;
@@ -30,7 +30,6 @@ public final class Attempts {
   private final QuorateClient client;
   private final String what;
   private final Deadline deadline;
-  private final Backoff backoff;
   private String reason = "Earlier writes of this object took the whole time.";
   private String missingParent = ZnodePath.ROOT;
   private @Nullable Throwable unknown;
@@ -44,7 +43,6 @@ public final class Attempts {
     this.client = client;
     this.what = what;
     this.deadline = Deadline.after(client.requestTimeout(), client.spi()::nanoTime);
-    this.backoff = new Backoff(client.spi(), PAUSE_FIRST, PAUSE_LONGEST);
   }
 
   public boolean isOver() {
@@ -63,7 +61,7 @@ public final class Attempts {
    * @param attempt gets the client of {@link #inTime}
    */
   public <R> CompletableFuture<R> repeat(Function<QuorateClient, CompletableFuture<R>> attempt) {
-    return next(attempt, false);
+    return run(attempt, false);
   }
 
   /**
@@ -72,49 +70,50 @@ public final class Attempts {
    */
   public <R> CompletableFuture<R> repeatIdempotent(
       Function<QuorateClient, CompletableFuture<R>> attempt) {
-    return next(attempt, true);
+    return run(attempt, true);
   }
 
-  private <R> CompletableFuture<R> next(
+  private <R> CompletableFuture<R> run(
       Function<QuorateClient, CompletableFuture<R>> attempt, boolean idempotent) {
+    Retry retry =
+        Retries.withBackoff(
+            client.spi(), PAUSE_FIRST, PAUSE_LONGEST, failure -> onFailure(failure, idempotent));
+    CompletableFuture<R> last =
+        Retries.run(retry, Retries.whileInSession(client), () -> once(attempt));
+    CompletableFuture<R> result = last.exceptionallyCompose(this::failed);
+    var unused =
+        result.whenComplete(
+            (value, failure) -> {
+              if (result.isCancelled()) {
+                last.cancel(false);
+              }
+            });
+    return result;
+  }
+
+  private <R> CompletableFuture<R> once(Function<QuorateClient, CompletableFuture<R>> attempt) {
     if (isOver()) {
-      return failed(
-          new UnavailableException(
-              "%s was not written within %d ms. %s"
-                  .formatted(what, client.requestTimeout().toMillis(), reason)));
+      throw new UnavailableException(
+          "%s was not written within %d ms. %s"
+              .formatted(what, client.requestTimeout().toMillis(), reason));
     }
     QuorateClient inTime = inTime();
-    return Parents.create(inTime, missingParent)
-        .thenCompose(ready -> attempt.apply(inTime))
-        .exceptionallyCompose(
-            wrapped -> {
-              Throwable failure = Settled.unwrap(wrapped);
-              if (idempotent && failure instanceof OutcomeUnknownException) {
-                unknown = failure;
-              } else if (!isTemporary(failure)) {
-                return failed(failure);
-              }
-              reason = "The last attempt failed: " + failure.getMessage();
-              missingParent =
-                  failure instanceof NoNodeException absent
-                      ? ZnodePath.parent(absent.path())
-                      : ZnodePath.ROOT;
-              return pause().thenCompose(over -> next(attempt, idempotent));
-            });
+    return Parents.create(inTime, missingParent).thenCompose(ready -> attempt.apply(inTime));
   }
 
-  /**
-   * Without a session there is no pause: the next attempt waits for one, unless the client is
-   * closed.
-   */
-  private CompletableFuture<?> pause() {
-    CompletableFuture<?> over = new CompletableFuture<>();
-    Subscription lost = client.onSessionLost(loss -> over.complete(null));
-    if (client.sessionId() == 0) {
-      over.complete(null);
+  /** Records the failure for the next attempt, and returns whether there should be one. */
+  private boolean onFailure(Throwable failure, boolean idempotent) {
+    if (idempotent && failure instanceof OutcomeUnknownException) {
+      unknown = failure;
+    } else if (!isTemporary(failure)) {
+      return false;
     }
-    var unused = client.spi().schedule(backoff.next(), () -> over.complete(null));
-    return over.thenRun(lost::close);
+    reason = "The last attempt failed: " + failure.getMessage();
+    missingParent =
+        failure instanceof NoNodeException absent
+            ? ZnodePath.parent(absent.path())
+            : ZnodePath.ROOT;
+    return true;
   }
 
   /** An earlier attempt with an unknown outcome may have been applied, so its failure counts. */

@@ -8,6 +8,9 @@ import java.util.function.LongSupplier;
 /**
  * How long to wait before the next attempt: twice as long after each failure, up to a limit. Half
  * of the time is random, so that clients that failed together do not try again together.
+ *
+ * <p>To repeat one operation, use {@link Retries}. An instance of this class paces a recipe that
+ * decides anew after each pause what to do.
  */
 public final class Backoff {
   /** The library takes longer to compute later intervals, and they are all at the limit. */

@@ -1,5 +1,6 @@
 package io.quorate.recipes.internal;
 
+import io.github.resilience4j.retry.Retry;
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
@@ -39,7 +40,7 @@ final class OwnZnode implements Subscription {
 
   /** Looks at the znode in a moment. */
   void lookSoon() {
-    timer = client.spi().schedule(SOON, this::look);
+    schedule(SOON, this::look);
   }
 
   /** Looks at the znode now, and after each event. */
@@ -47,8 +48,9 @@ final class OwnZnode implements Subscription {
     if (closed) {
       return;
     }
+    Retry retry = Retries.withBackoff(client.spi(), RETRY, RETRY, this::shouldRetry);
     Settled.then(
-        client.existsAsync(znode.path(), this::onEvent),
+        Retries.run(retry, this::schedule, () -> client.existsAsync(znode.path(), this::onEvent)),
         client.spi().executor(),
         stat -> {
           if (stat.isEmpty() || stat.get().czxid() != znode.czxid()) {
@@ -57,7 +59,7 @@ final class OwnZnode implements Subscription {
             whenSeen.accept(stat.get().version());
           }
         },
-        this::onFailure);
+        failure -> {});
   }
 
   private void onEvent(ZnodeEvent event) {
@@ -68,10 +70,12 @@ final class OwnZnode implements Subscription {
     }
   }
 
-  private void onFailure(Throwable failure) {
-    if (!Settled.isSessionEnd(failure) && !(failure instanceof ClientClosedException)) {
-      timer = client.spi().schedule(RETRY, this::look);
-    }
+  private boolean shouldRetry(Throwable failure) {
+    return !closed && !Settled.isSessionEnd(failure) && !(failure instanceof ClientClosedException);
+  }
+
+  private void schedule(Duration delay, Runnable task) {
+    timer = client.spi().schedule(delay, task);
   }
 
   @Override

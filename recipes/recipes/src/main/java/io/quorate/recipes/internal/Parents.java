@@ -78,13 +78,14 @@ public final class Parents {
    */
   public static <T extends @Nullable Object> CompletableFuture<T> write(
       QuorateClient client, String path, Supplier<CompletableFuture<T>> send) {
-    CompletableFuture<T> answer = send.get();
-    for (int i = 0; i < RETRIES; i++) {
-      answer =
-          Settled.recover(
-              NoNodeException.class, answer, () -> below(createParents(client, path), send.get()));
-    }
-    return answer;
+    return Settled.recover(
+        NoNodeException.class,
+        send.get(),
+        () ->
+            Retries.run(
+                Retries.immediate(RETRIES, NoNodeException.class::isInstance),
+                (pause, task) -> task.run(),
+                () -> below(createParents(client, path), send.get())));
   }
 
   /**

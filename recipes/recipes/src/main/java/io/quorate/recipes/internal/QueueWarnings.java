@@ -1,9 +1,11 @@
 package io.quorate.recipes.internal;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.quorate.client.ClientSpi;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Contender;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -13,13 +15,19 @@ import org.slf4j.LoggerFactory;
 final class QueueWarnings {
   private static final Logger LOG = LoggerFactory.getLogger(QueueWarnings.class);
 
-  /** A warning appears again after this number of different ones. */
+  /** A warning can appear again after this number of different ones. */
   private static final int REMEMBERED_MAX = 1000;
 
-  /** The oldest first. */
-  private final Set<String> logged = new LinkedHashSet<>();
+  private final Cache<String, Boolean> logged;
 
-  private QueueWarnings() {}
+  private QueueWarnings(ClientSpi spi) {
+    logged =
+        Caffeine.newBuilder()
+            .maximumSize(REMEMBERED_MAX)
+            .executor(spi.executor())
+            .ticker(spi::nanoTime)
+            .build();
+  }
 
   /** Logs each warning about a queue that this client has not logged yet. */
   static void log(QuorateClient client, String directory, QueueView queue) {
@@ -28,18 +36,16 @@ final class QueueWarnings {
       return;
     }
     Set<String> others = new HashSet<>(queue.others());
-    QueueWarnings warnings = client.spi().shared(QueueWarnings.class, QueueWarnings::new);
+    QueueWarnings warnings =
+        client.spi().shared(QueueWarnings.class, () -> new QueueWarnings(client.spi()));
     Visibility.warnings(all.stream().map(each -> Visibility.of(each, others::contains)).toList())
         .values()
         .forEach(warning -> warnings.logOnce(directory + ": " + warning));
   }
 
-  private synchronized void logOnce(String warning) {
-    if (logged.add(warning)) {
+  private void logOnce(String warning) {
+    if (logged.asMap().putIfAbsent(warning, true) == null) {
       LOG.warn("Unsafe mix of clients at {}", warning);
-    }
-    if (logged.size() > REMEMBERED_MAX) {
-      logged.remove(logged.iterator().next());
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.recipes.internal;
 
+import io.github.resilience4j.retry.Retry;
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.Op;
 import io.quorate.client.OperationException;
@@ -9,6 +10,7 @@ import io.quorate.client.SessionLostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,11 +20,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class Removal {
   private static final Logger LOG = LoggerFactory.getLogger(Removal.class);
+  private static final Duration PAUSE_FIRST = Duration.ofMillis(200);
+  private static final Duration PAUSE_LONGEST = Duration.ofSeconds(10);
 
   private final QuorateClient client;
   private final Ephemeral znode;
   private final Runnable whenGone;
-  private final Backoff pause;
   private List<Op> also;
 
   /** The aliases that the transaction deletes. After a failure, each is deleted separately. */
@@ -38,24 +41,38 @@ public final class Removal {
     this.also = List.copyOf(also);
     this.aliases = znode.aliases();
     this.whenGone = whenGone;
-    this.pause = new Backoff(client.spi(), Duration.ofMillis(200), Duration.ofSeconds(10));
   }
 
   public void begin() {
+    Retry retry = Retries.withBackoff(client.spi(), PAUSE_FIRST, PAUSE_LONGEST, failure -> true);
+    Settled.then(
+        Retries.run(retry, Retries.whileInSession(client), this::delete),
+        Runnable::run,
+        this::removeSeparately,
+        failure -> {});
+  }
+
+  /** Returns the aliases that are left. Fails if the znode may still exist. */
+  private CompletableFuture<List<Ephemeral>> delete() {
     if (client.sessionId() != znode.sessionId()) {
-      whenGone.run();
-      return;
+      return CompletableFuture.completedFuture(List.of());
     }
     List<Op> ops = new ArrayList<>();
     ops.add(Op.checkCzxid(znode.path(), znode.czxid()));
     ops.add(Op.delete(znode.path()));
     aliases.forEach(alias -> ops.add(Op.delete(alias.path())));
     ops.addAll(also);
-    Settled.then(
-        client.multiAsync(ops),
-        client.spi().executor(),
-        deleted -> removeSeparately(aliases.isEmpty() ? znode.aliases() : List.of()),
-        this::onFailure);
+    return client
+        .multiAsync(ops)
+        .handleAsync(
+            (deleted, failure) ->
+                failure == null ? onDeleted() : onFailure(Settled.unwrap(failure)),
+            client.spi().executor())
+        .thenCompose(left -> left);
+  }
+
+  private CompletableFuture<List<Ephemeral>> onDeleted() {
+    return CompletableFuture.completedFuture(aliases.isEmpty() ? znode.aliases() : List.of());
   }
 
   private void removeSeparately(List<Ephemeral> rest) {
@@ -67,26 +84,23 @@ public final class Removal {
     }
   }
 
-  private void onFailure(Throwable failure) {
+  private CompletableFuture<List<Ephemeral>> onFailure(Throwable failure) {
     if (failure instanceof OperationException refused && refused.opIndex() >= 2) {
       if (refused.opIndex() < 2 + aliases.size()) {
         aliases = List.of();
       } else {
         also = List.of();
       }
-      begin();
+      return delete();
     } else if (Settled.isGone(failure)) {
-      removeSeparately(znode.aliases());
+      return CompletableFuture.completedFuture(znode.aliases());
     } else if (failure instanceof SessionLostException
         || failure instanceof ClientClosedException
         || (failure instanceof OutcomeUnknownException
             && client.sessionId() != znode.sessionId())) {
-      whenGone.run();
-    } else {
-      Duration wait = pause.next();
-      LOG.debug(
-          "Deleting {} again in {} ms: {}", znode.path(), wait.toMillis(), failure.toString());
-      var unused = client.spi().schedule(wait, this::begin);
+      return CompletableFuture.completedFuture(List.of());
     }
+    LOG.debug("Deleting {} failed and will be retried: {}", znode.path(), failure.toString());
+    return CompletableFuture.failedFuture(failure);
   }
 }

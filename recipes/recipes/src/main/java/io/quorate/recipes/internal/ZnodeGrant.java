@@ -1,5 +1,6 @@
 package io.quorate.recipes.internal;
 
+import io.github.resilience4j.retry.Retry;
 import io.quorate.client.Deadline;
 import io.quorate.client.GrantLostException;
 import io.quorate.client.MultiResult;
@@ -183,15 +184,17 @@ public final class ZnodeGrant implements Grant {
     if (over.get()) {
       return;
     }
-    Settled.then(
-        rewrite(data),
-        Runnable::run,
-        written -> {},
-        failure -> {
-          if (!(failure instanceof OperationException)) {
-            closeAtEnd(client.spi().schedule(WAKE_RETRY, () -> wakeNext(data)));
-          }
-        });
+    Retry retry =
+        Retries.withBackoff(
+            client.spi(),
+            WAKE_RETRY,
+            WAKE_RETRY,
+            failure -> !(failure instanceof OperationException));
+    var unused =
+        Retries.run(
+            retry,
+            (pause, task) -> closeAtEnd(client.spi().schedule(pause, task)),
+            () -> rewrite(data));
   }
 
   private void onGone() {

@@ -1,7 +1,9 @@
 package io.quorate.recipes.jdbc;
 
+import io.github.resilience4j.retry.Retry;
 import io.quorate.client.GrantLostException;
 import io.quorate.recipes.Grant;
+import io.quorate.recipes.internal.Retries;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -223,25 +225,38 @@ public final class FencedTransactions {
     void run() throws SQLException;
   }
 
-  /** Does not repeat a lock timeout, because that would multiply the configured timeout. */
   private static void retry(FenceTable table, Attempt attempt) throws SQLException {
-    for (int attempts = 1; ; attempts++) {
-      try {
-        attempt.run();
-        return;
-      } catch (SQLTransactionRollbackException e) {
-        if (attempts == ATTEMPTS_MAX
-            || (e.getCause() instanceof SQLException cause
-                && table.dialect().isLockTimeout(cause))) {
-          throw e;
-        }
-        try {
-          table.connection().rollback();
-        } catch (SQLException rollback) {
-          e.addSuppressed(rollback);
-          throw e;
-        }
-      }
+    Retry retry =
+        Retries.immediate(
+            ATTEMPTS_MAX, failure -> isConflict(table, failure) && rollBack(table, failure));
+    try {
+      retry.executeCallable(
+          () -> {
+            attempt.run();
+            return true;
+          });
+    } catch (SQLException | RuntimeException e) {
+      throw e;
+    } catch (Exception e) {
+      throw new AssertionError("An attempt has no other checked exception.", e);
+    }
+  }
+
+  /** A lock timeout does not count, because retries would multiply the configured timeout. */
+  private static boolean isConflict(FenceTable table, Throwable failure) {
+    return failure instanceof SQLTransactionRollbackException
+        && !(failure.getCause() instanceof SQLException cause
+            && table.dialect().isLockTimeout(cause));
+  }
+
+  /** Returns whether the connection is ready for another attempt. */
+  private static boolean rollBack(FenceTable table, Throwable reason) {
+    try {
+      table.connection().rollback();
+      return true;
+    } catch (SQLException e) {
+      reason.addSuppressed(e);
+      return false;
     }
   }
 
