@@ -42,6 +42,7 @@
     <module>core-server/http</module>
     <module>core-server/console</module>
     <module>core-server/dns</module>
+    <module>core-server/kubernetes</module>
     <module>core-server/cli</module>
     <module>core-server/distribution</module>
     <module>core-server/simulator</module>
@@ -209,6 +210,11 @@
       <dependency>
         <groupId>io.quorate</groupId>
         <artifactId>quorate-console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-kubernetes</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -39,6 +39,10 @@
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
+      <artifactId>quorate-kubernetes</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
       <artifactId>quorate-dns</artifactId>
     </dependency>
     <dependency>
@@ -136,7 +140,7 @@
       <!-- For quorate init. They are in the chart, because Helm reads no file outside of it. -->
       <resource>
         <directory>../distribution/src/main/chart/files</directory>
-        <targetPath>io/quorate/server/cli/init</targetPath>
+        <targetPath>io/quorate/server/cli/security</targetPath>
       </resource>
     </resources>
     <plugins>

@@ -62,6 +62,7 @@ public abstract class ArchitectureContract extends TestCodeContract {
     "io.quorate.server.console",
     "io.quorate.server.dns",
     "io.quorate.server.http",
+    "io.quorate.server.kubernetes",
     "io.quorate.server.embedded..",
     "io.quorate.server.cli..",
   };
@@ -101,6 +102,7 @@ public abstract class ArchitectureContract extends TestCodeContract {
           "io.quorate.server.audit",
           "io.quorate.server.storage.file..",
           "io.quorate.server.console",
+          "io.quorate.server.kubernetes",
           "io.quorate.server.embedded..",
           "io.quorate.server.cli..",
           "io.quorate.client.dispatch..",

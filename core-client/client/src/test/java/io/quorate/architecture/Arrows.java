@@ -19,7 +19,7 @@ final class Arrows {
       Set.of("data", "protocol", "tls", "client", "recipes", "spring", "samples", "server");
 
   /** These packages wire the others together, so they are exempt from the layering. */
-  private static final Set<String> UNORDERED = Set.of("server", "embedded", "cli");
+  private static final Set<String> UNORDERED = Set.of("server", "console", "embedded", "cli");
 
   private final Map<String, List<String>> rows;
 

@@ -1,30 +1,63 @@
 package io.quorate.server.cli;
 
-import io.quorate.client.OutcomeUnknownException;
-import io.quorate.client.QuorateException;
-import io.quorate.client.SessionLostException;
-import io.quorate.client.UnavailableException;
-import io.quorate.server.backup.BackupException;
+import io.quorate.server.cli.backup.BackupCommand;
+import io.quorate.server.cli.backup.CheckCommand;
+import io.quorate.server.cli.backup.DiffCommand;
+import io.quorate.server.cli.backup.RecoverCommand;
+import io.quorate.server.cli.backup.RestoreCommand;
+import io.quorate.server.cli.command.PathArguments;
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.demo.DemoCommand;
+import io.quorate.server.cli.demo.EnsembleCommand;
+import io.quorate.server.cli.io.CliContext;
+import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.cli.io.Failures;
+import io.quorate.server.cli.members.MemberCommand;
+import io.quorate.server.cli.members.StatusCommand;
+import io.quorate.server.cli.members.TopCommand;
+import io.quorate.server.cli.recipe.ConfigCommand;
+import io.quorate.server.cli.recipe.ElectCommand;
+import io.quorate.server.cli.recipe.LeaderCommand;
+import io.quorate.server.cli.recipe.LockCommand;
+import io.quorate.server.cli.recipe.LocksCommand;
+import io.quorate.server.cli.recipe.QueueCommand;
+import io.quorate.server.cli.recipe.RecallCommand;
+import io.quorate.server.cli.recipe.RegisterCommand;
+import io.quorate.server.cli.recipe.ServiceCommand;
+import io.quorate.server.cli.recipe.WhoCommand;
+import io.quorate.server.cli.security.CertificateCommand;
+import io.quorate.server.cli.security.InitCommand;
+import io.quorate.server.cli.security.QuotaCommand;
+import io.quorate.server.cli.security.TenantCommand;
+import io.quorate.server.cli.security.UserCommand;
+import io.quorate.server.cli.security.WhoamiCommand;
+import io.quorate.server.cli.server.ServerCommand;
+import io.quorate.server.cli.server.ServerOutput;
+import io.quorate.server.cli.shell.Shell;
+import io.quorate.server.cli.transfer.ExportCommand;
+import io.quorate.server.cli.transfer.ImportCommand;
+import io.quorate.server.cli.znode.CountCommand;
+import io.quorate.server.cli.znode.CreateCommand;
+import io.quorate.server.cli.znode.GetAclCommand;
+import io.quorate.server.cli.znode.GetCommand;
+import io.quorate.server.cli.znode.LsCommand;
+import io.quorate.server.cli.znode.RmCommand;
+import io.quorate.server.cli.znode.SetAclCommand;
+import io.quorate.server.cli.znode.SetCommand;
+import io.quorate.server.cli.znode.StatCommand;
+import io.quorate.server.cli.znode.SyncCommand;
+import io.quorate.server.cli.znode.WatchCommand;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.Quantity;
-import io.quorate.server.storage.StorageException;
-import io.quorate.server.zookeeper.migration.ImportException;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
-import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -114,11 +147,20 @@ final class Cli {
    */
   static CommandLine parser(QuorateCommand quorate, String... args) {
     CliContext context = quorate.context();
-    List<Object> commands =
-        new ArrayList<>(CommandLine.getCommandMethods(QuorateCommand.class, null));
+    List<Object> commands = new ArrayList<>();
     commands.addAll(
         List.of(
             new CreateCommand(quorate),
+            new SetAclCommand(quorate),
+            new CompletionCommand(quorate),
+            new CountCommand(quorate),
+            new GetAclCommand(quorate),
+            new RecallCommand(quorate),
+            new StatCommand(quorate),
+            new SyncCommand(quorate),
+            new WatchCommand(quorate),
+            new WhoamiCommand(quorate),
+            new ShellCommand(quorate),
             new GetCommand(quorate),
             new LsCommand(quorate),
             new RmCommand(quorate),
@@ -153,10 +195,7 @@ final class Cli {
     CommandLine line = new CommandLine(quorate);
     if (quorate.shell != null) {
       commands.addAll(
-          List.of(
-              new Shell.Cd(quorate.shell),
-              new Shell.Pwd(quorate.shell),
-              new Shell.Exit(quorate.shell)));
+          List.of(new Shell.Cd(quorate), new Shell.Pwd(quorate), new Shell.Exit(quorate)));
       commands.removeIf(each -> LOCAL.contains(name(each)) || OWN_CONNECTION.contains(name(each)));
       CONNECTION_OPTIONS.forEach(option -> hide(line.getCommandSpec(), option));
     }
@@ -185,7 +224,7 @@ final class Cli {
       return ExitCodes.INTERRUPTED;
     }
     report(command.getCommandSpec().qualifiedName(), failure);
-    return exitCode(failure);
+    return Failures.exitCode(failure);
   }
 
   private int execute(ParseResult parsed) {
@@ -214,7 +253,7 @@ final class Cli {
         && String.valueOf(failure.getMessage()).equals("Missing required subcommand")) {
       command.usage(context.err());
     } else {
-      context.err().println("quorate: " + (typo == null ? describe(failure) : typo));
+      context.err().println("quorate: " + (typo == null ? Failures.describe(failure) : typo));
       String name = command.getCommandSpec().qualifiedName();
       context
           .err()
@@ -271,16 +310,16 @@ final class Cli {
   }
 
   private void report(String command, Exception failure) {
-    boolean verbose = quorate.verbose;
+    boolean verbose = quorate.verbose();
     String text;
     if (failure instanceof ConfigException) {
       text =
           "the configuration is invalid:\n"
               + String.valueOf(failure.getMessage()).indent(2).stripTrailing();
-    } else if (exitCode(failure) == ExitCodes.INTERNAL) {
+    } else if (Failures.exitCode(failure) == ExitCodes.INTERNAL) {
       text = "internal error: " + failure + (verbose ? "" : " (--verbose prints the stack trace)");
     } else {
-      text = describe(failure);
+      text = Failures.describe(failure);
     }
     if (command.equals("quorate server")) {
       new ServerOutput(context).error(command + ": " + text);
@@ -290,67 +329,5 @@ final class Cli {
     if (verbose) {
       failure.printStackTrace(context.err());
     }
-  }
-
-  static int exitCode(Exception failure) {
-    if (failure instanceof CommandFailure known) {
-      return known.exitCode();
-    }
-    if (failure instanceof ConfigException) {
-      return ExitCodes.CONFIG;
-    }
-    if (failure instanceof UnavailableException
-        || failure instanceof SessionLostException
-        || failure instanceof OutcomeUnknownException
-        || failure instanceof StorageException
-        || failure instanceof UncheckedIOException
-        || failure instanceof IOException) {
-      return ExitCodes.UNAVAILABLE;
-    }
-    if (failure instanceof QuorateException
-        || failure instanceof ImportException
-        || failure instanceof BackupException) {
-      return ExitCodes.FAILED;
-    }
-    return failure instanceof IllegalArgumentException ? ExitCodes.USAGE : ExitCodes.INTERNAL;
-  }
-
-  /** Describes an error in one line. Only our own messages can have several, for text to copy. */
-  static String describe(Exception failure) {
-    if (failure instanceof CommandFailure) {
-      return String.valueOf(failure.getMessage());
-    }
-    if (failure instanceof UncheckedIOException
-        && failure.getCause() instanceof IOException cause) {
-      return describe(cause);
-    }
-    if (failure instanceof FileSystemException file) {
-      return file.getFile() + ": " + reason(file);
-    }
-    String message = failure.getMessage();
-    return message == null
-        ? failure.getClass().getSimpleName()
-        : TextTable.printable(
-            message
-                .lines()
-                .map(String::strip)
-                .filter(line -> !line.isEmpty())
-                .collect(Collectors.joining("; ")));
-  }
-
-  /** Returns why a file cannot be used. Java's message often contains only the file. */
-  static String reason(IOException failure) {
-    if (failure instanceof NoSuchFileException) {
-      return "no such file or directory";
-    }
-    if (failure instanceof AccessDeniedException) {
-      return "permission denied";
-    }
-    if (failure instanceof FileAlreadyExistsException) {
-      return "exists and is not a directory";
-    }
-    String reason =
-        failure instanceof FileSystemException file ? file.getReason() : failure.getMessage();
-    return reason == null ? "cannot be used" : reason;
   }
 }

@@ -1,5 +1,10 @@
 package io.quorate.server.cli;
 
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.io.CliContext;
+import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.cli.io.StandardOutput;
+import io.quorate.server.cli.io.StopSignal;
 import io.quorate.server.config.Environment;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

@@ -1,5 +1,6 @@
 package io.quorate.server.cli;
 
+import io.quorate.server.cli.io.TextTable;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

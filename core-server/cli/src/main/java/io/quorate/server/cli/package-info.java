@@ -1,8 +1,4 @@
-/**
- * The command line. {@link io.quorate.server.cli.QuorateCommand} contains most commands.
- *
- * <p>No other package depends on this one.
- */
+/** Parses the command line and prints the help. The packages below contain the commands. */
 @NullMarked
 package io.quorate.server.cli;
 

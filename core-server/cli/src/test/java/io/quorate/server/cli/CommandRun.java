@@ -2,6 +2,9 @@ package io.quorate.server.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.io.CliContext;
+import io.quorate.server.cli.io.StopSignal;
 import io.quorate.server.cli.launcher.ServerProcess;
 import io.quorate.server.config.Environment;
 import java.io.ByteArrayInputStream;
@@ -29,14 +32,14 @@ public final class CommandRun {
   }
 
   /** Runs the command to its end, with these variables and this host name. */
-  static CommandRun in(Environment environment, String... args) {
+  public static CommandRun in(Environment environment, String... args) {
     CommandRun run = new CommandRun(environment);
     run.execute(new byte[0], args);
     return run;
   }
 
   /** Runs the command in the background until {@link #stop}. */
-  static CommandRun begin(Environment environment, String... args) {
+  public static CommandRun begin(Environment environment, String... args) {
     CommandRun run = new CommandRun(environment);
     new Thread(() -> run.execute(new byte[0], args), "command").start();
     return run;
@@ -48,23 +51,23 @@ public final class CommandRun {
   }
 
   /** Runs the command with the given standard input. */
-  static CommandRun withInput(String input, String connect, String... args) {
+  public static CommandRun withInput(String input, String connect, String... args) {
     return withInput(input.getBytes(UTF_8), connect, args);
   }
 
-  static CommandRun withInput(byte[] input, String connect, String... args) {
+  public static CommandRun withInput(byte[] input, String connect, String... args) {
     CommandRun run = new CommandRun(connect);
     run.execute(input, args);
     return run;
   }
 
   /** Runs the command in the background until {@link #stop}. */
-  static CommandRun begin(String connect, String... args) {
+  public static CommandRun begin(String connect, String... args) {
     return begin(new CommandRun(connect).environment, args);
   }
 
   /** Prepares to run the command as a separate process. */
-  static ProcessBuilder process(String... args) {
+  public static ProcessBuilder process(String... args) {
     List<String> command =
         new ArrayList<>(
             ServerProcess.program(
@@ -91,7 +94,7 @@ public final class CommandRun {
   }
 
   /** Stops the command as a signal would. */
-  CommandRun stop() throws InterruptedException {
+  public CommandRun stop() throws InterruptedException {
     stop.requestAndAwait(Duration.ofSeconds(20));
     return this;
   }
@@ -100,16 +103,16 @@ public final class CommandRun {
     return exitCode;
   }
 
-  String out() {
+  public String out() {
     return out.toString(UTF_8);
   }
 
-  byte[] outBytes() {
+  public byte[] outBytes() {
     return out.toByteArray();
   }
 
   /** Returns standard error without the lines of a {@link ProgressLine}. */
-  String messages() {
+  public String messages() {
     return err().replaceAll("(?m)^[A-Z].*(\\.\\.\\.|\\(\\d+[sm](, no change for \\w+)?\\))\n", "");
   }
 

@@ -9,6 +9,7 @@ import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
+import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.config.Environment;
 import io.quorate.server.embedded.FreePorts;
 import io.quorate.server.transport.Await;

@@ -2,6 +2,13 @@ package io.quorate.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.server.cli.command.ClientOptions;
+import io.quorate.server.cli.command.PathArguments;
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.ShellState;
+import io.quorate.server.cli.io.CliContext;
+import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.cli.io.StopSignal;
 import io.quorate.server.config.Environment;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +38,7 @@ class HelpTest {
     ClientOptions client = new ClientOptions(CONTEXT);
     return Cli.parser(
         inShell
-            ? new QuorateCommand(CONTEXT, client.forCommand(), new Shell(CONTEXT, client))
+            ? new QuorateCommand(CONTEXT, client.forCommand(), new ShellState())
             : new QuorateCommand(CONTEXT),
         args);
   }

@@ -2,6 +2,9 @@ package io.quorate.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.io.CliContext;
+import io.quorate.server.cli.io.StopSignal;
 import io.quorate.server.config.Environment;
 import java.io.IOException;
 import java.nio.file.Files;

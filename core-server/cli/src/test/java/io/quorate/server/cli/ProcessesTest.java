@@ -8,6 +8,7 @@ import io.quorate.client.Consistency;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.ServerStatus;
 import io.quorate.server.TerminatingFaultHandler;
+import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.embedded.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -21,15 +21,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A server and a directory for the tests of commands that run shell scripts. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-abstract class ProgramFixture {
-  EmbeddedEnsemble ensemble;
-  Quorate quorate;
-  Path directory;
+public abstract class ProgramFixture {
+  public EmbeddedEnsemble ensemble;
+  public Quorate quorate;
+  public Path directory;
 
   /** Differs for each test. */
-  String name = "";
+  public String name = "";
 
-  String path = "";
+  public String path = "";
 
   private final List<CommandRun> runs = new ArrayList<>();
   private final List<ProcessHandle> processes = new ArrayList<>();
@@ -64,14 +64,14 @@ abstract class ProgramFixture {
   }
 
   /** Runs a command in this JVM. Its script runs in the directory of the test. */
-  CommandRun begin(String line, String script) {
+  public CommandRun begin(String line, String script) {
     CommandRun run = CommandRun.begin(ensemble.connectString(), words(line, script));
     runs.add(run);
     return run;
   }
 
   /** Like {@link #begin}, in a process of its own. */
-  Process spawn(String line, String script) throws IOException {
+  public Process spawn(String line, String script) throws IOException {
     ProcessBuilder builder = CommandRun.process(words(line, script));
     builder.environment().put("QUORATE_CONNECT", ensemble.connectString());
     Process process = builder.redirectError(ProcessBuilder.Redirect.INHERIT).start();
@@ -86,7 +86,7 @@ abstract class ProgramFixture {
     return words.toArray(String[]::new);
   }
 
-  List<String> lines(String file) {
+  public List<String> lines(String file) {
     try {
       Path written = directory.resolve(file);
       return Files.exists(written) ? Files.readAllLines(written) : List.of();
@@ -95,7 +95,7 @@ abstract class ProgramFixture {
     }
   }
 
-  List<String> awaitLines(String file, int count) {
+  public List<String> awaitLines(String file, int count) {
     Await.until(
         () -> count + " lines in " + file + ": " + runs.stream().map(CommandRun::err).toList(),
         () -> lines(file).size() >= count);
@@ -103,46 +103,47 @@ abstract class ProgramFixture {
   }
 
   /** Returns the process whose id a script writes to a file. */
-  ProcessHandle processIn(String file) {
+  public ProcessHandle processIn(String file) {
     ProcessHandle process =
         ProcessHandle.of(Long.parseLong(awaitLines(file, 1).get(0))).orElseThrow();
     processes.add(process);
     return process;
   }
 
-  void touch(String file) throws IOException {
+  public void touch(String file) throws IOException {
     Files.createFile(directory.resolve(file));
   }
 
   /** Returns a script that waits for {@link #touch}. */
-  static String until(String file) {
+  public static String until(String file) {
     return "until [ -e " + file + " ]; do sleep 0.02; done; ";
   }
 
   /** A zombie has no program any more. */
-  static boolean runs(ProcessHandle process) {
+  public static boolean runs(ProcessHandle process) {
     return process.isAlive() && process.info().command().isPresent();
   }
 
-  static void awaitEnd(ProcessHandle process) {
+  public static void awaitEnd(ProcessHandle process) {
     Await.until("the end of process " + process, () -> !runs(process));
   }
 
-  static void awaitMessage(CommandRun run, String text) {
+  public static void awaitMessage(CommandRun run, String text) {
     Await.until(() -> text + " in " + run.err(), () -> run.err().contains(text));
   }
 
-  static int exitCode(CommandRun run) {
+  public static int exitCode(CommandRun run) {
     Await.until(() -> "the exit after " + run.err(), () -> run.exitCode() >= 0);
     return run.exitCode();
   }
 
-  static int exitCode(Process process) throws InterruptedException {
+  public static int exitCode(Process process) throws InterruptedException {
     assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
     return process.exitValue();
   }
 
-  static void signal(String signal, Process process) throws IOException, InterruptedException {
+  public static void signal(String signal, Process process)
+      throws IOException, InterruptedException {
     assertThat(
             exitCode(
                 new ProcessBuilder("sh", "-c", "kill -" + signal + " " + process.pid()).start()))

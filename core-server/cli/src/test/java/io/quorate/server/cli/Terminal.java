@@ -10,16 +10,16 @@ import java.nio.file.Path;
 import java.util.stream.Collectors;
 
 /** A command in a pseudo-terminal, which {@code script} of util-linux provides. */
-final class Terminal implements AutoCloseable {
-  static final String CTRL_C = "\003";
+public final class Terminal implements AutoCloseable {
+  public static final String CTRL_C = "\003";
 
-  final Process process;
+  public final Process process;
   private final Path screen;
 
   /** The length of the output that was expected so far. */
   private int seen;
 
-  Terminal(Path home, String... args) throws IOException {
+  public Terminal(Path home, String... args) throws IOException {
     String words =
         CommandRun.process(args).command().stream()
             .map(word -> "'" + word + "'")
@@ -37,30 +37,30 @@ final class Terminal implements AutoCloseable {
     process = builder.redirectErrorStream(true).redirectOutput(screen.toFile()).start();
   }
 
-  void type(String keys) throws IOException {
+  public void type(String keys) throws IOException {
     process.getOutputStream().write(keys.getBytes(UTF_8));
     process.getOutputStream().flush();
   }
 
   /** Types keys, then waits for an answer and for the next prompt. */
-  void enter(String keys, String answer) throws IOException {
+  public void enter(String keys, String answer) throws IOException {
     type(keys);
     expect(answer);
     expect("quorate /");
     expect("> ");
   }
 
-  void expect(String text) {
+  public void expect(String text) {
     Await.until(() -> text + " in " + output(), () -> output().indexOf(text, seen) >= 0);
     seen = output().indexOf(text, seen) + text.length();
   }
 
   /** Returns the settings that the command has left in the terminal. */
-  String settings() throws IOException {
+  public String settings() throws IOException {
     return Files.readString(screen.resolveSibling("settings"));
   }
 
-  String output() {
+  public String output() {
     try {
       return new String(Files.readAllBytes(screen), UTF_8);
     } catch (IOException e) {

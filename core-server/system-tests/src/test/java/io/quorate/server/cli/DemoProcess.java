@@ -3,6 +3,7 @@ package io.quorate.server.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.server.cli.demo.LocalEnsemble;
 import io.quorate.server.embedded.FreePorts;
 import io.quorate.server.process.ServerProcesses;
 import java.io.IOException;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
 import io.quorate.client.QuorateClient;
+import io.quorate.server.cli.demo.LocalEnsemble;
 import io.quorate.server.embedded.FreePorts;
 import io.quorate.server.process.ServerProcesses;
 import java.nio.file.Files;

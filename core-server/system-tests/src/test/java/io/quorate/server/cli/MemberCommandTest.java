@@ -10,6 +10,7 @@ import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerOptions;
+import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.ServerList;
 import io.quorate.server.embedded.FreePorts;

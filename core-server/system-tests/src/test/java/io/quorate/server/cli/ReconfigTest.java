@@ -6,6 +6,7 @@ import static org.apache.zookeeper.ZooDefs.CONFIG_NODE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.process.ServerProcesses;
 import java.nio.file.Files;
 import java.nio.file.Path;

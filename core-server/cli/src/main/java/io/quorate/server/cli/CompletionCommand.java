@@ -1,0 +1,30 @@
+package io.quorate.server.cli;
+
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.io.ExitCodes;
+import java.util.concurrent.Callable;
+import picocli.AutoComplete;
+import picocli.CommandLine.Command;
+
+/** {@code quorate completion}. */
+@Command(
+    name = "completion",
+    header = "Print a completion script for bash and zsh",
+    footer = "quorate completion > ~/.quorate-completion.sh",
+    description = {
+      "Prints a script that completes commands and options in bash and zsh.",
+      "Add this to ~/.bashrc or ~/.zshrc: source <(quorate completion)"
+    })
+final class CompletionCommand implements Callable<Integer> {
+  private final QuorateCommand quorate;
+
+  CompletionCommand(QuorateCommand quorate) {
+    this.quorate = quorate;
+  }
+
+  @Override
+  public Integer call() {
+    quorate.print(AutoComplete.bash("quorate", Cli.parser(new QuorateCommand(quorate.context()))));
+    return ExitCodes.OK;
+  }
+}

@@ -1,0 +1,165 @@
+package io.quorate.server.cli.backup;
+
+import io.quorate.data.Zxid;
+import io.quorate.server.backup.BackupDirectory;
+import io.quorate.server.backup.SavedState;
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.io.CliContext;
+import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.cli.io.Failures;
+import io.quorate.server.cli.io.ProgressLine;
+import io.quorate.server.replication.SnapshotMeta;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate backup}. */
+@Command(
+    name = "backup",
+    header = "Save the state of a running ensemble",
+    footer = "quorate backup http://127.0.0.1:9181 monday.backup --token-file backup.token",
+    description = {
+      "Saves the state of a running ensemble, with all writes that were acknowledged before. It"
+          + " needs the role operator. See docs/operations/backup.md.",
+      "--timeout limits each wait for the server, not the whole transfer.",
+      "Exit codes: 0 the backup is complete and verified; 1 the login was refused, or the data is"
+          + " damaged; 69 no server sent a backup, or the file cannot be written."
+    })
+public final class BackupCommand implements Callable<Integer> {
+  private final QuorateCommand quorate;
+
+  /** The URL of the server that has sent the backup. */
+  private String sender = "";
+
+  @Parameters(
+      index = "0",
+      paramLabel = "URL",
+      description =
+          "Admin port of a server, such as http://127.0.0.1:9181. Several URLs, separated by"
+              + " commas, are tried in turn.")
+  private String urls = "";
+
+  @Parameters(
+      index = "1",
+      paramLabel = "FILE",
+      description = "Replaced when the new backup is verified; - for standard output.")
+  private String file = "";
+
+  @Option(
+      names = "--keep-days",
+      paramLabel = "N",
+      description =
+          "Treat FILE as a directory. Add a backup with the time in its name, and then delete those"
+              + " of the same ensemble that are older than N days. The newest N always stay.")
+  private @Nullable Integer keepDays;
+
+  public BackupCommand(QuorateCommand quorate) {
+    this.quorate = quorate;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    CliContext context = quorate.context();
+    SnapshotMeta meta;
+    if (keepDays != null) {
+      meta = saveInDirectory(Path.of(file).toAbsolutePath(), keepDays);
+    } else {
+      meta = file.equals("-") ? download(context.out()) : save(Path.of(file).toAbsolutePath());
+    }
+    if (context.out().checkError()) {
+      return ExitCodes.OUTPUT;
+    }
+    context
+        .err()
+        .println(
+            "saved the state at %s (%s), digest %016x"
+                .formatted(
+                    Zxid.format(meta.zxid()),
+                    Instant.ofEpochMilli(meta.timeMillis()),
+                    meta.digest()));
+    try {
+      BackupDownload.confirm(sender, quorate.client);
+    } catch (IOException e) {
+      context
+          .err()
+          .println(
+              "warning: the metrics of %s do not show this backup: %s"
+                  .formatted(sender, Failures.reason(e)));
+    }
+    return ExitCodes.OK;
+  }
+
+  private SnapshotMeta saveInDirectory(Path path, int days) throws IOException {
+    if (days < 1) {
+      throw new IllegalArgumentException("--keep-days: expected at least 1, found " + days);
+    }
+    if (!Files.isDirectory(path)) {
+      throw new IllegalArgumentException(
+          path + ": expected a directory for --keep-days, found none");
+    }
+    BackupDirectory directory = new BackupDirectory(path);
+    Instant now = Instant.now();
+    SnapshotMeta meta = save(path, saved -> directory.fileFor(now, saved.clusterId()));
+    quorate.print(directory.fileFor(now, meta.clusterId()).toString());
+    directory.deleteBefore(now.minus(Duration.ofDays(days)), meta.clusterId(), days);
+    return meta;
+  }
+
+  private SnapshotMeta download(OutputStream out) throws IOException {
+    try (ProgressLine progress = new ProgressLine(quorate.context())) {
+      BackupDownload download = BackupDownload.open(urls, quorate.client, progress);
+      sender = download.url();
+      try (InputStream in = download.body()) {
+        return SavedState.copy(in, "the answer of " + sender, out, progress);
+      } catch (IOException e) {
+        throw new IOException(
+            "The transfer failed: " + Failures.reason(e) + ". Repeat the backup.", e);
+      }
+    }
+  }
+
+  private SnapshotMeta save(Path target) throws IOException {
+    Path directory = target.getParent();
+    if (directory == null
+        || (Files.exists(target) && !Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS))) {
+      throw new IllegalArgumentException(
+          target + ": expected a regular file or -, found a directory, a link or a device");
+    }
+    return save(directory, saved -> target);
+  }
+
+  /** Creates or replaces a file atomically and durably. Only its owner can read the new one. */
+  private SnapshotMeta save(Path directory, Function<SnapshotMeta, Path> target)
+      throws IOException {
+    Path temporary = Files.createTempFile(directory, "quorate-backup.", ".tmp");
+    temporary.toFile().deleteOnExit(); // after Ctrl-C
+    try (FileChannel written = FileChannel.open(temporary, StandardOpenOption.WRITE);
+        FileChannel names = FileChannel.open(directory)) {
+      SnapshotMeta meta = download(Channels.newOutputStream(written));
+      try (ProgressLine progress = new ProgressLine(quorate.context())) {
+        progress.begin("Waiting for the disk");
+        written.force(true);
+      }
+      Files.move(temporary, target.apply(meta), StandardCopyOption.ATOMIC_MOVE);
+      names.force(true);
+      return meta;
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
+  }
+}

@@ -1,0 +1,133 @@
+package io.quorate.server.cli.backup;
+
+import io.quorate.server.backup.BackupDirectory;
+import io.quorate.server.backup.Moment;
+import io.quorate.server.backup.SavedState;
+import io.quorate.server.base.Progress;
+import io.quorate.server.cli.io.CliContext;
+import io.quorate.server.cli.io.CommandFailure;
+import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.cli.io.ProgressLine;
+import io.quorate.server.storage.file.MeteredInput;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate restore}. */
+@Command(
+    name = "restore",
+    header = "Create an ensemble from a backup",
+    footer = {
+      "quorate restore monday.backup --dry-run",
+      "quorate restore monday.backup --data-dir /var/lib/quorate/data"
+    },
+    description = {
+      "Creates the data directory of a new ensemble from a backup. All sessions end, and zxids"
+          + " continue above those of the old ensemble. See docs/operations/backup.md.",
+      "Exit codes: 0 success; 1 the backup or the archive is damaged or incomplete, or the new"
+          + " directory has data; 69 a file or directory cannot be used."
+    })
+public final class RestoreCommand implements Callable<Integer> {
+  private final CliContext context;
+
+  @Parameters(
+      paramLabel = "BACKUP",
+      description =
+          "File of quorate backup; - for standard input. For the directory of --keep-days, its"
+              + " newest backup.")
+  private String backup = "";
+
+  @Mixin private final NewEnsembleOptions ensemble = new NewEnsembleOptions();
+
+  @Option(
+      names = "--at",
+      paramLabel = "ZXID|TIME",
+      description =
+          "Restore the state of this moment, such as 0x300000a1f or 2026-03-01T14:30:00Z. Default:"
+              + " the end of the archive.")
+  private @Nullable String at;
+
+  @Option(names = "--dry-run", description = "Only load and verify the state, and describe it.")
+  private boolean dryRun;
+
+  public RestoreCommand(CliContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    Moment target = at == null ? Moment.END : Moment.parse(at);
+    if (at != null && ensemble.archives.isEmpty()) {
+      throw new IllegalArgumentException(
+          "--at needs --archive, because a backup has only one state");
+    }
+    ensemble.check(!dryRun);
+    String file = chosenFile();
+    SavedState saved;
+    String ofBackup;
+    try (ProgressLine progress = new ProgressLine(context)) {
+      saved = read(file, context, progress);
+      ofBackup = saved.position();
+      saved.rollForward(ensemble.archives, target, progress);
+    }
+    context.out().println(saved);
+    String limit =
+        at != null
+            ? "--at ends the restore"
+            : saved.position().equals(ofBackup) ? "The backup ends" : "The archive ends";
+    context
+        .out()
+        .println("%s at %s. Later writes are not restored.".formatted(limit, saved.position()));
+    if (!dryRun) {
+      ensemble.create(saved.state(), 0, context);
+    }
+    return ExitCodes.OK;
+  }
+
+  private String chosenFile() throws IOException {
+    List<Path> newest =
+        Files.isDirectory(Path.of(backup))
+            ? new BackupDirectory(Path.of(backup)).newest()
+            : List.of();
+    if (newest.isEmpty()) {
+      return backup;
+    }
+    if (newest.size() > 1) {
+      StringBuilder text =
+          new StringBuilder(
+              backup + " has backups of several ensembles. Name one. The newest of each are:");
+      for (Path file : newest) {
+        text.append("\n  %s, %d bytes".formatted(file.getFileName(), Files.size(file)));
+      }
+      throw new CommandFailure(ExitCodes.FAILED, text.toString());
+    }
+    context.out().println("reading " + newest.get(0));
+    return newest.get(0).toString();
+  }
+
+  /** Loads a backup from a file, or from standard input for {@code -}. */
+  static SavedState read(String file, CliContext context, Progress progress) throws IOException {
+    if (file.equals("-")) {
+      return SavedState.read(
+          new MeteredInput(context.in(), "standard input", Progress.UNKNOWN, progress),
+          "standard input");
+    }
+    if (Files.isDirectory(Path.of(file))) {
+      throw new IllegalArgumentException(
+          file
+              + ": expected a backup file, found a directory; quorate recover reads data"
+              + " directories");
+    }
+    try (InputStream in = MeteredInput.open(Path.of(file), progress)) {
+      return SavedState.read(in, file);
+    }
+  }
+}

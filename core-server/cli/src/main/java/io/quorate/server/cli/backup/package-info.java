@@ -1,0 +1,5 @@
+/** The commands backup, restore, recover, diff and check. */
+@NullMarked
+package io.quorate.server.cli.backup;
+
+import org.jspecify.annotations.NullMarked;

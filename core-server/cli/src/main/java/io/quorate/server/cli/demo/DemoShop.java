@@ -1,0 +1,254 @@
+package io.quorate.server.cli.demo;
+
+import io.quorate.Quorate;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.Grant;
+import io.quorate.recipes.Json;
+import io.quorate.recipes.config.Config;
+import io.quorate.recipes.discovery.Health;
+import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.discovery.Registration;
+import io.quorate.recipes.leader.LeaderLatch;
+import io.quorate.recipes.queue.DeadLetter;
+import io.quorate.recipes.queue.Item;
+import io.quorate.recipes.queue.WorkQueue;
+import io.quorate.server.cli.io.CliContext;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The applications of {@code quorate demo}. Each has a thread and a client of its own, and starts
+ * again after it has failed.
+ */
+final class DemoShop implements AutoCloseable {
+  private static final String ORDERS = "/queues/orders";
+  private static final int ORDERS_MAX = 100;
+  private static final int DEAD_LETTERS_MAX = 10;
+  private static final int BILLING_ROUNDS_MIN = 10;
+  private static final int LEAKED_SESSIONS_MAX = 12;
+
+  private final String servers;
+  private final PrintStream out;
+  private final CliContext context;
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final AtomicInteger lastOrder = new AtomicInteger(1000);
+
+  /** The configuration of the shop. */
+  public record Checkout(
+      int itemsMax, int timeoutMillis, boolean expressDelivery, String currency) {}
+
+  /** Runs one instance of the application. It returns when the application fails. */
+  private interface Application {
+    void run(Quorate quorate, String name) throws InterruptedException;
+  }
+
+  /**
+   * @param out gets the failures that belong to the story of the shop
+   */
+  DemoShop(String servers, PrintStream out, CliContext context) {
+    this.servers = servers;
+    this.out = out;
+    this.context = context;
+  }
+
+  void start() {
+    keepRunning("deploy-tool", this::configure);
+    keepRunning("storefront", this::takeOrders);
+    keepRunning("nightly-export", this::export);
+    keepRunning("legacy-report", this::leakSessions);
+    for (int i = 1; i <= 3; i++) {
+      keepRunning("billing-" + i, this::bill);
+      keepRunning("payments-" + i, this::servePayments);
+    }
+    keepRunning("packer-1", this::pack);
+    keepRunning("packer-2", this::pack);
+  }
+
+  private void keepRunning(String name, Application application) {
+    threads.execute(
+        () -> {
+          try {
+            while (true) {
+              try (Quorate quorate = connect(name)) {
+                application.run(quorate, name);
+              } catch (QuorateException e) {
+                tell(name + " starts again after an error: " + e.getMessage());
+              }
+              pause(3, 6);
+            }
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // the demo ends
+          } catch (RuntimeException e) {
+            e.printStackTrace(out);
+            if (!threads.isShutdown()) {
+              context.err().println("The application " + name + " of the shop has ended: " + e);
+            }
+          }
+        });
+  }
+
+  private Quorate connect(String name) {
+    return Quorate.on(QuorateClient.builder(servers).clientName(name).build());
+  }
+
+  // ---- the applications
+
+  private void configure(Quorate quorate, String name) throws InterruptedException {
+    Config<Checkout> config = checkout(quorate).history(10);
+    config.set(new Checkout(20, 3000, true, "EUR"));
+    while (true) {
+      config.update(
+          old ->
+              oneIn(3)
+                  ? new Checkout(
+                      old.itemsMax(), old.timeoutMillis(), !old.expressDelivery(), old.currency())
+                  : new Checkout(
+                      old.itemsMax(),
+                      old.timeoutMillis() % 5000 + 500,
+                      old.expressDelivery(),
+                      old.currency()));
+      pause(40, 80);
+    }
+  }
+
+  private static Config<Checkout> checkout(Quorate quorate) {
+    return quorate.config("/config/checkout", Json.of(Checkout.class));
+  }
+
+  private void takeOrders(Quorate quorate, String name) throws InterruptedException {
+    var unusedConfig = checkout(quorate).initially(new Checkout(20, 3000, true, "EUR")).start();
+    var unusedDiscovery = quorate.discover("payments").start();
+    WorkQueue<String> orders = orders(quorate);
+    orders.put("order-" + lastOrder.incrementAndGet() + " without an address");
+    while (true) {
+      for (long ready = orders.sizes().ready(), left = random(1, 8);
+          ready < ORDERS_MAX && left > 0;
+          left--) {
+        orders.put(
+            "order-" + lastOrder.incrementAndGet() + (oneIn(100) ? " without an address" : ""));
+      }
+      List<DeadLetter<String>> dead = orders.deadLetters();
+      if (dead.size() > DEAD_LETTERS_MAX) {
+        orders.deleteDeadLetter(dead.get(0).id());
+      }
+      pause(2, 6);
+    }
+  }
+
+  private static WorkQueue<String> orders(Quorate quorate) {
+    return quorate.queue(ORDERS, Codec.TEXT).maxAttempts(2);
+  }
+
+  private void pack(Quorate quorate, String name) throws InterruptedException {
+    WorkQueue<String> orders = orders(quorate);
+    while (true) {
+      try (Item<String> order = orders.poll(Duration.ofSeconds(10))) {
+        if (order == null) {
+          continue;
+        }
+        try (Grant stock = quorate.lock("/locks/stock").acquire()) {
+          pause(0.3, 1.2);
+        }
+        if (order.value().endsWith("address")) {
+          order.retry("the order has no address");
+        } else {
+          order.ack();
+        }
+      }
+    }
+  }
+
+  private void bill(Quorate quorate, String name) throws InterruptedException {
+    LeaderLatch election = quorate.leader("/leaders/billing", name).start();
+    for (int round = 0; round < BILLING_ROUNDS_MIN || !election.isLeader() || !oneIn(3); round++) {
+      try (Grant prices = quorate.readWriteLock("/locks/prices").readLock().acquire()) {
+        pause(1, 4);
+      }
+      try (Grant invoices = quorate.lock("/locks/invoices").acquire()) {
+        pause(2, 5);
+      }
+    }
+    tell(name + " fails, and another one becomes the leader");
+  }
+
+  private void export(Quorate quorate, String name) throws InterruptedException {
+    while (true) {
+      pause(10, 20);
+      try (Grant invoices = quorate.lock("/locks/invoices").acquire()) {
+        tell(name + " hangs while it holds /locks/invoices");
+        pause(25, 45);
+      }
+      try (Grant prices = quorate.readWriteLock("/locks/prices").writeLock().acquire()) {
+        pause(3, 6);
+      }
+      pause(20, 40);
+    }
+  }
+
+  private void servePayments(Quorate quorate, String name) throws InterruptedException {
+    String number = name.substring(name.indexOf('-') + 1);
+    Instance instance = Instance.at("10.0.0." + number, 8080).id(name).zone("zone-" + number);
+    Registration registration = quorate.register("payments", instance).start();
+    pause(60, 180);
+    registration.set(instance.health(Health.DEGRADED));
+    pause(20, 40);
+    tell(name + " fails, and leaves the service payments");
+  }
+
+  /** A common mistake: a new client for each task, which is never closed. */
+  private void leakSessions(Quorate quorate, String name) throws InterruptedException {
+    List<Quorate> leaked = new ArrayList<>();
+    try {
+      while (leaked.size() < LEAKED_SESSIONS_MAX) {
+        leaked.add(connect(name));
+        pause(0.5, 1);
+      }
+      pause(120, 240);
+    } finally {
+      leaked.forEach(Quorate::close);
+    }
+  }
+
+  // ---- time and chance
+
+  private static void pause(double secondsMin, double secondsMax) throws InterruptedException {
+    TimeUnit.MILLISECONDS.sleep(random((long) (secondsMin * 1000), (long) (secondsMax * 1000)));
+  }
+
+  private static long random(long min, long max) {
+    return ThreadLocalRandom.current().nextLong(min, max + 1);
+  }
+
+  private static boolean oneIn(int cases) {
+    return random(1, cases) == 1;
+  }
+
+  private void tell(String event) {
+    if (!threads.isShutdown()) {
+      out.println(
+          LocalTime.now(ZoneId.systemDefault()).withNano(0).format(DateTimeFormatter.ISO_LOCAL_TIME)
+              + " "
+              + event);
+    }
+  }
+
+  @Override
+  public void close() throws InterruptedException {
+    threads.shutdownNow();
+    // The leaked sessions close one after the other, which takes a while on a busy machine.
+    // The servers stop afterwards, and get the last third of the time.
+    threads.awaitTermination(context.stop().timeLeft().toMillis() * 2 / 3, TimeUnit.MILLISECONDS);
+  }
+}

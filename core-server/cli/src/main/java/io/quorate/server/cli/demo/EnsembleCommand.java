@@ -1,0 +1,90 @@
+package io.quorate.server.cli.demo;
+
+import io.quorate.server.cli.io.CliContext;
+import io.quorate.server.cli.io.ExitCodes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code quorate ensemble}. */
+@Command(
+    name = "ensemble",
+    header = "Run three servers on this machine, for development",
+    footer = "quorate ensemble --dir data",
+    description = {
+      "Runs several servers on this machine for development. Each is a process bound to loopback.",
+      "The servers end with this command, even if it is killed.",
+      "A later run with the same DIR continues with its data."
+    })
+public final class EnsembleCommand implements Callable<Integer> {
+  private static final int SERVERS_MAX = 9;
+  private static final int BASE_PORT_MAX = 58_000;
+
+  private final CliContext context;
+
+  @Option(
+      names = "--servers",
+      paramLabel = "N",
+      description = "Number of voting servers, from 1 to 9; default ${DEFAULT-VALUE}.")
+  private int servers = 3;
+
+  @Option(
+      names = "--observers",
+      paramLabel = "N",
+      description = "Number of observers, which do not vote; default ${DEFAULT-VALUE}.")
+  private int observers;
+
+  @Option(
+      names = "--dir",
+      required = true,
+      paramLabel = "DIR",
+      description = "Directory for configuration, data and logs.")
+  private Path directory = Path.of("");
+
+  @Option(
+      names = "--base-port",
+      paramLabel = "P",
+      description =
+          "First client port; default ${DEFAULT-VALUE}. The ports between servers are 707"
+              + " higher, the admin ports 7000 higher. A port in use is replaced by the next free"
+              + " one.")
+  private int basePort = 2181;
+
+  public EnsembleCommand(CliContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    requireWithin("--servers", 1, SERVERS_MAX, servers);
+    requireWithin("--observers", 0, SERVERS_MAX - servers, observers);
+    requireBasePort(basePort);
+    Path root = directory.toAbsolutePath().normalize();
+    List<Path> directories =
+        EnsembleLayout.prepare(root, servers, observers, basePort, context.err());
+    try (LocalEnsemble ensemble = new LocalEnsemble(context, root)) {
+      ensemble.start(directories);
+      if (ensemble.awaitReady()) {
+        ensemble.advise(
+            List.of("quorate status", "quorate create /greeting hello", "quorate shell"),
+            "Ctrl-C ends the servers. Their data stays.");
+        ensemble.awaitStop();
+      }
+    }
+    return ExitCodes.OK;
+  }
+
+  static void requireBasePort(int port) {
+    requireWithin("--base-port", 1, BASE_PORT_MAX, port);
+  }
+
+  private static void requireWithin(String option, int min, int max, int found) {
+    if (found < min || found > max) {
+      throw new IllegalArgumentException(
+          "%s: expected %d to %d, found %d".formatted(option, min, max, found));
+    }
+  }
+}

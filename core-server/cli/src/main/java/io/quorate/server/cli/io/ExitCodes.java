@@ -1,0 +1,35 @@
+package io.quorate.server.cli.io;
+
+/** Exit codes, as documented in docs/operations/command-line.md. Scripts depend on them. */
+public final class ExitCodes {
+  public static final int OK = 0;
+
+  /** The servers refused the operation, or {@code check} or {@code status} found a problem. */
+  public static final int FAILED = 1;
+
+  /** {@code check} or {@code diff} cannot read its input. */
+  public static final int UNREADABLE = 2;
+
+  /** Invalid arguments. */
+  public static final int USAGE = 64;
+
+  /** No server answered in time, or a server cannot use its port or data directory. */
+  public static final int UNAVAILABLE = 69;
+
+  /** Internal error. */
+  public static final int INTERNAL = 70;
+
+  /** Standard output cannot be written. */
+  public static final int OUTPUT = 74;
+
+  /** Invalid configuration. */
+  public static final int CONFIG = 78;
+
+  /** Ctrl-C ended a command of {@code quorate shell}: 128 + SIGINT. */
+  public static final int INTERRUPTED = 130;
+
+  /** The reader of standard output closed the pipe: 128 + SIGPIPE, as a shell reports it. */
+  static final int CLOSED_PIPE = 141;
+
+  private ExitCodes() {}
+}

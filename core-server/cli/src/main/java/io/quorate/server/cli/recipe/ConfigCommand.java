@@ -1,0 +1,247 @@
+package io.quorate.server.cli.recipe;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.github.difflib.DiffUtils;
+import com.github.difflib.UnifiedDiffUtils;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.ZnodeReader;
+import io.quorate.recipes.config.Config;
+import io.quorate.recipes.config.ConfigZnodes;
+import io.quorate.recipes.config.Revision;
+import io.quorate.server.cli.command.DataInput;
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.io.CommandFailure;
+import io.quorate.server.cli.io.Display;
+import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.cli.io.TextTable;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate config}. */
+@Command(
+    name = "config",
+    header = "Read, change, compare and roll back values",
+    footer = {
+      "quorate config ls",
+      "quorate config set /config/limit 100",
+      "quorate config history /config/limit"
+    },
+    description = "Reads and changes the configuration of an application, with its history.")
+public record ConfigCommand(QuorateCommand quorate) {
+  /** The length up to which this command lets a history grow. */
+  private static final int HISTORY = 100;
+
+  private static final int CONTEXT_LINES = 3;
+
+  record Value(String path, int version, int bytes, long storedMillis) {
+    static Optional<Value> at(ZnodeReader tree, String path) {
+      if (ConfigZnodes.isHistory(path)) {
+        return Optional.empty();
+      }
+      return Optional.ofNullable(tree.stat(path))
+          .filter(stat -> stat.dataLength() > 0)
+          .map(stat -> new Value(path, stat.version(), stat.dataLength(), stat.mtimeMillis()));
+    }
+
+    List<String> row() {
+      return List.of(
+          path, String.valueOf(version), String.valueOf(bytes), Display.time(storedMillis));
+    }
+  }
+
+  record Values(List<Value> values, List<String> unreadable) implements Display.View {
+    @Override
+    public List<String> lines() {
+      return RecipeSearch.withWarnings(
+          TextTable.lines(List.of("PATH", "VERSION", "BYTES", "STORED"), values, Value::row),
+          unreadable);
+    }
+  }
+
+  @Command(
+      name = "ls",
+      header = "List the values",
+      footer = {"quorate config ls", "quorate config ls /config/shop"},
+      description = "Lists the znodes with data at or below a path, without their histories.")
+  void ls(
+      @Parameters(paramLabel = "PATH", arity = "0..1", description = "Default: /config")
+          @Nullable String path,
+      @Mixin Display display)
+      throws InterruptedException {
+    display.show(
+        quorate.context(),
+        () -> {
+          RecipeSearch<Value> search = search(path == null ? "/config" : path).required(display);
+          return new Values(search.found(), search.unreadable());
+        });
+  }
+
+  private RecipeSearch<Value> search(String root) throws InterruptedException {
+    return RecipeSearch.of(quorate.client.connect(), root, RecipeSearch.Among.ALL, Value::at);
+  }
+
+  @Command(
+      name = "get",
+      header = "Print a value",
+      footer = {"quorate config get /config/limit", "quorate config get /config/limit 3"},
+      description = "Prints a value and a line end.")
+  void get(
+      @Parameters(index = "0", paramLabel = "PATH") String path,
+      @Parameters(
+              index = "1",
+              arity = "0..1",
+              paramLabel = "VERSION",
+              description = "Default: the present version")
+          @Nullable Long version)
+      throws InterruptedException {
+    Config<byte[]> config = readable(path);
+    quorate
+        .context()
+        .out()
+        .writeBytes(config.valueAt(version == null ? config.version() : version));
+    quorate.print("");
+  }
+
+  @Command(
+      name = "set",
+      header = "Store a value, and keep the previous one",
+      footer = {
+        "quorate config set /config/limit 100",
+        "quorate config set /config/web --file web.conf"
+      },
+      description =
+          "Stores a value, keeps the previous one in the history, and prints the version.")
+  void set(@Mixin DataInput input) throws IOException, InterruptedException {
+    byte[] data = input.required(quorate.context());
+    quorate.print("version = " + withHistory(input.path()).set(data));
+  }
+
+  record History(List<Revision> versions) implements Display.View {
+    @Override
+    public List<String> lines() {
+      return TextTable.lines(
+          List.of("VERSION", "BYTES", "STORED"),
+          versions,
+          each ->
+              List.of(
+                  String.valueOf(each.version()),
+                  String.valueOf(each.bytes()),
+                  each.storedMillis() == 0 ? "unknown" : Display.time(each.storedMillis())));
+    }
+  }
+
+  @Command(
+      name = "history",
+      header = "List the versions of a value",
+      footer = "quorate config history /config/limit",
+      description = "Lists the stored versions. The last is the present one.")
+  void history(@Parameters(paramLabel = "PATH") String path, @Mixin Display display)
+      throws InterruptedException {
+    display.show(quorate.context(), () -> new History(readable(path).revisions()));
+  }
+
+  @Command(
+      name = "diff",
+      header = "Compare two versions",
+      footer = {"quorate config diff /config/limit", "quorate config diff /config/limit 3 5"},
+      description = "Prints the difference of two versions as a unified diff.")
+  void diff(
+      @Parameters(index = "0", paramLabel = "PATH") String path,
+      @Parameters(
+              index = "1",
+              arity = "0..1",
+              paramLabel = "FROM",
+              description = "Default: the newest version in the history before the present one")
+          @Nullable Long from,
+      @Parameters(
+              index = "2",
+              arity = "0..1",
+              paramLabel = "TO",
+              description = "Default: the present version")
+          @Nullable Long to)
+      throws InterruptedException {
+    Config<byte[]> config = readable(path);
+    long older = from == null ? previous(config) : from;
+    long newer = to == null ? config.version() : to;
+    List<String> before = lines(config.valueAt(older));
+    UnifiedDiffUtils.generateUnifiedDiff(
+            path + " version " + older,
+            path + " version " + newer,
+            before,
+            DiffUtils.diff(before, lines(config.valueAt(newer))),
+            CONTEXT_LINES)
+        .forEach(line -> quorate.print(TextTable.printable(line.replace("\t", "    "))));
+  }
+
+  private static List<String> lines(byte[] value) {
+    return List.of(new String(value, UTF_8).split("\n", -1));
+  }
+
+  private static long previous(Config<?> config) throws InterruptedException {
+    List<Long> earlier = config.versions();
+    if (earlier.isEmpty()) {
+      throw new CommandFailure(ExitCodes.FAILED, config + " has no earlier version in its history");
+    }
+    return earlier.get(earlier.size() - 1);
+  }
+
+  @Command(
+      name = "rollback",
+      header = "Store an earlier version again",
+      footer = "quorate config rollback /config/limit 3",
+      description = "Stores the value of an earlier version again, and prints the new version.")
+  void rollback(
+      @Parameters(index = "0", paramLabel = "PATH") String path,
+      @Parameters(index = "1", paramLabel = "VERSION") long version)
+      throws InterruptedException {
+    quorate.print("version = " + withHistory(path).rollBackTo(version));
+  }
+
+  @Command(
+      name = "watch",
+      header = "Keep a value in a file",
+      footer = "quorate config watch /config/web --file web.conf -- nginx -s reload",
+      description = {
+        "Keeps a value in a file, and runs a command after each change, until SIGTERM or Ctrl-C.",
+        "The file is replaced atomically, and keeps its owner and its permissions. It stays"
+            + " unchanged while the znode is deleted, unreadable or empty. A command that fails is"
+            + " reported and repeated."
+      })
+  void watch(@Mixin ConfigWatch watch) throws IOException, InterruptedException {
+    watch.run(quorate);
+  }
+
+  /** A directory of values must not look like an empty value. */
+  private Config<byte[]> readable(String path) throws InterruptedException {
+    boolean isDirectory =
+        quorate
+            .client
+            .connect()
+            .exists(path)
+            .filter(stat -> stat.numChildren() > 0 && stat.dataLength() == 0 && stat.version() == 0)
+            .isPresent();
+    if (isDirectory) {
+      throw new CommandFailure(
+          ExitCodes.FAILED, path + " has no value" + search(path).hint("Values", Value::path));
+    }
+    return config(path);
+  }
+
+  private Config<byte[]> config(String path) throws InterruptedException {
+    return quorate.recipes().config(path, Codec.BYTES);
+  }
+
+  /** Only the application knows how many versions it keeps, so a write never shortens a history. */
+  private Config<byte[]> withHistory(String path) throws InterruptedException {
+    Config<byte[]> config = config(path);
+    boolean exists = quorate.client.connect().exists(path).isPresent();
+    int stored = exists ? config.versions().size() : 0;
+    return config.history(Math.min(Math.max(HISTORY, stored), Config.HISTORY_MAX));
+  }
+}

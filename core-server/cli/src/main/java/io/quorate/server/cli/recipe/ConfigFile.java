@@ -1,0 +1,150 @@
+package io.quorate.server.cli.recipe;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import io.quorate.server.cli.io.Failures;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
+import java.util.Objects;
+
+/**
+ * The file of {@code quorate config watch}. Readers see its old or its new content, also after a
+ * crash. A marker beside it records that a reload is due, so that a restart cannot skip one.
+ */
+final class ConfigFile {
+  private static final int LINKS_MAX = 40;
+
+  private final Path file;
+  private final Path marker;
+
+  ConfigFile(Path path) throws IOException {
+    file = path.toAbsolutePath();
+    Path target = target();
+    marker = target.resolveSibling("." + target.getFileName() + ".quorate-reload");
+  }
+
+  /** Fails now if a later change could not be written. */
+  void checkWritable() throws IOException {
+    prepare(target(), new byte[0], next -> {});
+  }
+
+  boolean contains(byte[] content) throws IOException {
+    Path target = target();
+    return Files.exists(target)
+        && Files.size(target) == content.length
+        && Arrays.equals(Files.readAllBytes(target), content);
+  }
+
+  void replace(byte[] content) throws IOException {
+    Path target = target();
+    prepare(
+        target,
+        content,
+        next -> {
+          FileChannel.open(
+                  marker, StandardOpenOption.CREATE, StandardOpenOption.WRITE, NOFOLLOW_LINKS)
+              .close();
+          try {
+            Files.move(next, target, StandardCopyOption.ATOMIC_MOVE);
+          } catch (FileSystemException e) {
+            throw failure(
+                Failures.reason(e) + ". If the file is a mount, mount its directory instead");
+          }
+          try (FileChannel names = FileChannel.open(directoryOf(target))) {
+            names.force(true);
+          }
+        });
+  }
+
+  boolean needsReload() {
+    return Files.exists(marker, NOFOLLOW_LINKS);
+  }
+
+  void reloaded() throws IOException {
+    Files.deleteIfExists(marker);
+  }
+
+  private interface Use {
+    void accept(Path next) throws IOException;
+  }
+
+  /** Writes the next file in a private directory, where nobody can open it too early. */
+  private void prepare(Path target, byte[] content, Use use) throws IOException {
+    Path directory;
+    try {
+      directory = Files.createTempDirectory(directoryOf(target), ".quorate-");
+    } catch (FileSystemException e) {
+      throw failure("cannot write in " + directoryOf(target) + ": " + Failures.reason(e));
+    }
+    Path next = directory.resolve("next");
+    try {
+      boolean exists = Files.exists(target, NOFOLLOW_LINKS);
+      if (exists) {
+        // Only a copy also keeps an access control list and a security label.
+        Files.copy(target, next, StandardCopyOption.COPY_ATTRIBUTES, NOFOLLOW_LINKS);
+        if (!Files.readAttributes(next, "unix:uid,gid,isRegularFile", NOFOLLOW_LINKS)
+            .equals(Files.readAttributes(target, "unix:uid,gid,isRegularFile"))) {
+          throw failure("cannot keep its owner and its group. Run as its owner or as root");
+        }
+      } else {
+        Files.createFile(next);
+      }
+      Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rw-------"));
+      try (FileChannel written =
+          FileChannel.open(next, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+        Channels.newOutputStream(written).write(content);
+        if (exists) {
+          Files.setAttribute(next, "unix:mode", Files.getAttribute(target, "unix:mode"));
+        }
+        written.force(true);
+      }
+      use.accept(next);
+    } finally {
+      Files.deleteIfExists(next);
+      Files.deleteIfExists(directory);
+    }
+  }
+
+  /** Follows symbolic links, also to a file that does not exist yet. */
+  private Path target() throws IOException {
+    Path target = file;
+    for (int links = 0; Files.isSymbolicLink(target); links++) {
+      if (links == LINKS_MAX) {
+        throw failure("too many symbolic links");
+      }
+      Path link = target;
+      target = link.resolveSibling(Files.readSymbolicLink(link));
+      // Otherwise a user who can write in the directory could make root replace any file.
+      Object owner = ownerOf(link);
+      if (!owner.equals(0)
+          && !owner.equals(
+              ownerOf(Files.exists(target, NOFOLLOW_LINKS) ? target : directoryOf(target)))) {
+        throw failure("the link " + link + " must belong to root or to the owner of " + target);
+      }
+    }
+    if (Files.exists(target) && !Files.isRegularFile(target)) {
+      throw failure("expected a regular file, found a directory or a device");
+    }
+    return target;
+  }
+
+  private static Object ownerOf(Path path) throws IOException {
+    return Files.getAttribute(path, "unix:uid", NOFOLLOW_LINKS);
+  }
+
+  private static Path directoryOf(Path path) {
+    return Objects.requireNonNullElse(path.getParent(), path);
+  }
+
+  private FileSystemException failure(String reason) {
+    return new FileSystemException(file.toString(), null, reason);
+  }
+}

@@ -1,0 +1,77 @@
+package io.quorate.server.cli.recipe;
+
+import io.quorate.Quorate;
+import io.quorate.client.QuorateClient;
+import io.quorate.recipes.Grant;
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.cli.supervision.ChildProcess;
+import io.quorate.server.cli.supervision.SupervisingCommand;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate lock}. */
+@Command(
+    name = "lock",
+    header = "Run a command while holding a lock",
+    footer = {
+      "quorate lock /locks/backup -- ./backup.sh --full",
+      "quorate lock --wait 10s /locks/backup -- ./backup.sh"
+    },
+    description = {
+      "Runs a command while it holds a lock, and ends the command when the lock is lost.",
+      "The environment variable QUORATE_LOCK contains the path of the lock, and"
+          + " QUORATE_FENCING_TOKEN a number that grows with each holder. The exit code is that"
+          + " of the command, or 1 if the lock was not available in time, was lost, or was"
+          + " released by --yield."
+    })
+public final class LockCommand extends SupervisingCommand {
+  @Parameters(index = "0", paramLabel = "PATH", description = "Path of the lock.")
+  private String path = "/";
+
+  @Option(
+      names = "--wait",
+      paramLabel = "DURATION",
+      description = "Maximum time to wait for the lock; default: no limit.")
+  private Duration wait = Duration.ofDays(3650);
+
+  @Option(
+      names = "--yield",
+      description =
+          "End the command when another client requests the lock, for example with quorate"
+              + " recall.")
+  private boolean yields;
+
+  public LockCommand(QuorateCommand quorate) {
+    super(quorate, "quorate lock");
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    stop.arm();
+    QuorateClient client = connect();
+    CompletableFuture<Grant> request = Quorate.on(client).lock(path).acquireAsync(wait);
+    while (!request.isDone()) {
+      if (stop.isRequested() && request.cancel(false)) {
+        return ExitCodes.FAILED;
+      }
+      stop.pause();
+    }
+    try (Grant grant = client.join(request)) {
+      AtomicBoolean recalled = new AtomicBoolean();
+      grant.onRecall(() -> recalled.set(true));
+      return runHolding(
+              grant,
+              "lock %s with token %s".formatted(path, grant.fencingToken()),
+              "QUORATE_LOCK",
+              () -> yields && recalled.get(),
+              ChildProcess.Daemons.SURVIVE_EXIT)
+          .orElse(ExitCodes.FAILED);
+    }
+  }
+}

@@ -1,0 +1,128 @@
+package io.quorate.server.cli.recipe;
+
+import io.quorate.Quorate;
+import io.quorate.recipes.LockRequest;
+import io.quorate.recipes.ZnodeReader;
+import io.quorate.recipes.lock.LockQueue;
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.io.Display;
+import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.cli.io.TextTable;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate locks}. */
+@Command(
+    name = "locks",
+    header = "List all locks with their holders",
+    footer = {"quorate locks", "quorate locks --watch /locks"},
+    description = {
+      "Lists the locks, semaphores and elections at or below a path, with a row for each holder. It"
+          + " reads the whole subtree, and names the parts that you may not read.",
+      "HELD-FOR counts from the request, so it includes the time that the holder has waited."
+    })
+public final class LocksCommand implements Callable<Integer> {
+  private final QuorateCommand quorate;
+
+  @Parameters(paramLabel = "PATH", defaultValue = "/", description = QuorateCommand.ROOT)
+  private String path = "";
+
+  @Mixin private final Display display = new Display();
+
+  public LocksCommand(QuorateCommand quorate) {
+    this.quorate = quorate;
+  }
+
+  /** A lock can have waiters and no holder, for example during a lock delay. */
+  record Lock(
+      String path,
+      String kind,
+      List<WhoCommand.Request> holders,
+      int waiters,
+      List<String> warnings) {
+    static Optional<Lock> at(ZnodeReader tree, String path) {
+      List<LockRequest> requests = LockQueue.describe(tree, path);
+      if (requests.isEmpty()) {
+        return Optional.empty();
+      }
+      LockQueue queue = LockQueue.inspect(tree, path);
+      String kind =
+          switch (queue.kind()) {
+            case LOCK -> "lock";
+            case READ_WRITE_LOCK -> "read-write lock";
+            case SEMAPHORE -> "semaphore";
+            case ELECTION -> "election";
+          };
+      List<WhoCommand.Request> holders =
+          requests.stream().filter(LockRequest::granted).map(WhoCommand.Request::of).toList();
+      return Optional.of(
+          new Lock(path, kind, holders, requests.size() - holders.size(), queue.warnings()));
+    }
+
+    List<List<String>> rows() {
+      if (holders.isEmpty()) {
+        return List.of(List.of(path, kind, "-", "-", "-", String.valueOf(waiters)));
+      }
+      return holders.stream().map(this::row).toList();
+    }
+
+    /** Returns a text such as 1m21s. */
+    private static String ageRoundedUp(long millis) {
+      long seconds = Math.max(0, System.currentTimeMillis() - millis) / 1000 + 1;
+      return Duration.ofSeconds(seconds)
+          .toString()
+          .substring("PT".length())
+          .toLowerCase(Locale.ROOT);
+    }
+
+    private List<String> row(WhoCommand.Request holder) {
+      boolean isPlain = holder.kind().equals(kind) || holder.kind().equals(LockRequest.LEADERSHIP);
+      String detail = holder.idle() ? " (idle)" : isPlain ? "" : " (" + holder.kind() + ")";
+      return List.of(
+          path,
+          kind,
+          holder.client() + detail,
+          holder.token(),
+          "up to " + ageRoundedUp(holder.sinceMillis()),
+          String.valueOf(waiters));
+    }
+  }
+
+  record Locks(List<Lock> locks, List<String> unreadable) implements Display.View {
+    @Override
+    public List<String> lines() {
+      List<List<String>> rows = new ArrayList<>();
+      rows.add(List.of("PATH", "KIND", "HOLDER", "TOKEN", "HELD-FOR", "WAITERS"));
+      locks.forEach(lock -> rows.addAll(lock.rows()));
+      List<String> lines = new ArrayList<>(TextTable.lines(rows));
+      for (Lock lock : locks) {
+        lock.warnings()
+            .forEach(
+                text -> lines.add(TextTable.printable("Warning: " + lock.path() + ": " + text)));
+      }
+      return RecipeSearch.withWarnings(lines, unreadable);
+    }
+  }
+
+  static RecipeSearch<Lock> search(Quorate recipes, String root) throws InterruptedException {
+    return RecipeSearch.of(recipes.client(), root, RecipeSearch.Among.LOCKS, Lock::at);
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    display.show(
+        quorate.context(),
+        () -> {
+          RecipeSearch<Lock> search = search(quorate.recipes(), path).required(display);
+          return new Locks(search.found(), search.unreadable());
+        });
+    return ExitCodes.OK;
+  }
+}

@@ -1,0 +1,139 @@
+package io.quorate.server.cli.recipe;
+
+import io.quorate.client.NoAuthException;
+import io.quorate.client.NoNodeException;
+import io.quorate.client.QuorateClient;
+import io.quorate.data.ZnodePath;
+import io.quorate.recipes.ZnodeReader;
+import io.quorate.recipes.internal.RemoteTree;
+import io.quorate.recipes.lock.LockQueue;
+import io.quorate.server.cli.io.CommandFailure;
+import io.quorate.server.cli.io.Display;
+import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.cli.io.TextTable;
+import io.quorate.server.cli.znode.RequestWindow;
+import io.quorate.server.cli.znode.Subtree;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The locks, queues or configurations at and below a path. The recipes recognise their own znodes.
+ *
+ * @param exists whether the path exists
+ * @param found in the order of their paths
+ * @param unreadable the znodes that the user may not read, and below which there can be more
+ */
+record RecipeSearch<T>(String root, boolean exists, List<T> found, List<String> unreadable) {
+  private static final int NAMED_MAX = 5;
+  private static final Comparator<String> PARENTS_FIRST =
+      Comparator.comparing(path -> path.replace('/', '\0'));
+
+  /** The znodes that can be a recipe. */
+  enum Among {
+    /** The parents of requests, however many other children they have. */
+    LOCKS,
+    PARENTS,
+    ALL
+  }
+
+  /**
+   * Searches a subtree of any size, page by page.
+   *
+   * @param inspection describes the recipe at a path. It runs several times, as {@link RemoteTree}
+   *     explains
+   */
+  static <T> RecipeSearch<T> of(
+      QuorateClient client,
+      String root,
+      Among among,
+      BiFunction<ZnodeReader, String, Optional<T>> inspection)
+      throws InterruptedException {
+    SortedMap<String, T> found = new TreeMap<>(PARENTS_FIRST);
+    SortedSet<String> unreadable = new TreeSet<>();
+    Set<String> locks = new HashSet<>();
+    RequestWindow window = new RequestWindow();
+    Subtree.Walk walk = new Subtree(client, root).walk(unreadable::add);
+    try {
+      for (String next = walk.next(); next != null; next = walk.next()) {
+        boolean isRequest =
+            among == Among.LOCKS
+                && !next.equals(root)
+                && LockQueue.Request.parse(ZnodePath.name(next)) != null;
+        String path = isRequest ? ZnodePath.parent(next) : next;
+        boolean isCandidate =
+            switch (among) {
+              case LOCKS -> isRequest && locks.add(path);
+              case PARENTS -> walk.hasChildren();
+              case ALL -> true;
+            };
+        if (!isCandidate) {
+          continue;
+        }
+        CompletableFuture<Optional<T>> result =
+            RemoteTree.read(client, tree -> inspection.apply(tree, path));
+        window.add(
+            RequestWindow.READ_BYTES,
+            () -> {
+              try {
+                client.join(result).ifPresent(recipe -> found.put(path, recipe));
+              } catch (NoAuthException e) {
+                unreadable.add(path);
+              }
+            });
+      }
+    } catch (NoNodeException e) {
+      return new RecipeSearch<>(root, false, List.of(), List.of());
+    }
+    window.drain();
+    return new RecipeSearch<>(root, true, List.copyOf(found.values()), List.copyOf(unreadable));
+  }
+
+  /** Returns the lines of a table, followed by a warning for each znode that was left out. */
+  static List<String> withWarnings(List<String> table, List<String> unreadable) {
+    return Stream.concat(
+            table.stream(),
+            unreadable.stream()
+                .map(
+                    path ->
+                        "Warning: The list can be incomplete. You may not read all of "
+                            + TextTable.printable(path)
+                            + "."))
+        .toList();
+  }
+
+  /** Returns the end of an error message about the root, which names the recipes below it. */
+  String hint(String recipes, Function<T, String> pathOf) {
+    List<String> paths = found.stream().map(pathOf).filter(path -> !path.equals(root)).toList();
+    if (paths.isEmpty()) {
+      return exists ? "" : ", which does not exist";
+    }
+    return ". %s below it: %s%s"
+        .formatted(
+            recipes,
+            paths.stream()
+                .limit(NAMED_MAX)
+                .map(TextTable::printable)
+                .collect(Collectors.joining(", ")),
+            paths.size() > NAMED_MAX ? " and " + (paths.size() - NAMED_MAX) + " more" : "");
+  }
+
+  /** Fails if the path of the search does not exist. With --watch it may come and go. */
+  RecipeSearch<T> required(Display display) {
+    if (!exists && !display.watches()) {
+      throw new CommandFailure(ExitCodes.FAILED, "znode " + root + " does not exist");
+    }
+    return this;
+  }
+}

@@ -1,0 +1,133 @@
+package io.quorate.server.cli.security;
+
+import io.quorate.server.cli.io.CliContext;
+import io.quorate.server.cli.io.CommandFailure;
+import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.config.HostPort;
+import io.quorate.server.security.Authority;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import javax.security.auth.x500.X500Principal;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate certificate}. It works without a server. */
+@Command(
+    name = "certificate",
+    header = "Issue and renew TLS certificates",
+    footer = "quorate certificate issue billing",
+    description = "Issues and renews certificates with the authority of quorate init.")
+public record CertificateCommand(CliContext context) {
+
+  @Command(
+      name = "issue",
+      header = "Issue a certificate for an application or a server",
+      footer = {"quorate certificate issue billing", "quorate certificate issue n4 --host n4"},
+      description = {
+        "Writes a certificate and its key to the new subdirectory NAME.",
+        "An application logs in with it as x509:CN=NAME. With --host, it is for a server."
+      })
+  void issue(
+      @Parameters(paramLabel = "NAME") String name,
+      @Option(
+              names = "--host",
+              paramLabel = "HOST",
+              description = "A name or an address of the server. Repeat the option for several.")
+          @Nullable List<String> hosts,
+      @Mixin EnsembleFiles files)
+      throws IOException {
+    if (!name.matches("\\w[\\w.@-]{0,63}")) {
+      throw new IllegalArgumentException(
+          "expected a name of 1 to 64 letters, digits and _.@-, found '" + name + "'");
+    }
+    Authority authority = files.readAuthority();
+    Path directory = files.root.resolve(name);
+    if (Files.exists(directory)) {
+      throw new CommandFailure(
+          ExitCodes.FAILED,
+          directory + " exists. Choose another name, or use quorate certificate renew");
+    }
+    X500Principal subject =
+        files.issue(authority, name, hosts == null ? List.of() : namesOfServer(hosts));
+    context
+        .out()
+        .println(
+            "wrote %s for %s, valid until %s"
+                .formatted(
+                    directory,
+                    hosts == null
+                        ? "the identity x509:" + subject.getName()
+                        : "the server " + String.join(", ", hosts),
+                    day(files.expiry(authority))));
+  }
+
+  /** Checks the hosts of a server, and adds the names that tools on its own machine use. */
+  static List<String> namesOfServer(List<String> hosts) {
+    for (String host : hosts) {
+      HostPort place = new HostPort(host.startsWith("*.") ? host.substring(2) : host, 0);
+      boolean hasPort = host.indexOf(':') >= 0 && host.indexOf(':') == host.lastIndexOf(':');
+      if (place.isWildcard() || hasPort || host.startsWith(".") || host.endsWith(".")) {
+        throw new IllegalArgumentException(
+            "expected a host name or an address without a port, found " + host);
+      }
+    }
+    return Stream.concat(hosts.stream(), Stream.of("localhost", "127.0.0.1")).distinct().toList();
+  }
+
+  @Command(
+      name = "renew",
+      header = "Renew certificates",
+      footer = "quorate certificate renew",
+      description = {
+        "Replaces certificates by new ones with the same names and keys.",
+        "Servers and clients use a new file without a restart, once you have copied it to them."
+      })
+  void renew(
+      @Parameters(paramLabel = "NAME", description = "Subdirectories to renew; default: all.")
+          @Nullable List<String> names,
+      @Mixin EnsembleFiles files)
+      throws IOException {
+    Authority authority = files.readAuthority();
+    Instant expiry = files.expiry(authority);
+    Map<String, String> renewed = new LinkedHashMap<>();
+    for (String name : names == null ? holdersIn(files.root) : names) {
+      String file = name + "/" + EnsembleFiles.CERTIFICATE;
+      try {
+        renewed.put(file, authority.renew(Files.readString(files.root.resolve(file)), expiry));
+      } catch (IllegalArgumentException e) {
+        throw new CommandFailure(
+            ExitCodes.FAILED,
+            files.root.resolve(file) + ": " + e.getMessage() + ". Nothing was changed");
+      }
+    }
+    for (Map.Entry<String, String> each : renewed.entrySet()) {
+      files.write(each.getKey(), each.getValue());
+      context.out().println(files.root.resolve(each.getKey()) + " is valid until " + day(expiry));
+    }
+  }
+
+  private static List<String> holdersIn(Path root) throws IOException {
+    try (Stream<Path> directories = Files.list(root)) {
+      return directories
+          .filter(directory -> Files.exists(directory.resolve(EnsembleFiles.CERTIFICATE)))
+          .map(directory -> String.valueOf(directory.getFileName()))
+          .sorted()
+          .toList();
+    }
+  }
+
+  private static String day(Instant time) {
+    return LocalDate.ofInstant(time, ZoneOffset.UTC).toString();
+  }
+}

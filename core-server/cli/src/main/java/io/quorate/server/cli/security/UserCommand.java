@@ -1,0 +1,87 @@
+package io.quorate.server.cli.security;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.server.cli.io.CliContext;
+import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.security.Users;
+import java.io.BufferedReader;
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate user}. It works without a server. */
+@Command(
+    name = "user",
+    header = "Print a line for the users file",
+    footer = "quorate user backup --new-token backup.token >> users",
+    description = {
+      "Prints a line for auth.users.file, with the hash of a password or a token.",
+      "Asks for the password, or reads it from standard input."
+    })
+public final class UserCommand implements Callable<Integer> {
+  private static final int PASSWORD_CHARS_MIN = 8;
+
+  private final CliContext context;
+
+  @Parameters(paramLabel = "NAME", description = "The user gets the identity user:NAME.")
+  private String name = "";
+
+  @Option(
+      names = "--new-token",
+      paramLabel = "FILE",
+      description = "Use a token instead of a password: write a random token to this new file.")
+  private @Nullable Path tokenFile;
+
+  public UserCommand(CliContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    context
+        .out()
+        .println(
+            tokenFile == null
+                ? Users.passwordLine(name, readPassword(), Users.ITERATIONS)
+                : newToken(tokenFile));
+    return ExitCodes.OK;
+  }
+
+  private String readPassword() throws IOException {
+    // Java has no console if the output is redirected.
+    Console console = System.console();
+    char[] typed = console == null ? null : console.readPassword("Password for %s: ", name);
+    String password =
+        typed != null
+            ? new String(typed)
+            : new BufferedReader(new InputStreamReader(context.in(), UTF_8)).readLine();
+    if (password == null || password.length() < PASSWORD_CHARS_MIN) {
+      throw new IllegalArgumentException(
+          "expected a password of at least "
+              + PASSWORD_CHARS_MIN
+              + " characters, found a shorter one");
+    }
+    return password;
+  }
+
+  private String newToken(Path file) throws IOException {
+    String token = EnsembleFiles.newSecret();
+    String line = Users.tokenLine(name, token);
+    if (Files.exists(file)) {
+      throw new IllegalArgumentException(file + ": expected a new file, found an existing one");
+    }
+    Files.createFile(
+        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    Files.writeString(file, token + "\n");
+    return line;
+  }
+}

@@ -1,0 +1,27 @@
+package io.quorate.server.cli.security;
+
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.io.ExitCodes;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+
+/** {@code quorate whoami}. */
+@Command(
+    name = "whoami",
+    header = "Print your identities",
+    footer = {"quorate whoami", "quorate whoami --token-file billing.token"},
+    description =
+        "Prints the identities that the server sees for this command, one SCHEME:ID per line.")
+public final class WhoamiCommand implements Callable<Integer> {
+  private final QuorateCommand quorate;
+
+  public WhoamiCommand(QuorateCommand quorate) {
+    this.quorate = quorate;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    quorate.client.connect().whoAmI().forEach(identity -> quorate.print(identity.toString()));
+    return ExitCodes.OK;
+  }
+}

@@ -1,0 +1,127 @@
+package io.quorate.server.cli.server;
+
+import io.quorate.server.cli.io.CommandFailure;
+import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.config.ConfigParser;
+import io.quorate.server.config.Environment;
+import io.quorate.server.config.ServerConfig;
+import io.quorate.server.storage.file.Owners;
+import io.quorate.server.zookeeper.config.DynamicConfigFile;
+import io.quorate.server.zookeeper.config.ZooCfg;
+import io.quorate.server.zookeeper.config.ZooImage;
+import io.quorate.server.zookeeper.migration.ZooKeeperData;
+import io.quorate.server.zookeeper.migration.ZooKeeperVolume;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * The options of {@code quorate server} that say where its configuration is. At most one is set.
+ */
+final class ServerSource {
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description = "Configuration file; see docs/operations/configuration.md.")
+  private @Nullable Path config;
+
+  @Option(
+      names = "--zoo-cfg",
+      paramLabel = "FILE",
+      description = {
+        "Configuration file of a ZooKeeper server that this one replaces. Settings without"
+            + " effect are reported. See docs/operations/migrate-from-zookeeper.md."
+      })
+  private @Nullable Path zooCfg;
+
+  @Option(
+      names = "--container",
+      description =
+          "Use the files, variables and defaults of the image, which include those of ZooKeeper's"
+              + " image. See docs/operations/containers.md.")
+  private boolean container;
+
+  /**
+   * A configuration with what belongs to it.
+   *
+   * @param notes settings that have no effect
+   * @param zooKeeper null unless the server may replace a ZooKeeper server
+   * @param needsAdminPort false if a zoo.cfg does not mention the port, which another server may
+   *     use
+   * @param dynamicFile null unless the server has to rewrite one
+   */
+  record Found(
+      ServerConfig config,
+      List<String> notes,
+      @Nullable ZooKeeperVolume zooKeeper,
+      boolean needsAdminPort,
+      @Nullable DynamicConfigFile dynamicFile) {}
+
+  boolean isContainer() {
+    return container;
+  }
+
+  /**
+   * @param defaults further settings by their names, which need Quorate's own format
+   */
+  Found read(Environment environment, Map<String, String> defaults) throws IOException {
+    if (container) {
+      return readContainer(new ZooImage(environment), defaults);
+    }
+    if (zooCfg != null && !defaults.isEmpty()) {
+      throw new IllegalArgumentException("--stateful-set does not work with --zoo-cfg");
+    }
+    if (zooCfg != null) {
+      return of(ZooCfg.read(zooCfg, environment, Owners::of));
+    }
+    if (config == null && environment.namesWith("").noneMatch(Environment::isSetting)) {
+      throw new IllegalArgumentException(
+          "expected --config FILE, --zoo-cfg FILE, or settings in variables such as"
+              + " QUORATE_DATA_DIR");
+    }
+    return new Found(ConfigParser.read(config, environment, defaults), List.of(), null, true, null);
+  }
+
+  private static Found of(ZooCfg.Translated translated) {
+    return new Found(
+        translated.config(),
+        translated.notes(),
+        new ZooKeeperVolume(translated.zooKeeperData(), translated.zooKeeperLog()),
+        translated.namesAdminPort(),
+        translated.dynamicFile());
+  }
+
+  /** A container behaves like one of ZooKeeper, unless it has a list of servers in our format. */
+  private static Found readContainer(ZooImage image, Map<String, String> given) throws IOException {
+    Environment environment = image.environment();
+    Path file = image.configDirectory().resolve("quorate.conf");
+    String servers = Environment.variableFor("ensemble.servers");
+    if (given.isEmpty() && !Files.exists(file) && environment.get(servers).isEmpty()) {
+      return of(ZooCfg.read(image, Owners::of));
+    }
+    if (!image.sources().isEmpty()) {
+      throw new CommandFailure(
+          ExitCodes.CONFIG,
+          "expected either Quorate's configuration (%s, %s) or that of ZooKeeper, but also found %s"
+              .formatted(file, servers, String.join(", ", image.sources())));
+    }
+    Map<String, String> defaults = new HashMap<>(given);
+    defaults.put("data.dir", image.dataDirectory().resolve("quorate").toString());
+    ConfigParser.BINDS.forEach(name -> defaults.put(name, "0.0.0.0"));
+    ServerConfig config =
+        ConfigParser.read(Files.exists(file) ? file : null, environment, defaults);
+    return new Found(config, List.of(), volumeOf(image), true, null);
+  }
+
+  private static ZooKeeperVolume volumeOf(ZooImage image) throws IOException {
+    Path ofBitnami = image.dataDirectory().resolve("data");
+    Path data = ZooKeeperData.isIn(ofBitnami) ? ofBitnami : image.dataDirectory();
+    return new ZooKeeperVolume(
+        data, ZooKeeperData.isIn(image.logDirectory()) ? image.logDirectory() : null);
+  }
+}

@@ -1,0 +1,174 @@
+package io.quorate.server.cli.supervision;
+
+import io.quorate.client.QuorateClient;
+import io.quorate.recipes.Grant;
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.cli.io.StopSignal;
+import io.quorate.server.cli.io.TextTable;
+import io.quorate.server.cli.supervision.ChildProcess.Daemons;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * The options and rules with which {@code lock}, {@code elect} and {@code register} run a command.
+ */
+public abstract class SupervisingCommand implements Callable<Integer> {
+  /**
+   * The command gets SIGTERM when only this fraction of the session timeout is still safe. A client
+   * that has to replace a silent server still has about a third, and keeps its command.
+   */
+  private static final int NOTICE_DIVISOR = 5;
+
+  /** The longest wait for a write on the way out. The end of the session cleans up anyway. */
+  private static final Duration LAST_WRITE = Duration.ofSeconds(2);
+
+  private static final int ENDED_BY_SIGTERM = 128 + 15;
+
+  private final QuorateCommand quorate;
+  private final String name;
+  public final StopSignal stop;
+
+  @Parameters(
+      index = "1..*",
+      arity = "1..*",
+      paramLabel = "COMMAND",
+      preprocessor = ChildProcess.AllWords.class,
+      description = "Command and arguments, after --.")
+  private List<String> command = new ArrayList<>();
+
+  @Option(
+      names = "--session",
+      paramLabel = "DURATION",
+      description =
+          "Time without contact after which the servers consider this process dead; default 10s."
+              + " The servers limit this value.")
+  private Duration session = Duration.ofSeconds(10);
+
+  @Option(
+      names = "--grace",
+      paramLabel = "DURATION",
+      description =
+          "Maximum time that the command and its child processes have between SIGTERM and SIGKILL;"
+              + " default 5s.")
+  private Duration grace = ChildProcess.GRACE;
+
+  /**
+   * @param name names the client, and begins each message
+   */
+  public SupervisingCommand(QuorateCommand quorate, String name) {
+    this.quorate = quorate;
+    this.name = name;
+    this.stop = quorate.context().stop();
+  }
+
+  public QuorateClient connect() throws InterruptedException {
+    return quorate.client.connect(
+        QuorateClient.builder(quorate.client.servers()).clientName(name).sessionTimeout(session));
+  }
+
+  public Duration grace() {
+    return grace;
+  }
+
+  public void report(String message) {
+    quorate.context().err().println(name + ": " + TextTable.printable(message));
+  }
+
+  /** Starts the command without a grant. */
+  public ChildProcess startCommand() throws IOException {
+    return new ChildProcess(command, Map.of(), Daemons.END, null, stop);
+  }
+
+  /**
+   * Runs the command until it exits, this process is asked to stop, or the grant has to end.
+   *
+   * @param what names the grant in messages
+   * @param variable the environment variable for the path of the grant
+   * @param recalled whether to give the grant up for another client
+   * @return the exit code; empty if the command did not begin, or was ended because of the grant
+   */
+  public OptionalInt runHolding(
+      Grant grant, String what, String variable, BooleanSupplier recalled, Daemons daemons)
+      throws IOException, InterruptedException {
+    while (grant.isHeld() && isAtRisk(grant) && !stop.isRequested()) {
+      stop.pause();
+    }
+    if (!grant.isHeld()) {
+      report(what + " was lost before the command began");
+      return OptionalInt.empty();
+    }
+    if (stop.isRequested()) {
+      return OptionalInt.empty();
+    }
+    Map<String, String> variables =
+        Map.of(
+            variable, grant.path(), "QUORATE_FENCING_TOKEN", String.valueOf(grant.fencingToken()));
+    try (ChildProcess child =
+        new ChildProcess(command, variables, daemons, grant::safeUntil, stop)) {
+      while (true) {
+        boolean exited = !child.isAlive();
+        String reason;
+        if (!grant.isHeld() || child.isOutOfTime()) {
+          reason = "is lost";
+        } else if (exited || stop.isRequested()) {
+          return OptionalInt.of(finish(child));
+        } else if (isAtRisk(grant)) {
+          reason = "is about to be lost, because the servers do not answer";
+        } else if (recalled.getAsBoolean()) {
+          reason = "was asked for";
+        } else {
+          child.pause();
+          continue;
+        }
+        report(what + " " + reason + "; ending the command");
+        child.end(grace);
+        return OptionalInt.empty();
+      }
+    }
+  }
+
+  private boolean isAtRisk(Grant grant) throws InterruptedException {
+    Duration notice = quorate.client.connect().sessionTimeout().dividedBy(NOTICE_DIVISOR);
+    return grant.safeUntil().remaining().compareTo(notice) <= 0;
+  }
+
+  /** Ends the command, or the processes that it has left behind, and returns its exit code. */
+  public int finish(ChildProcess child) throws IOException, InterruptedException {
+    if (child.isAlive()) {
+      child.end(grace);
+    } else if (child.hasLeftovers()) {
+      report(
+          "the command has exited; ending the processes that it left behind. A daemon must stay in"
+              + " the foreground.");
+      child.end(grace);
+    }
+    return child.exitCode();
+  }
+
+  /** Returns the exit code of a service. As in systemd, a requested SIGTERM is no failure. */
+  public int ofService(int exitCode) {
+    return stop.isRequested() && exitCode == ENDED_BY_SIGTERM ? ExitCodes.OK : exitCode;
+  }
+
+  /** Waits briefly for a write, and reports if the servers have not confirmed it. */
+  public void awaitBriefly(CompletableFuture<?> write, String what) throws InterruptedException {
+    try {
+      write.get(LAST_WRITE.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      report("the servers have not confirmed " + what + "; it takes effect when the session ends");
+    }
+  }
+}

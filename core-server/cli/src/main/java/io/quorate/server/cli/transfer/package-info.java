@@ -1,0 +1,5 @@
+/** The commands export and import. */
+@NullMarked
+package io.quorate.server.cli.transfer;
+
+import org.jspecify.annotations.NullMarked;

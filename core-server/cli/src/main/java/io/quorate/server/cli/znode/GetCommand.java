@@ -1,0 +1,53 @@
+package io.quorate.server.cli.znode;
+
+import io.quorate.client.Znode;
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.io.ExitCodes;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate get}. */
+@Command(
+    name = "get",
+    header = "Print the data of a znode",
+    footer = "quorate get /greeting",
+    description = "Prints the data of a znode and a line end.")
+public final class GetCommand implements Callable<Integer> {
+  private final QuorateCommand quorate;
+
+  @Parameters(paramLabel = "PATH")
+  private String path = "";
+
+  @Option(
+      names = {"-s", "--stat"},
+      description = QuorateCommand.STAT)
+  private boolean stat;
+
+  @Option(names = "--raw", description = "Print only the bytes of the data.")
+  private boolean raw;
+
+  @Option(names = "--linearizable", description = QuorateCommand.LINEARIZABLE)
+  private boolean linearizable;
+
+  public GetCommand(QuorateCommand quorate) {
+    this.quorate = quorate;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    Znode znode = quorate.client.connect().get(path, QuorateCommand.consistency(linearizable));
+    byte[] data = znode.data();
+    if (data != null) {
+      quorate.context().out().write(data, 0, data.length);
+    }
+    if (!raw) {
+      quorate.print("");
+    }
+    if (stat) {
+      StatView.print(quorate, path, znode.stat());
+    }
+    return ExitCodes.OK;
+  }
+}

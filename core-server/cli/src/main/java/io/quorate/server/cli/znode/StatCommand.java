@@ -1,0 +1,49 @@
+package io.quorate.server.cli.znode;
+
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.io.CommandFailure;
+import io.quorate.server.cli.io.Display;
+import io.quorate.server.cli.io.ExitCodes;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate stat}. */
+@Command(
+    name = "stat",
+    header = "Print the versions, times and size of a znode",
+    footer = "quorate stat /greeting",
+    description = "Prints the stat of a znode, one field per line.")
+public final class StatCommand implements Callable<Integer> {
+  private final QuorateCommand quorate;
+
+  @Parameters(paramLabel = "PATH")
+  private String path = "";
+
+  @Option(names = "--linearizable", description = QuorateCommand.LINEARIZABLE)
+  private boolean linearizable;
+
+  @Mixin private Display display = new Display();
+
+  public StatCommand(QuorateCommand quorate) {
+    this.quorate = quorate;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    display.show(
+        quorate.context(),
+        () ->
+            quorate
+                .client
+                .connect()
+                .exists(path, QuorateCommand.consistency(linearizable))
+                .map(stat -> StatView.of(path, stat))
+                .orElseThrow(
+                    () ->
+                        new CommandFailure(ExitCodes.FAILED, "stat " + path + ": no such znode")));
+    return ExitCodes.OK;
+  }
+}

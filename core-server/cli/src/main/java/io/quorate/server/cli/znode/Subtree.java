@@ -1,0 +1,139 @@
+package io.quorate.server.cli.znode;
+
+import io.quorate.client.ChildrenPage;
+import io.quorate.client.NoAuthException;
+import io.quorate.client.NoNodeException;
+import io.quorate.client.NotEmptyException;
+import io.quorate.client.QuorateClient;
+import io.quorate.data.ZnodePath;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A znode and all znodes below it, which may not fit into memory. Other clients may delete znodes
+ * meanwhile, except for the root.
+ */
+public record Subtree(QuorateClient client, String root) {
+  /** Number of requests that are sent at once. */
+  private static final int BATCH = 256;
+
+  /** Returns a walk that fails at the first znode that the client may not read. */
+  public Walk walk() {
+    return new Walk(null);
+  }
+
+  /** Returns a walk that skips the subtrees below the root that the client may not read. */
+  public Walk walk(Consumer<String> unreadable) {
+    return new Walk(unreadable);
+  }
+
+  /** The paths of the subtree in name order, parents first. */
+  public final class Walk {
+    private final Deque<Listing> stack = new ArrayDeque<>(List.of(list(root, "")));
+
+    private final @Nullable Consumer<String> unreadable;
+    private boolean hasChildren;
+
+    private Walk(@Nullable Consumer<String> unreadable) {
+      this.unreadable = unreadable;
+    }
+
+    /** Returns whether the znode that {@link #next} has returned last has children. */
+    public boolean hasChildren() {
+      return hasChildren;
+    }
+
+    /** Returns the next path; null after the last. */
+    public @Nullable String next() throws InterruptedException {
+      while (!stack.isEmpty()) {
+        Listing listing = stack.pop();
+        ChildrenPage page;
+        try {
+          page = client.join(listing.page());
+        } catch (NoNodeException e) {
+          requireBelowRoot(listing.path(), e);
+          continue;
+        } catch (NoAuthException e) {
+          if (unreadable == null || listing.path().equals(root)) {
+            throw e;
+          }
+          unreadable.accept(listing.path());
+          continue;
+        }
+        if (page.more()) {
+          stack.push(list(listing.path(), page.last()));
+        }
+        for (int i = page.names().size() - 1; i >= 0; i--) {
+          stack.push(list(ZnodePath.child(listing.path(), page.names().get(i)), ""));
+        }
+        if (listing.after().isEmpty()) {
+          hasChildren = !page.names().isEmpty();
+          return listing.path();
+        }
+      }
+      return null;
+    }
+  }
+
+  /** A request for the children of a znode whose names follow {@code after}. */
+  private record Listing(String path, String after, CompletableFuture<ChildrenPage> page) {}
+
+  private Listing list(String path, String after) {
+    return new Listing(path, after, client.childrenPageAsync(path, after, BATCH));
+  }
+
+  /** Deletes the subtree, leaves first, and returns the number of znodes that this has deleted. */
+  public long delete() throws InterruptedException {
+    long deleted = 0;
+    Deque<String> parents = new ArrayDeque<>();
+    List<String> batch = List.of(root);
+    while (!batch.isEmpty()) {
+      List<CompletableFuture<Void>> deletions = batch.stream().map(client::deleteAsync).toList();
+      for (int i = 0; i < batch.size(); i++) {
+        try {
+          client.join(deletions.get(i));
+          deleted++;
+        } catch (NotEmptyException e) {
+          parents.push(batch.get(i));
+        } catch (NoNodeException e) {
+          requireBelowRoot(batch.get(i), e);
+        }
+      }
+      batch = parents.isEmpty() ? List.of() : children(parents.getFirst());
+      if (batch.isEmpty() && !parents.isEmpty()) {
+        batch = List.of(parents.pop());
+      }
+    }
+    return deleted;
+  }
+
+  private List<String> children(String path) throws InterruptedException {
+    try {
+      return client.childrenPage(path, "", BATCH).names().stream()
+          .map(name -> ZnodePath.child(path, name))
+          .toList();
+    } catch (NoNodeException e) {
+      requireBelowRoot(path, e);
+      return List.of();
+    }
+  }
+
+  private void requireBelowRoot(String path, NoNodeException missing) {
+    if (path.equals(root)) {
+      throw missing;
+    }
+  }
+
+  /** Returns whether a znode exists, even if the user cannot read it. */
+  public static boolean exists(QuorateClient client, String path) throws InterruptedException {
+    try {
+      return client.exists(path).isPresent();
+    } catch (NoAuthException e) {
+      return true;
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package io.quorate.server.cli.znode;
+
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.io.ExitCodes;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+
+/** {@code quorate sync}. */
+@Command(
+    name = "sync",
+    header = "Wait until the server has all earlier writes",
+    footer = "quorate sync",
+    description = {
+      "Waits until the server has applied every write that was acknowledged before.",
+      "The exit code is 69 if there is no quorum in time."
+    })
+public final class SyncCommand implements Callable<Integer> {
+  private final QuorateCommand quorate;
+
+  public SyncCommand(QuorateCommand quorate) {
+    this.quorate = quorate;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    quorate.client.connect().sync();
+    return ExitCodes.OK;
+  }
+}

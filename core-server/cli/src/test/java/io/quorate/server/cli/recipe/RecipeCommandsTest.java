@@ -1,0 +1,431 @@
+package io.quorate.server.cli.recipe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.Quorate;
+import io.quorate.client.Op;
+import io.quorate.data.CreateMode;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.Decision;
+import io.quorate.recipes.Grant;
+import io.quorate.recipes.LockPolicy;
+import io.quorate.recipes.config.Config;
+import io.quorate.recipes.discovery.Health;
+import io.quorate.recipes.discovery.Instance;
+import io.quorate.recipes.leader.LeaderLatch;
+import io.quorate.recipes.lock.Acquirable;
+import io.quorate.recipes.queue.Item;
+import io.quorate.recipes.queue.WorkQueue;
+import io.quorate.server.cli.CommandRun;
+import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.embedded.EmbeddedEnsemble;
+import io.quorate.server.embedded.QuorateEnsemble;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Goal: the commands show and change the state of recipes. Method: runs them against real recipes.
+ */
+@QuorateEnsemble(servers = 1)
+@Tag("slow")
+class RecipeCommandsTest {
+  private static final Duration PATIENCE = EmbeddedEnsemble.PATIENCE;
+
+  private final EmbeddedEnsemble ensemble;
+  private final Quorate ann;
+  private final Quorate bob;
+
+  RecipeCommandsTest(EmbeddedEnsemble ensemble) {
+    this.ensemble = ensemble;
+    this.ann = Quorate.on(ensemble.client("ann"));
+    this.bob = Quorate.on(ensemble.client("bob"));
+  }
+
+  @Test
+  @Tag("smoke")
+  void who_showsTheHolderThenTheWaiters() throws InterruptedException {
+    assertThat(succeed("who", "/lock")).startsWith("/lock does not exist.");
+    succeed("create", "/lock");
+    assertThat(succeed("who", "/lock")).isEqualTo("Nobody holds or waits for /lock.\n");
+    Grant grant = ann.lock("/lock").acquire();
+    enqueue(bob.lock("/lock"), "/lock", 2);
+    enqueue(ann.lock("/lock"), "/lock", 3);
+
+    assertThat(who("/lock")).containsExactly("holds lock ann", "waits lock bob", "waits lock ann");
+    assertThat(succeed("who", "--json", "/lock"))
+        .hasLineCount(1)
+        .contains("{\"holds\":true,\"kind\":\"lock\",\"client\":\"ann\"")
+        .contains("\"token\":\"" + grant.fencingToken() + "\"");
+  }
+
+  @Test
+  void locks_listsEachKind_andNamesWhatItCannotRead() throws InterruptedException {
+    long token = ann.lock("/all/z/lock").acquire().fencingToken();
+    enqueue(bob.lock("/all/z/lock"), "/all/z/lock", 2);
+    ann.leader("/all/election", "a").start().await(PATIENCE);
+    ann.semaphore("/all/pool", 3).permits(2).acquire();
+    bob.semaphore("/all/pool", 3).acquire();
+    ann.readWriteLock("/all/rw").readLock().acquire();
+    ann.queue("/all/queue", Codec.TEXT).put("item");
+    ann.client()
+        .multi(IntStream.range(0, 600).mapToObj(i -> Op.create("/all/leaf-" + i, null)).toList());
+    succeed("create", "/all/hidden", "--acl", "world:anyone:c");
+
+    assertThat(
+            succeed("locks", "/all/")
+                .replaceAll(" +\\d+ +up to \\w+", "")
+                .replaceAll(" +", " ")
+                .lines())
+        .containsExactly(
+            "PATH KIND HOLDER TOKEN HELD-FOR WAITERS",
+            "/all/election election a 0",
+            "/all/pool semaphore ann (2 permits) 0",
+            "/all/pool semaphore bob (1 permit) 0",
+            "/all/rw read-write lock ann (read) 0",
+            "/all/z/lock lock ann 1",
+            "Warning: The list can be incomplete. You may not read all of /all/hidden.");
+    assertThat(succeed("locks", "--json", "/all"))
+        .hasLineCount(1)
+        .contains("\"token\":\"" + token + "\"", "\"unreadable\":[\"/all/hidden\"]");
+    for (String list : List.of("who", "leader ls", "queue ls", "config ls")) {
+      assertThat(succeed((list + " /all").split(" ")))
+          .as(list)
+          .contains("not read all of /all/hidden");
+    }
+    for (String list : List.of("locks", "leader ls", "queue ls", "config ls")) {
+      assertThat(run((list + " /absent").split(" ")).err())
+          .as(list)
+          .contains("/absent does not exist");
+    }
+  }
+
+  @Test
+  void locks_findsARequestBehindManyOtherChildren() throws InterruptedException {
+    succeed("create", "-p", "/crowded/accounts");
+    ann.client()
+        .multi(
+            IntStream.range(0, 50)
+                .mapToObj(i -> Op.create("/crowded/accounts/customer-" + i, null))
+                .toList());
+    ann.lock("/crowded/accounts/customer-1").acquire();
+    bob.client()
+        .create(
+            "/crowded/accounts/faf14c1e__lock__",
+            Codec.TEXT.encode("host"),
+            CreateMode.EPHEMERAL_SEQUENTIAL);
+
+    for (String command : List.of("locks", "who")) {
+      assertThat(succeed(command, "/crowded"))
+          .containsPattern(
+              "\n/crowded/accounts +lock +host .*\n/crowded/accounts/customer-1 +lock +ann ");
+    }
+  }
+
+  @Test
+  void commandsOnAParent_nameTheRecipesBelowIt() throws InterruptedException {
+    ann.lock("/parent/lock").acquire();
+    ann.leader("/parent/election", "a").start().await(PATIENCE);
+    succeed("queue", "put", "/parent/queue", "item");
+    succeed("config", "set", "/parent/config", "value");
+
+    assertThat(succeed("who", "/parent"))
+        .containsPattern("\n/parent/lock +lock +ann ")
+        .doesNotContain("Nobody");
+    assertThat(succeed("queue", "ls", "/parent")).containsPattern("\n/parent/queue +1 +0 +0 +0\n$");
+    assertThat(succeed("config", "ls", "/parent"))
+        .containsPattern("\n/parent/config +0 +5 ")
+        .doesNotContain(".history");
+    assertThat(succeed("service", "ls", "absent")).contains("There is no service absent");
+    Map.of(
+            "recall /parent",
+            "/parent/lock",
+            "leader depose /parent",
+            "/parent/election",
+            "queue stat /parent",
+            "/parent/queue",
+            "queue dead /parent",
+            "/parent/queue",
+            "queue put /parent item",
+            "/parent/queue",
+            "config get /parent",
+            "/parent/config",
+            "config history /parent",
+            "/parent/config",
+            "config diff /parent",
+            "/parent/config")
+        .forEach(
+            (line, below) -> {
+              CommandRun run = run(line.split(" "));
+              assertThat(run.exitCode()).as(line).isEqualTo(ExitCodes.FAILED);
+              assertThat(run.err()).as(line).contains("below it: ", below);
+            });
+  }
+
+  @Test
+  void who_showsAPersistentChildThatBlocksTheLock() {
+    succeed("create", "-p", "--sequential", "/blocked/report-");
+
+    assertThat(run("lock", "--wait", "0s", "/blocked", "--", "true").exitCode())
+        .isEqualTo(ExitCodes.FAILED);
+    assertThat(succeed("who", "/blocked"))
+        .contains("each one blocks all requests", "\n  /blocked/report-0000000000\n")
+        .doesNotContain("Nobody");
+  }
+
+  @Test
+  void fencingToken_isDecimalInEachOutput() throws InterruptedException {
+    Grant grant = ann.lock("/decimal").acquire();
+    String request =
+        ann.client().children("/decimal").names().stream()
+            .filter(name -> name.startsWith("lock-"))
+            .findFirst()
+            .orElseThrow();
+
+    assertThat(
+            List.of(
+                grant.toString(),
+                succeed("who", "/decimal"),
+                succeed("recall", "/decimal"),
+                run("lock", "--wait", "0s", "/decimal", "--", "true").err()))
+        .allSatisfy(
+            text ->
+                assertThat(text)
+                    .contains(" " + grant.fencingToken())
+                    .doesNotContain(Long.toHexString(grant.fencingToken())));
+    assertThat(succeed("stat", "/decimal/" + request))
+        .endsWith("fencingToken = " + grant.fencingToken() + "\n");
+    assertThat(succeed("stat", "/decimal")).doesNotContain("fencingToken");
+  }
+
+  @Test
+  void who_namesOtherLibraries_andWarnsIfTwoCanHold() throws InterruptedException {
+    ann.lock("/mixed").acquire();
+    for (String prefix : List.of("0af14c1e__lock__", "_c_" + new UUID(1, 2) + "-latch-")) {
+      assertThat(succeed("who", "/mixed")).doesNotContain("Warning");
+      bob.client()
+          .create("/mixed/" + prefix, Codec.TEXT.encode("host"), CreateMode.EPHEMERAL_SEQUENTIAL);
+    }
+
+    assertThat(succeed("who", "/mixed"))
+        .containsPattern("\nholds +lock +ann .*\nwaits +lock \\(kazoo\\) +host ")
+        .containsPattern("\nholds +leadership \\(Curator\\) +host ")
+        .contains(
+            "Warning: With its defaults, Curator's LeaderLatch does not wait for Quorate's lock");
+    assertThat(succeed("who", "--json", "/mixed"))
+        .contains("\"library\":\"kazoo\"", "\"warnings\":[\"With");
+  }
+
+  @Test
+  void lockOnThePathOfAnElection_waitsForTheLeader() throws InterruptedException {
+    ann.leader("/billing", "a").start().await(PATIENCE);
+
+    var script = run("lock", "--wait", "0s", "/billing", "--", "true");
+
+    assertThat(script.exitCode()).isNotEqualTo(ExitCodes.OK);
+    assertThat(script.err()).contains("held by client 'a'");
+  }
+
+  @Test
+  void who_showsAnIdleHolder() throws InterruptedException {
+    ann.lock("/cached").cached().acquire().close();
+
+    ensemble.await("the idle holder", () -> who("/cached").equals(List.of("idle lock ann")));
+    assertThat(succeed("who", "--json", "/cached")).contains("\"holds\":true", "\"idle\":true");
+  }
+
+  @Test
+  void who_knowsLocksWithSeveralHolders() throws InterruptedException {
+    enqueue(ann.readWriteLock("/rw").readLock(), "/rw", 1);
+    enqueue(bob.readWriteLock("/rw").readLock(), "/rw", 2);
+    enqueue(ann.readWriteLock("/rw").writeLock(), "/rw", 3);
+    enqueue(bob.readWriteLock("/rw").readLock(), "/rw", 4);
+    assertThat(who("/rw"))
+        .containsExactly("holds read ann", "holds read bob", "waits write ann", "waits read bob");
+
+    enqueue(ann.semaphore("/pool", 3).permits(2), "/pool", 1);
+    enqueue(bob.semaphore("/pool", 3).permits(2), "/pool", 2);
+    enqueue(bob.semaphore("/pool", 3), "/pool", 3);
+    assertThat(who("/pool"))
+        .containsExactly("holds 2 permits ann", "waits 2 permits bob", "waits 1 permit bob");
+  }
+
+  @Test
+  void who_showsWaitersOfAPolicyAndOfALockDelay() throws InterruptedException {
+    LockPolicy first =
+        (own, all) -> own.equals(all.get(0)) ? Decision.grant() : Decision.waitFor(all.get(0));
+    ann.lock("/policy").policy(first).acquire();
+    enqueue(bob.lock("/policy").policy(first), "/policy", 2);
+    assertThat(who("/policy")).containsExactly("holds lock ann", "waits lock bob");
+
+    ann.lock("/delay").lockDelay(Duration.ofHours(1)).acquire();
+    enqueue(bob.lock("/delay").lockDelay(Duration.ofHours(1)), "/delay", 2);
+    ensemble.expireSession(ann.client());
+    ensemble.await("the delay", () -> who("/delay").equals(List.of("waits lock bob")));
+  }
+
+  /** The console's {@code RecipesTest} checks these names against Curator itself. */
+  @Test
+  void who_knowsTheReadWriteLockOfCurator() throws InterruptedException {
+    ann.client().create("/curator", null);
+    for (String label : List.of("__READ__", "__READ__", "__WRIT__")) {
+      String path = "/curator/_c_" + new UUID(1, 2) + "-" + label;
+      ann.client().create(path, Codec.TEXT.encode("host"), CreateMode.EPHEMERAL_SEQUENTIAL);
+    }
+
+    assertThat(who("/curator"))
+        .containsExactly(
+            "holds read (Curator) host", "holds read (Curator) host", "waits write (Curator) host");
+  }
+
+  @Test
+  void watch_printsEachChange() throws InterruptedException {
+    CommandRun watch =
+        CommandRun.begin(ensemble.connectString(), "who", "--watch", "--json", "/watched");
+    ensemble.await("the first state", () -> watch.out().contains("[]"));
+    ann.lock("/watched").acquire();
+    ensemble.await("the holder", () -> watch.out().contains("ann"));
+
+    assertThat(watch.stop().exitCode()).isZero();
+    assertThat(watch.out()).hasLineCount(2);
+  }
+
+  @Test
+  void textFromZnodes_cannotControlTheTerminal() throws InterruptedException {
+    String hostile = "\033[2J\u009b1m\nforged\u202e";
+    ann.leader("/hostile/election", hostile).start().await(PATIENCE);
+    ann.queue("/hostile/queue", Codec.TEXT).put(hostile);
+    succeed("config", "set", "/hostile/config", "harmless");
+    succeed("config", "set", "/hostile/config", hostile);
+
+    assertThat(succeed("who", "/hostile/election")).hasLineCount(2);
+    assertThat(
+            List.of(
+                succeed("who", "/hostile/election"),
+                succeed("leader", "ls", "/hostile"),
+                succeed("queue", "stat", "/hostile/queue"),
+                succeed("config", "diff", "/hostile/config"),
+                succeed("leader", "depose", "/hostile/election")))
+        .allSatisfy(out -> assertThat(out).contains("\\u001b[2J").matches("[ -~\n]*"));
+  }
+
+  @Test
+  void leader_isListedAndDeposed() throws InterruptedException {
+    ann.leader("/leaders/eu/billing", "a").start().await(PATIENCE);
+    LeaderLatch second = bob.leader("/leaders/eu/billing", "b").start();
+    ann.lock("/leaders/lock").acquire();
+    ensemble.await("both", () -> who("/leaders/eu/billing").size() == 2);
+
+    assertThat(succeed("leader", "ls", "/leaders"))
+        .hasLineCount(2)
+        .containsPattern("\n/leaders/eu/billing +a +\\d+ +b\n");
+    assertThat(succeed("leader", "depose", "/leaders/eu/billing")).isEqualTo("asked a\n");
+    second.await(PATIENCE);
+    assertThat(run("leader", "depose", "/leaders/none").exitCode()).isEqualTo(ExitCodes.FAILED);
+    assertThat(run("leader", "depose", "/leaders/none").err()).contains("nobody leads");
+    assertThat(run("leader", "depose", "/leaders/lock").err()).contains("nobody leads");
+  }
+
+  @Test
+  void depose_explainsThatCuratorsLeaderCannotBeAsked() throws InterruptedException {
+    ann.client().create("/latch", null);
+    String path = "/latch/_c_" + new UUID(1, 2) + "-latch-";
+    ann.client().create(path, Codec.TEXT.encode("host"), CreateMode.EPHEMERAL_SEQUENTIAL);
+
+    var depose = run("leader", "depose", "/latch");
+
+    assertThat(depose.exitCode()).isEqualTo(ExitCodes.FAILED);
+    assertThat(depose.err()).contains("another library (Curator)").doesNotContain("nobody leads");
+    assertThat(succeed("leader", "ls", "/latch")).containsPattern("\n/latch +host +\\d+ ");
+  }
+
+  @Test
+  void queue_takesItemsAndRepairsDeadLetters() throws InterruptedException {
+    WorkQueue<String> queue = ann.queue("/mail", Codec.TEXT).maxAttempts(1);
+    assertThat(run("queue", "stat", "/mail").err()).contains("queue /mail does not exist");
+    String first = succeed("queue", "put", "/mail", "one").strip();
+    String second = succeed("queue", "put", "/mail", "two").strip();
+    for (String expected : List.of("one", "two")) {
+      try (Item<String> item = queue.poll(PATIENCE)) {
+        assertThat(item.value()).isEqualTo(expected);
+        item.retry("no such user");
+      }
+    }
+    assertThat(succeed("queue", "dead", "/mail"))
+        .containsPattern(first + " +1 .*no such user +one\n")
+        .contains(second);
+
+    succeed("queue", "discard", "/mail", second);
+    succeed("queue", "requeue", "/mail", first);
+    long requeued = queue.oldest().orElseThrow().sinceMillis();
+    ensemble.await("a later time", () -> System.currentTimeMillis() > requeued + 20);
+    queue.priority(9).put("urgent, but younger");
+
+    assertThat(succeed("queue", "stat", "/mail")).containsPattern("\n2 +0 +0 +0 .* one\n");
+    assertThat(run("queue", "requeue", "/mail", second).exitCode()).isEqualTo(ExitCodes.FAILED);
+  }
+
+  @Test
+  void service_showsHealthAndUnreadableInstances() throws InterruptedException {
+    ann.register("pay", Instance.at("a", 80).id("1").zone("eu")).start().await(PATIENCE);
+    Instance failing = Instance.at("b", 81).id("2").health(Health.DEGRADED).draining(true);
+    bob.register("pay", failing).start().await(PATIENCE);
+    succeed("create", "-p", "/services/shop/broken", "no JSON");
+
+    assertThat(succeed("service", "ls"))
+        .containsPattern("pay +1 +a:80 +UP +eu +1\npay +2 +b:81 +DEGRADED, draining +- +1\n")
+        .contains("/services/shop/broken");
+    assertThat(succeed("service", "ls", "pay")).doesNotContain("shop");
+  }
+
+  @Test
+  void config_sharesTheHistoryOfTheApplication() throws InterruptedException {
+    Config<String> config = ann.config("/app/limits", Codec.TEXT).history(150);
+    for (int version = 0; version <= 120; version++) {
+      config.set("name = a\nmax = " + version);
+    }
+
+    assertThat(succeed("config", "set", "/app/limits", "name = a\nmax = 0"))
+        .isEqualTo("version = 121\n");
+    assertThat(config.versions()).hasSize(120).endsWith(120L);
+    assertThat(succeed("config", "history", "/app/limits")).containsPattern("\n121 +16 .*\n$");
+    assertThat(succeed("config", "diff", "/app/limits"))
+        .startsWith("--- /app/limits version 120\n+++ /app/limits version 121\n")
+        .endsWith(" name = a\n-max = 120\n+max = 0\n");
+    assertThat(succeed("config", "get", "/app/limits", "7")).endsWith("max = 7\n");
+
+    assertThat(succeed("config", "rollback", "/app/limits", "9")).isEqualTo("version = 122\n");
+    assertThat(succeed("config", "get", "/app/limits")).endsWith("max = 9\n");
+    assertThat(config.valueAt(config.rollBackTo(121))).endsWith("max = 0");
+    assertThat(run("config", "rollback", "/app/limits", "999").err()).contains("no version 999");
+  }
+
+  /** Requests a lock, and waits until its queue has the given number of requests. */
+  private void enqueue(Acquirable<?> lock, String path, int requests) {
+    var unused = lock.acquireAsync(Duration.ofHours(1));
+    ensemble.await("request " + requests, () -> ann.requestsAsync(path).join().size() == requests);
+  }
+
+  /** Returns the first three cells of each row. */
+  private List<String> who(String path) {
+    return succeed("who", path)
+        .lines()
+        .skip(1)
+        .map(row -> row.replaceAll(" +0x.*", "").replaceAll(" +", " "))
+        .toList();
+  }
+
+  private String succeed(String... args) {
+    CommandRun run = run(args);
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    return run.out();
+  }
+
+  private CommandRun run(String... args) {
+    return CommandRun.of(ensemble.connectString(), args);
+  }
+}

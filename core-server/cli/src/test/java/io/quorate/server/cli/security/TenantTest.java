@@ -1,0 +1,405 @@
+package io.quorate.server.cli.security;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Map.entry;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.Quorate;
+import io.quorate.client.CreateOptions;
+import io.quorate.client.Deadline;
+import io.quorate.client.NoAuthException;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
+import io.quorate.client.QuotaExceededException;
+import io.quorate.data.Acl;
+import io.quorate.data.CreateMode;
+import io.quorate.data.Identity;
+import io.quorate.recipes.Codec;
+import io.quorate.recipes.InvalidValueException;
+import io.quorate.recipes.config.Config;
+import io.quorate.recipes.discovery.Instance;
+import io.quorate.server.cli.CommandRun;
+import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.cli.znode.Subtree;
+import io.quorate.server.config.ServerConfig;
+import io.quorate.server.embedded.EmbeddedEnsemble;
+import io.quorate.server.security.Users;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Everything that a tenant creates is as protected as its subtree, below a closed root. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class TenantTest {
+  private static final Duration LONG = Duration.ofSeconds(30);
+  private static final List<Acl> OF_ANN =
+      List.of(new Acl(Acl.ALL, user("ann")), new Acl(Acl.READ, user("reader")));
+
+  private interface Use {
+    void of(Quorate quorate, String path) throws InterruptedException;
+  }
+
+  private static final Map<String, Use> RECIPES =
+      Map.ofEntries(
+          entry("lock", (q, path) -> q.lock(path).acquire(LONG)),
+          entry("lockAll", (q, path) -> q.lockAll(path + "/1", path + "/2").acquire(LONG)),
+          entry("readWriteLock", (q, path) -> q.readWriteLock(path).writeLock().acquire(LONG)),
+          entry("semaphore", (q, path) -> q.semaphore(path, 2).acquire(LONG)),
+          entry("leader", (q, path) -> ready(q.leader(path, "a").lockDelay(LONG).start()::await)),
+          entry("config", (q, path) -> setTwice(q.config(path, Codec.TEXT).history(3))),
+          entry("configTree", (q, path) -> q.configTree(path).update(Map.of("a/b", "1"))),
+          entry("queue", TenantTest::putAndTake),
+          entry(
+              "register",
+              (q, path) -> ready(q.register("pay", Instance.at("h", 1)).root(path).start()::await)),
+          entry(
+              "persistentNode",
+              (q, path) -> ready(q.persistentNode(path, Codec.TEXT, "a").start()::await)),
+          entry(
+              "group", (q, path) -> ready(q.group(path, Codec.TEXT).join("a", "b").start()::await)),
+          entry(
+              "partitioner",
+              (q, path) -> ready(q.partitioner(path, "a", List.of("i")).start()::await)),
+          entry("atomicLong", (q, path) -> q.atomicLong(path).incrementAndGet()),
+          entry("atomicValue", (q, path) -> q.atomicValue(path, Codec.TEXT, "a").set("b")),
+          entry("ids", (q, path) -> q.ids(path, 10).next()),
+          entry("countDownLatch", (q, path) -> q.countDownLatch(path, 2).countDown()),
+          entry("barrier", (q, path) -> q.barrier(path).set()),
+          entry("doubleBarrier", (q, path) -> q.doubleBarrier(path, 1).enter(LONG)));
+
+  private static final Set<String> CREATE_NOTHING =
+      Set.of("nearCache", "treeCache", "discover", "reaper");
+
+  private EmbeddedEnsemble ensemble;
+  private QuorateClient admin;
+
+  private interface Wait {
+    void atMost(Duration timeout) throws InterruptedException;
+  }
+
+  /** Waits for a background recipe, or for its first refusal, which it would retry forever. */
+  private static void ready(Wait wait) throws InterruptedException {
+    Deadline deadline = Deadline.after(LONG, System::nanoTime);
+    while (true) {
+      try {
+        wait.atMost(Duration.ofMillis(50));
+        return;
+      } catch (QuorateException e) {
+        if (deadline.hasPassed() || e.getMessage().contains("not permitted")) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private static void setTwice(Config<String> config) throws InterruptedException {
+    config.set("a");
+    config.set("b");
+  }
+
+  private static void putAndTake(Quorate quorate, String path) throws InterruptedException {
+    quorate.queue(path, Codec.TEXT).delay(LONG).put("later");
+    quorate.queue(path, Codec.TEXT).putAll(List.of("a", "b"));
+    assertThat(quorate.queue(path, Codec.TEXT).poll(LONG)).isNotNull();
+  }
+
+  private static Identity user(String name) {
+    return new Identity(Identity.USER, name);
+  }
+
+  @BeforeAll
+  void start(@TempDir Path directory) throws IOException {
+    List<String> users =
+        Stream.of("admin", "operator", "ann", "bob", "reader")
+            .map(name -> Users.tokenLine(name, name))
+            .toList();
+    ensemble =
+        EmbeddedEnsemble.builder()
+            .servers(1)
+            .setting("auth.users.file", Files.write(directory.resolve("users"), users).toString())
+            .setting("auth.required", "on")
+            .setting("auth.admins", "user:admin")
+            .setting("auth.operators", "user:operator")
+            .start();
+    admin = client("admin", "/");
+  }
+
+  @AfterAll
+  void stop() {
+    ensemble.close();
+  }
+
+  private QuorateClient client(String user, String namespace) {
+    return ensemble.client(
+        ensemble.clientBuilder(user).credential("token", user).namespace(namespace));
+  }
+
+  private CommandRun run(String user, String line) {
+    return withInput("", user, line);
+  }
+
+  private CommandRun withInput(String input, String user, String line) {
+    String[] args = (line + " --auth token:" + user).split(" ");
+    return CommandRun.withInput(input, ensemble.connectString(), args);
+  }
+
+  private void protect(String path, List<Acl> acl) throws InterruptedException {
+    admin.create(path, null, CreateOptions.DEFAULT.withAcl(acl));
+  }
+
+  private List<String> subtree(String root) throws InterruptedException {
+    List<String> paths = new ArrayList<>();
+    Subtree.Walk walk = new Subtree(admin, root).walk();
+    for (String path = walk.next(); path != null; path = walk.next()) {
+      paths.add(path);
+    }
+    return paths;
+  }
+
+  private void assertAllBelongToAnn(String root) throws InterruptedException {
+    for (String path : subtree(root)) {
+      assertThat(admin.getAcl(path).acl()).as(path).isEqualTo(OF_ANN);
+    }
+  }
+
+  @Test
+  void everyRecipe_isInThisTest() {
+    assertThat(
+            Stream.of(Quorate.class.getMethods())
+                .filter(method -> method.getReturnType().getName().startsWith("io.quorate.recipes"))
+                .map(Method::getName))
+        .hasSizeGreaterThan(20)
+        .allMatch(name -> RECIPES.containsKey(name) || CREATE_NOTHING.contains(name));
+  }
+
+  /** The second subtree is below a znode that its owner may not even read. */
+  @ParameterizedTest
+  @ValueSource(strings = {"/top", "/apps/nested", "/namespace"})
+  void everyRecipe_createsItsParents_andInherits(String root) throws InterruptedException {
+    if (root.startsWith("/apps")) {
+      protect("/apps", List.of(new Acl(Acl.ALL, user("bob"))));
+    }
+    protect(root, OF_ANN);
+    boolean hasNamespace = root.equals("/namespace");
+    try (Quorate quorate = Quorate.on(client("ann", hasNamespace ? root + "/x/y" : "/"))) {
+      for (Map.Entry<String, Use> recipe : RECIPES.entrySet()) {
+        recipe.getValue().of(quorate, (hasNamespace ? "/" : root + "/") + recipe.getKey() + "/a/b");
+      }
+      assertThat(subtree(root)).hasSizeGreaterThan(3 * RECIPES.size());
+      assertAllBelongToAnn(root);
+    }
+  }
+
+  @Test
+  void recipeAtTheTopOfTheSubtree_works_andAMissingSubtreeIsNamed() throws InterruptedException {
+    protect("/flat", OF_ANN);
+    try (Quorate quorate = Quorate.on(client("ann", "/"))) {
+      setTwice(quorate.config("/flat/config", Codec.TEXT).history(3));
+      putAndTake(quorate, "/flat");
+
+      assertThatThrownBy(() -> quorate.lock("/missing/a/b").acquire(LONG))
+          .isInstanceOf(NoAuthException.class)
+          .hasMessageContaining("create /missing:");
+    }
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @MethodSource("recipes")
+  void everyRecipe_namesTheParentThatItMayNotCreate(String recipe) {
+    try (Quorate quorate = Quorate.on(client("ann", "/"))) {
+      assertThatThrownBy(() -> RECIPES.get(recipe).of(quorate, "/missing/a/b"))
+          .hasMessageContaining("create /missing: not permitted");
+    }
+  }
+
+  static Stream<String> recipes() {
+    return RECIPES.keySet().stream().sorted();
+  }
+
+  @Test
+  void refusedParent_isNamedInsideTheNamespace_andARefusedChildNamesNoParent()
+      throws InterruptedException {
+    protect("/closed", OF_ANN);
+    protect("/closed/there", OF_ANN);
+    QuorateClient bob = client("bob", "/closed");
+    CreateOptions options = CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL).withParents();
+
+    assertThatThrownBy(() -> bob.create("/there/a/b/", null, options))
+        .isInstanceOfSatisfying(
+            NoAuthException.class, e -> assertThat(e.path()).isEqualTo("/there/a/b/"))
+        .hasMessage("create /there/a/b/: cannot create /there/a: not permitted for this client");
+    assertThatThrownBy(() -> bob.create("/there/a", null, options))
+        .hasMessage("create /there/a: not permitted for this client");
+  }
+
+  @Test
+  void commands_inherit() throws InterruptedException {
+    protect("/cli", OF_ANN);
+
+    assertThat(
+            List.of(
+                run("ann", "create -p /cli/a/b/c x"),
+                run("ann", "config set /cli/config/a 1"),
+                withInput(
+                    "{\"path\":\"/\"}\n{\"path\":\"/a\"}\n", "ann", "import /cli/imported -")))
+        .allSatisfy(run -> assertThat(run.exitCode()).as(run.err()).isZero());
+
+    assertAllBelongToAnn("/cli");
+  }
+
+  @Test
+  void exportAndImport_keepAnOpenZnodeBelowAProtectedOne() throws InterruptedException {
+    protect("/source", OF_ANN);
+    protect("/source/open", Acl.OPEN);
+    protect("/source/open/a", Acl.OPEN);
+    String export = run("admin", "export /source").out();
+
+    withInput(export, "admin", "import /copy -");
+
+    assertThat(admin.getAcl("/copy/open/a").acl()).isEqualTo(Acl.OPEN);
+    assertThat(run("admin", "export /copy").out()).isEqualTo(export);
+  }
+
+  @Test
+  void history_isAsProtectedAsItsConfiguration_belowAnOpenParent() throws InterruptedException {
+    protect("/open", Acl.OPEN);
+    QuorateClient bob = client("bob", "/");
+    String folder = "/open/.history/limit";
+    try (Quorate ann = Quorate.on(client("ann", "/"))) {
+      Config<String> config = ann.config("/open/limit", Codec.TEXT).history(9);
+      setTwice(config);
+      config.set("c");
+      admin.setAcl("/open/limit", List.of(new Acl(Acl.READ | Acl.WRITE, user("ann"))));
+      List<String> entries = subtree(folder);
+      bob.set(entries.get(1), "forged".getBytes(UTF_8));
+      bob.delete(entries.get(2));
+      bob.create(entries.get(2), "forged".getBytes(UTF_8));
+      bob.create(entries.get(3).replaceFirst("2$", "3"), null);
+
+      assertThatThrownBy(() -> config.rollBackTo(0)).isInstanceOf(InvalidValueException.class);
+      assertThatThrownBy(() -> config.rollBackTo(1)).isInstanceOf(InvalidValueException.class);
+      config.set("d");
+
+      assertThat(config.versions()).containsExactly(2L);
+      assertThat(config.rollBackTo(2)).isEqualTo(4);
+      assertThat(admin.get("/open/limit").data()).isEqualTo("c".getBytes(UTF_8));
+      assertThatThrownBy(() -> bob.create(folder + "/x", null)).isInstanceOf(NoAuthException.class);
+      assertThat(subtree(folder))
+          .allSatisfy(
+              path -> assertThatThrownBy(() -> bob.get(path)).isInstanceOf(NoAuthException.class));
+    }
+  }
+
+  @Test
+  void tenant_isAddedShownListedAndRemoved() throws InterruptedException {
+    String add = "tenant add billing --owner user:ann --reader user:reader --znodes 3 --bytes 1KiB";
+    assertThat(run("ann", add).err()).contains("expected an identity from auth.admins");
+    assertThat(run("admin", add).exitCode()).isZero();
+    assertThat(run("admin", add.replace("ann", "bob")).err()).contains("/billing exists already");
+
+    QuorateClient ann = client("ann", "/billing");
+    ann.create("/a", new byte[5]);
+    assertAllBelongToAnn("/billing");
+    assertThatThrownBy(() -> ann.create("/b", new byte[1024]))
+        .isInstanceOf(QuotaExceededException.class);
+    assertThat(run("ann", "quota rm /billing").err()).contains("not permitted");
+    assertThat(run("admin", "tenant show billing").out().lines())
+        .containsExactly(
+            "path    /billing",
+            "owner   user:ann",
+            "reader  user:reader",
+            "znodes  2 of 3",
+            "bytes   5 of 1024");
+    assertThat(run("admin", "tenant list").out())
+        .containsPattern("billing +2 +3 +5 +1024 +user:ann");
+    assertThat(run("admin", "tenant list --json").out()).contains("\"owners\":[\"user:ann\"]");
+
+    assertThat(run("operator", "quota set /billing --count-hard 4").exitCode()).isZero();
+    assertThat(run("operator", "quota ls").out()).containsPattern("4 +- +1024 +- +- +/billing");
+
+    assertThat(run("admin", "tenant remove billing").err()).contains("Use --recursive");
+    assertThat(run("admin", "tenant remove billing --recursive").exitCode()).isZero();
+    assertThat(admin.exists("/billing")).isEmpty();
+    assertThat(admin.children("/zookeeper/quota").names()).isEmpty();
+    assertThat(run("admin", "tenant remove open -r").err()).contains("/open is not a tenant");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "a/b --owner user:ann",
+        "zookeeper --owner user:ann",
+        "a --owner ann",
+        "a --owner user:ann,user:bob",
+        "a --owner user:ann --znodes 0",
+        "a --owner user:ann --bytes 1MB"
+      })
+  void invalidTenant_isAUsageError(String arguments) {
+    assertThat(run("admin", "tenant add " + arguments).exitCode()).isEqualTo(ExitCodes.USAGE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"auth.viewers", "auth.admins"})
+  void newEnsembleWithoutAnAdminWhoCanLogIn_doesNotStart(String role) {
+    assertThatThrownBy(
+            () ->
+                EmbeddedEnsemble.builder()
+                    .servers(1)
+                    .setting("auth.required", "on")
+                    .setting(role, "user:ann")
+                    .start()
+                    .close())
+        .hasStackTraceContaining("nobody could create a znode");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "user:ann, auth.users.file, users, true",
+    "user:ann, auth.jwt.keys, keys, false",
+    "user:jwt:ann, auth.users.file, users, false",
+    "user:jwt:ann, auth.jwt.keys, keys, true",
+    "x509:CN=ops, client.tls.auth, optional, false",
+    "x509:CN=ops, tls.trust, ca.crt, true"
+  })
+  void admin_countsOnlyWithTheSourceOfItsIdentity(
+      String identity, String setting, String value, boolean counts) {
+    ServerConfig config =
+        ServerConfig.of("tls.certificate", "tls.crt", "auth.admins", identity, setting, value);
+
+    assertThat(config.hasAdmin()).isEqualTo(counts);
+  }
+
+  /** Recipes create their parents as containers, and an upgrade tells admins to protect them. */
+  @Test
+  void setAcl_warnsIfTheListEndsWithAContainer() throws InterruptedException {
+    admin.create("/old", null, CreateMode.CONTAINER);
+    admin.create("/old/locks", null, CreateMode.CONTAINER);
+    admin.create("/old/locks/plain", null);
+
+    assertThat(run("admin", "set-acl /old user:ann:cdrwa").err())
+        .contains("warning: /old is a container", "quorate create /old/.kept");
+    assertThat(run("admin", "set-acl /old/locks user:ann:cdrwa").err()).isEmpty();
+    assertThat(run("admin", "set-acl /old/locks/plain user:bob:cdrwa").err()).isEmpty();
+    // A client that gives its permissions away cannot look at the znode afterwards.
+    assertThat(run("ann", "set-acl /old/locks user:bob:cdrwa").exitCode()).isZero();
+  }
+}

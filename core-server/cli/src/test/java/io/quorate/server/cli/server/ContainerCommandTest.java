@@ -1,0 +1,149 @@
+package io.quorate.server.cli.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.server.cli.CommandRun;
+import io.quorate.server.config.Environment;
+import io.quorate.server.embedded.FreePorts;
+import io.quorate.server.zookeeper.migration.SourceServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code quorate server --container} never starts empty or outdated beside data of ZooKeeper. */
+@ExtendWith(RestoredProperties.class)
+class ContainerCommandTest {
+  private static final Path WRITTEN = Path.of("../embedded/src/test/resources/zookeeper");
+
+  private final int port = FreePorts.find(1).get(0);
+  private final Map<String, String> variables = new HashMap<>();
+
+  @TempDir private Path data;
+
+  @BeforeEach
+  void mountVolume() throws IOException {
+    SourceServer.copy(WRITTEN, data);
+    Stream.of("ZOO_CONF_DIR", "ZOO_DATA_DIR", "ZOO_DATA_LOG_DIR")
+        .forEach(name -> variables.put(name, data.toString()));
+    variables.put("QUORATE_CLIENT_BIND", "127.0.0.1");
+    variables.put("QUORATE_CLIENT_PORT", String.valueOf(port));
+    variables.put("QUORATE_ADMIN_PORT", "off");
+  }
+
+  private String refusal() {
+    CommandRun run = CommandRun.in(new Environment(variables, "n1"), "server", "--container");
+    assertThat(run.exitCode()).isNotZero();
+    return run.err();
+  }
+
+  private String withServer(String... command) throws InterruptedException {
+    CommandRun server = CommandRun.begin(new Environment(variables, "n1"), "server", "--container");
+    try {
+      String[] patient =
+          Stream.concat(Stream.of("--timeout", "60s"), Stream.of(command)).toArray(String[]::new);
+      return CommandRun.of("127.0.0.1:" + port, patient).out().strip();
+    } finally {
+      server.stop();
+    }
+  }
+
+  @Test
+  void singleServer_importsOnce_andNoticesLaterWritesOfZooKeeper()
+      throws IOException, InterruptedException {
+    assertThat(withServer("get", "/a")).isEqualTo("kept");
+    withServer("set", "/a", "changed");
+    assertThat(withServer("get", "/a")).isEqualTo("changed");
+
+    Files.writeString(data.resolve("version-2/log.ffffffffff"), "a later log");
+    assertThat(refusal()).contains("ZooKeeper has written", "imported-from-zookeeper");
+  }
+
+  @Test
+  void snapshotWithoutItsLog_isNotImported() {
+    variables.put("ZOO_DATA_LOG_DIR", data.resolve("not-mounted").toString());
+
+    assertThat(refusal()).contains("has no log");
+    assertThat(data.resolve("quorate")).doesNotExist();
+  }
+
+  private Environment member(int id, Path volume, List<Integer> ports) {
+    Map<String, String> all = new HashMap<>(variables);
+    all.keySet().stream()
+        .filter(name -> name.endsWith("_DIR"))
+        .toList()
+        .forEach(name -> all.put(name, volume.toString()));
+    all.put("ZOO_MY_ID", String.valueOf(id));
+    all.put(
+        "ZOO_SERVERS",
+        "server.1=127.0.0.1:%d:1;2181 server.2=127.0.0.1:%d:1;2182"
+            .formatted(ports.get(0), ports.get(1)));
+    all.put("QUORATE_CLIENT_PORT", String.valueOf(ports.get(1 + id)));
+    return new Environment(all, "");
+  }
+
+  @Test
+  void secondServer_noticesLaterWritesOfZooKeeper(@TempDir Path first)
+      throws IOException, InterruptedException {
+    List<Integer> ports = FreePorts.find(4);
+    CommandRun.of(
+        "", "import", "--zookeeper-data", data.toString(), "--data-dir", first + "/quorate");
+    CommandRun one = CommandRun.begin(member(1, first, ports), "server", "--container");
+    CommandRun two = CommandRun.begin(member(2, data, ports), "server", "--container");
+    try {
+      assertThat(CommandRun.of("127.0.0.1:" + ports.get(3), "get", "/a", "--timeout", "60s").out())
+          .startsWith("kept");
+    } finally {
+      one.stop();
+      two.stop();
+    }
+
+    Files.writeString(data.resolve("version-2/log.ffffffffff"), "a later log");
+    assertThat(CommandRun.in(member(2, data, ports), "server", "--container").err())
+        .contains("ZooKeeper has written");
+  }
+
+  /** The second server ends its process, so it needs one of its own. */
+  @Tag("slow")
+  @Test
+  void secondServer_foundsNoEmptyEnsemble(@TempDir Path empty)
+      throws IOException, InterruptedException {
+    List<Integer> ports = FreePorts.find(4);
+    CommandRun one = CommandRun.begin(member(1, empty, ports), "server", "--container");
+    ProcessBuilder builder = CommandRun.process("server", "--container").redirectErrorStream(true);
+    builder.environment().putAll(member(2, data, ports).variables());
+    Process two = builder.redirectOutput(empty.resolve("log").toFile()).start();
+    try {
+      assertThat(two.waitFor(60, TimeUnit.SECONDS)).isTrue();
+      assertThat(empty.resolve("log")).content().contains("would found an empty ensemble");
+    } finally {
+      two.destroyForcibly();
+      one.stop();
+    }
+  }
+
+  @Test
+  void ensemble_explainsTheSteps_inBothFormats() {
+    variables.put("ZOO_SERVERS", "server.1=n1:2888:3888;2181 server.2=n2:2888:3888;2181");
+    assertThat(refusal()).contains("--dry-run", "--data-dir " + data.resolve("quorate"));
+
+    variables.put("QUORATE_ENSEMBLE_SERVERS", "1@n1:2888, 2@n2:2888");
+    assertThat(refusal()).contains("but also found ZOO_SERVERS");
+
+    variables.remove("ZOO_SERVERS");
+    assertThat(refusal()).contains("insecure = yes", "peer.secret");
+
+    variables.putAll(
+        Map.of("QUORATE_INSECURE", "yes", "QUORATE_PEER_SECRET", "sixteen bytes or more"));
+    assertThat(refusal()).contains("--dry-run");
+  }
+}
