@@ -36,8 +36,8 @@
   <modules>
     <module>core-client/client</module>
     <module>core-server/server</module>
-    <module>core-server/zookeeper</module>
     <module>core-server/embedded</module>
+    <module>core-server/zookeeper</module>
     <module>recipes/recipes</module>
     <module>core-server/http</module>
     <module>core-server/console</module>

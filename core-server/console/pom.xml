@@ -91,5 +91,11 @@
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Lets the embedded servers serve ZooKeeper's clients. -->
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-zookeeper</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

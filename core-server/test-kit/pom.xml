@@ -49,6 +49,26 @@
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
+      <artifactId>quorate-http</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-dns</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
       <artifactId>quorate-embedded</artifactId>
       <exclusions>
         <exclusion>
@@ -60,6 +80,16 @@
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-dns</artifactId>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>
@@ -129,8 +159,11 @@
             <includes>
               <include>io.quorate:quorate-server</include>
               <include>io.quorate:quorate-zookeeper</include>
+              <include>io.quorate:quorate-http</include>
+              <include>io.quorate:quorate-dns</include>
               <include>io.quorate:quorate-embedded</include>
               <include>io.netty:netty-codec-http</include>
+              <include>io.netty:netty-codec-dns</include>
               <include>io.netty:netty-codec-compression</include>
               <!-- Spring Cloud brings another version of one of its three jars. -->
               <include>org.bouncycastle:*</include>

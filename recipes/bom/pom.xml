@@ -47,11 +47,6 @@
       </dependency>
       <dependency>
         <groupId>io.quorate</groupId>
-        <artifactId>quorate-embedded</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.quorate</groupId>
         <artifactId>quorate-recipes</artifactId>
         <version>${project.version}</version>
       </dependency>

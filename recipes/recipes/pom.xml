@@ -153,6 +153,12 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Lets the embedded servers serve ZooKeeper's clients. -->
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-zookeeper</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -73,6 +73,8 @@
             <classpathDependencyExclude>io.quorate:quorate-client</classpathDependencyExclude>
             <classpathDependencyExclude>io.quorate:quorate-server</classpathDependencyExclude>
             <classpathDependencyExclude>io.quorate:quorate-zookeeper</classpathDependencyExclude>
+            <classpathDependencyExclude>io.quorate:quorate-http</classpathDependencyExclude>
+            <classpathDependencyExclude>io.quorate:quorate-dns</classpathDependencyExclude>
             <classpathDependencyExclude>io.quorate:quorate-embedded</classpathDependencyExclude>
             <classpathDependencyExclude>io.netty:*</classpathDependencyExclude>
             <classpathDependencyExclude>com.google.protobuf:*</classpathDependencyExclude>

@@ -82,5 +82,11 @@
       <artifactId>spring-webflux</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Lets the embedded servers serve ZooKeeper's clients. -->
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-zookeeper</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

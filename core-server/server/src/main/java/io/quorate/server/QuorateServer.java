@@ -32,6 +32,7 @@ import io.quorate.server.storage.file.RealDisk;
 import io.quorate.server.storage.file.StorageOptions;
 import io.quorate.server.transport.EventLoops;
 import io.quorate.server.transport.client.ClientListener;
+import io.quorate.server.transport.client.ClientProtocol;
 import io.quorate.server.transport.client.HttpProtocol;
 import io.quorate.server.transport.client.Monitors;
 import io.quorate.server.transport.client.PortMeters;
@@ -46,6 +47,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -55,7 +57,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running server: a {@link NodeRunner} with its data directory, threads and ports.
+ * A running server: a {@link NodeRunner} with its data directory, threads, ports and {@link
+ * Frontends}. The command line and the test kit both start their servers with {@link #start}.
  *
  * <p>All methods are thread-safe.
  */
@@ -82,11 +85,16 @@ public final class QuorateServer implements AutoCloseable {
   private final LogArchive archive;
   private final Security security;
   private final LastBackup lastBackup;
-  private final @Nullable ReadyFile readyFile;
   private final @Nullable AdminServer admin;
-  private final @Nullable AdminServer metricsPort;
+  private final Frontends.@Nullable Port dns;
   private volatile @Nullable WebConsole console;
   private volatile @Nullable HttpProtocol http;
+
+  /** The parts that the node uses. They are closed after it, in reverse order. */
+  private final List<AutoCloseable> belowNode = new ArrayList<>();
+
+  /** The parts that use the node. They are closed before it, in reverse order. */
+  private final List<AutoCloseable> aboveNode = new ArrayList<>();
 
   /** The sockets of a server, all bound. */
   private record Sockets(
@@ -123,44 +131,40 @@ public final class QuorateServer implements AutoCloseable {
   private QuorateServer(ServerConfig config, ServerOptions options) {
     this.config = FileDescriptors.fit(config.requireConsistent()).fittedToBudget();
     this.options = options;
-    List<AutoCloseable> lasting = new ArrayList<>();
+    Running first = null;
     boolean started = false;
-    try {
-      recorder = new JournalRecorder(config, options.clock());
-      lasting.add(recorder);
-      archive = new LogArchive(config);
-      lasting.add(archive);
-      security = new Security(this.config, recorder::loginFailed);
-      lasting.add(security);
-      requireAdminForClosedRoot(config);
-      lastBackup = new LastBackup(config.dataDir());
-      admin = config.admin().isOn() ? bindAdmin() : null;
-      if (admin != null) {
-        lasting.add(admin);
+    // A rebuild must wait until the start is complete.
+    synchronized (lifecycle) {
+      try {
+        recorder = new JournalRecorder(config, options.clock());
+        belowNode.add(recorder);
+        archive = new LogArchive(config);
+        belowNode.add(archive);
+        security = new Security(this.config, recorder::loginFailed);
+        belowNode.add(security);
+        requireAdminForClosedRoot(config);
+        lastBackup = new LastBackup(config.dataDir());
+        admin = config.admin().isOn() ? bindAdmin() : null;
+        AdminServer metricsPort = config.zooKeeper().metricsPort() < 0 ? null : bindMetricsPort();
+        Path ready = config.admin().readyFile();
+        ReadyFile readyFile = ready == null ? null : above(new ReadyFile(ready, config.serverId()));
+
+        first = open(this.config, null);
+        running = first;
+        security.reportProblemsTo(problems -> post(node -> node.setFileProblems(problems)));
+        dns = config.dns().isOn() ? startDns() : null;
+        Frontends.find(Frontends.Http.class).ifPresent(api -> http = above(api.start(this)));
+        first.sockets().clients().accept();
+
+        Frontends.find(Frontends.Console.class).ifPresent(web -> console = above(web.start(this)));
+        serveOperators(metricsPort, readyFile);
+        started = true;
+      } finally {
+        if (!started) {
+          Running opened = first;
+          closeAround(opened == null ? () -> {} : opened::close);
+        }
       }
-      metricsPort = config.zooKeeper().metricsPort() < 0 ? null : bindMetricsPort(lasting);
-      Path ready = config.admin().readyFile();
-      readyFile = ready == null ? null : new ReadyFile(ready, config.serverId());
-      synchronized (lifecycle) {
-        running = open(this.config, null);
-      }
-      started = true;
-    } finally {
-      if (!started) {
-        closeReversed(lasting);
-      }
-    }
-    security.reportProblemsTo(problems -> post(node -> node.setFileProblems(problems)));
-    LiveBackups backups = new LiveBackups(() -> running.node(), recorder, config, lastBackup);
-    if (admin != null) {
-      admin.start(pages(path -> running.monitors().atAdminPort(path)), backups);
-    }
-    if (metricsPort != null) {
-      metricsPort.start(pages(path -> running.monitors().atMetricsPort(path)), backups);
-    }
-    if (readyFile != null) {
-      AdminPages probes = pages(path -> null);
-      readyFile.follow(() -> readyLine(probes.whyNotReady()));
     }
     LOG.info(
         "started; server={} version={} clients={} peers={} admin={} data={} servers={}",
@@ -173,6 +177,38 @@ public final class QuorateServer implements AutoCloseable {
         config.ensemble().servers());
     warnAboutSettings();
     warnAboutMachine();
+  }
+
+  private <T extends AutoCloseable> T above(T part) {
+    aboveNode.add(part);
+    return part;
+  }
+
+  private Frontends.Port startDns() {
+    Frontends.Dns frontend =
+        Frontends.find(Frontends.Dns.class)
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        "dns.port is set, but quorate-dns is not on the class path."));
+    return above(frontend.start(this));
+  }
+
+  private void serveOperators(@Nullable AdminServer metricsPort, @Nullable ReadyFile readyFile) {
+    LiveBackups backups = new LiveBackups(() -> running.node(), recorder, config, lastBackup);
+    if (admin != null) {
+      if (console != null) {
+        admin.serve(console);
+      }
+      admin.start(pages(path -> running.monitors().atAdminPort(path)), backups);
+    }
+    if (metricsPort != null) {
+      metricsPort.start(pages(path -> running.monitors().atMetricsPort(path)), backups);
+    }
+    if (readyFile != null) {
+      AdminPages probes = pages(path -> null);
+      readyFile.follow(() -> readyLine(probes.whyNotReady()));
+    }
   }
 
   private String readyLine(String whyNotReady) {
@@ -238,6 +274,7 @@ public final class QuorateServer implements AutoCloseable {
             "quorate-" + config.serverId() + "-admin");
     try {
       server.bind();
+      aboveNode.add(server);
       return server;
     } catch (UncheckedIOException e) {
       server.close();
@@ -250,14 +287,14 @@ public final class QuorateServer implements AutoCloseable {
     }
   }
 
-  private AdminServer bindMetricsPort(List<AutoCloseable> opened) {
+  private AdminServer bindMetricsPort() {
     AdminServer server =
         new AdminServer(
             AdminServer.Options.of(
                 config.zooKeeper().metricsBind(), config.zooKeeper().metricsPort()),
             security,
             "quorate-" + config.serverId() + "-metrics");
-    opened.add(server);
+    aboveNode.add(server);
     server.bind("metrics port", " (zookeeper.metrics.port; in a zoo.cfg metricsProvider.httpPort)");
     return server;
   }
@@ -316,7 +353,10 @@ public final class QuorateServer implements AutoCloseable {
               .start(
                   node,
                   new StatusRelay(inquiries),
-                  options.protocol().apply(info),
+                  Frontends.find(Frontends.ZooKeeper.class)
+                      .map(frontend -> frontend.start(info))
+                      .orElse(ClientProtocol.NONE),
+                  () -> http,
                   options.faults());
       if (at.storage().diskReserveBytes() > 0) {
         patient.waitForRoom(node::waitsForRoom);
@@ -343,6 +383,7 @@ public final class QuorateServer implements AutoCloseable {
         before.kill();
         ServerMeters.removeAll(options.meters(), id());
         running = open(atSamePort(before.sockets()), divergence);
+        running.sockets().clients().accept();
       }
     }
   }
@@ -412,7 +453,6 @@ public final class QuorateServer implements AutoCloseable {
     opened.add(peers);
     ClientListener clients = new ClientListener(security, loops, new PortMeters(meters));
     opened.add(clients);
-    clients.serveHttp(() -> http);
     return new Sockets(loops, peers, clients, peers.bind(), clients.bind(clientPort));
   }
 
@@ -426,8 +466,7 @@ public final class QuorateServer implements AutoCloseable {
     }
   }
 
-  // ---- configuration of the parts
-  // ----------------------------------------------------------------
+  // ---- configuration of the parts --------------------------------------------------------------
 
   private static StorageOptions storageOptions(ServerConfig config) {
     return new StorageOptions(
@@ -474,6 +513,11 @@ public final class QuorateServer implements AutoCloseable {
     return admin == null ? null : admin.address();
   }
 
+  /** The address for DNS queries; null if {@code dns.port} is off. */
+  public @Nullable InetSocketAddress dnsAddress() {
+    return dns == null ? null : dns.address();
+  }
+
   /** Returns the status at the end of the last turn. */
   public NodeStatus status() {
     return running.node().status();
@@ -499,19 +543,11 @@ public final class QuorateServer implements AutoCloseable {
     return running.sockets().peers();
   }
 
-  // ---- for the HTTP API and the console --------------------------------------------------------
+  // ---- for the frontends -----------------------------------------------------------------------
 
-  /** Lets an API answer the HTTP requests at the client port. This server closes it. */
-  public void serveHttp(HttpProtocol api) {
-    http = api;
-  }
-
-  /** Serves a console on the admin port, and closes it with this server. */
-  public void serve(WebConsole webConsole) {
-    console = webConsole;
-    if (admin != null) {
-      admin.serve(webConsole);
-    }
+  /** Returns the HTTP API, whose module must be on the class path. */
+  public HttpProtocol http() {
+    return Objects.requireNonNull(http, "quorate-http is not on the class path");
   }
 
   private CompletableFuture<byte[]> answerPeer(byte[] question) {
@@ -594,28 +630,17 @@ public final class QuorateServer implements AutoCloseable {
   private void end(Consumer<Running> ending) {
     synchronized (lifecycle) {
       if (!closed) {
-        closed = true;
-        if (readyFile != null) {
-          readyFile.close();
-        }
-        if (admin != null) {
-          admin.close();
-        }
-        if (metricsPort != null) {
-          metricsPort.close();
-        }
-        if (console != null) {
-          console.close();
-        }
-        if (http != null) {
-          http.close();
-        }
-        ending.accept(running);
-        archive.close();
-        security.close();
-        recorder.close();
+        closeAround(() -> ending.accept(running));
         ServerMeters.removeAll(options.meters(), id());
       }
     }
+  }
+
+  @GuardedBy("lifecycle")
+  private void closeAround(Runnable closeNode) {
+    closed = true;
+    closeReversed(aboveNode);
+    closeNode.run();
+    closeReversed(belowNode);
   }
 }

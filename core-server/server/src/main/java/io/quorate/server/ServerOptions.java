@@ -6,15 +6,11 @@ import io.quorate.server.base.NodeClock;
 import io.quorate.server.node.RealClock;
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.storage.Disk;
-import io.quorate.server.transport.client.ClientProtocol;
-import io.quorate.server.transport.client.ServerInfo;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
  * Objects that the program gives to a server, in addition to the configuration.
  *
- * @param protocol serves the clients that do not use the native protocol
  * @param faults told when the server cannot continue: ends the process, or lets a test know
  * @param meters registry for all metrics
  * @param observer told what the node does
@@ -24,7 +20,6 @@ import java.util.function.UnaryOperator;
  * @param needsAdminPort whether the start fails if the admin port cannot be opened
  */
 public record ServerOptions(
-    Function<ServerInfo, ClientProtocol> protocol,
     FaultHandler faults,
     MeterRegistry meters,
     NodeObserver observer,
@@ -32,20 +27,13 @@ public record ServerOptions(
     NodeClock clock,
     boolean needsAdminPort) {
   /** Returns the options for production. */
-  public static ServerOptions of(
-      Function<ServerInfo, ClientProtocol> protocol, FaultHandler faults, MeterRegistry meters) {
+  public static ServerOptions of(FaultHandler faults, MeterRegistry meters) {
     return new ServerOptions(
-        protocol,
-        faults,
-        meters,
-        new NodeObserver() {},
-        UnaryOperator.identity(),
-        new RealClock(),
-        true);
+        faults, meters, new NodeObserver() {}, UnaryOperator.identity(), new RealClock(), true);
   }
 
   /** Returns a copy with another {@code needsAdminPort}. */
   public ServerOptions withNeedOfAdminPort(boolean needed) {
-    return new ServerOptions(protocol, faults, meters, observer, disk, clock, needed);
+    return new ServerOptions(faults, meters, observer, disk, clock, needed);
   }
 }

@@ -8,11 +8,8 @@ import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerOptions;
 import io.quorate.server.config.ConfigParser;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.console.Console;
 import io.quorate.server.embedded.FreePorts;
-import io.quorate.server.http.HttpApi;
 import io.quorate.server.transport.Await;
-import io.quorate.server.zookeeper.ZooKeeperProtocol;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,10 +67,8 @@ final class SecuredServer implements AutoCloseable {
         QuorateServer.start(
             config,
             ServerOptions.of(
-                ZooKeeperProtocol::new,
                 (where, cause) -> faults.add(where + ": " + cause),
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT)));
-    Console.attachTo(server, HttpApi.attachTo(server));
     Await.until("a serving server", server::serves);
     for (String step : steps.subList(3, 6)) {
       run(step);

@@ -1,5 +1,6 @@
 package io.quorate.server.console;
 
+import io.quorate.server.Frontends;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.admin.Page;
 import io.quorate.server.admin.WebConsole;
@@ -58,11 +59,12 @@ public final class Console implements WebConsole {
     sampler.every(Duration.ofMillis(LoadHistory.INTERVAL_MILLIS), () -> history.add(server.load()));
   }
 
-  /** Serves the console on the admin port of a server, until the server is closed. */
-  public static Console attachTo(QuorateServer server, HttpApi http) {
-    Console console = new Console(server, http);
-    server.serve(console);
-    return console;
+  /** Lets each server serve a console. */
+  public static final class Provider implements Frontends.Console {
+    @Override
+    public WebConsole start(QuorateServer server) {
+      return new Console(server, HttpApi.of(server));
+    }
   }
 
   private static <T> CompletableFuture<T> submit(Worker worker, Supplier<T> task) {

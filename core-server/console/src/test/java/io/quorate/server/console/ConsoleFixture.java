@@ -13,10 +13,8 @@ import io.quorate.server.ServerOptions;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.embedded.FreePorts;
-import io.quorate.server.http.HttpApi;
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.transport.Await;
-import io.quorate.server.zookeeper.ZooKeeperProtocol;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -101,14 +99,12 @@ abstract class ConsoleFixture {
           QuorateServer.start(
               config,
               new ServerOptions(
-                  ZooKeeperProtocol::new,
                   (where, cause) -> faults.add(where + ": " + cause),
                   new SimpleMeterRegistry(),
                   new NodeObserver() {},
                   UnaryOperator.identity(),
                   clock,
                   true)));
-      Console.attachTo(servers.get(id - 1), HttpApi.attachTo(servers.get(id - 1)));
     }
     Await.until("all servers to serve", () -> servers.stream().allMatch(QuorateServer::serves));
   }

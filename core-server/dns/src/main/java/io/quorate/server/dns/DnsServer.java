@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.quorate.protocol.SocketFailure;
+import io.quorate.server.Frontends;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.config.DnsConfig;
 import io.quorate.server.threads.Guard;
@@ -26,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The DNS port of a server, for UDP and TCP. */
-public final class DnsServer implements AutoCloseable {
+public final class DnsServer implements Frontends.Port {
   private static final Logger LOG = LoggerFactory.getLogger(DnsServer.class);
 
   /** With the port 0, the system chooses a port for TCP, which may be in use for UDP. */
@@ -53,12 +54,15 @@ public final class DnsServer implements AutoCloseable {
     loops = EventLoops.start("quorate-" + server.id() + "-dns", 1);
   }
 
-  /**
-   * Opens the port {@code dns.port} of a server. The caller must close the result.
-   *
-   * @throws UncheckedIOException if the port cannot be opened; the message contains the port
-   */
-  public static DnsServer attachTo(QuorateServer server) {
+  /** Lets each server answer DNS queries. */
+  public static final class Provider implements Frontends.Dns {
+    @Override
+    public Frontends.Port start(QuorateServer server) {
+      return DnsServer.start(server);
+    }
+  }
+
+  private static DnsServer start(QuorateServer server) {
     DnsServer dns = new DnsServer(server);
     try {
       dns.open();
@@ -76,7 +80,7 @@ public final class DnsServer implements AutoCloseable {
     return dns;
   }
 
-  /** Returns the address for queries. */
+  @Override
   public InetSocketAddress address() {
     return (InetSocketAddress) sockets.get(0).localAddress();
   }

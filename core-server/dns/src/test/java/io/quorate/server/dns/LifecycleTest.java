@@ -9,7 +9,6 @@ import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.server.dns.Servers.Member;
-import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.FreePorts;
 import io.quorate.server.statemachine.StateDefect;
 import io.quorate.server.transport.Await;
@@ -125,12 +124,6 @@ class LifecycleTest {
           .isInstanceOf(UncheckedIOException.class)
           .hasMessageContainingAll("127.0.0.1:" + port, "UDP (dns.port)", "in use");
     }
-  }
-
-  @Test
-  void embeddedServer_refusesTheSettings() {
-    assertThatThrownBy(() -> EmbeddedEnsemble.builder().setting("dns.port", "8600"))
-        .hasMessageContaining("has no DNS port");
   }
 
   /** The resolver sends from 127.0.0.1, so a wildcard socket would respond from there, too. */

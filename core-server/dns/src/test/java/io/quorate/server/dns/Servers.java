@@ -13,7 +13,6 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.embedded.FreePorts;
 import io.quorate.server.threads.Guard;
 import io.quorate.server.transport.RecordedFaults;
-import io.quorate.server.zookeeper.ZooKeeperProtocol;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -67,12 +66,9 @@ final class Servers implements AutoCloseable {
             .with("client.port", 0, "admin.port", "off", "dns.port", 0, "dns.domain", "Test.")
             .with(settings);
     QuorateServer server =
-        QuorateServer.start(
-            config, ServerOptions.of(ZooKeeperProtocol::new, faults, new SimpleMeterRegistry()));
+        QuorateServer.start(config, ServerOptions.of(faults, new SimpleMeterRegistry()));
     closers.push(server::close);
-    DnsServer dns = DnsServer.attachTo(server);
-    closers.push(dns::close);
-    return new Member(server, new Resolver(dns.address()));
+    return new Member(server, new Resolver(server.dnsAddress()));
   }
 
   QuorateClient connect(Member member) {

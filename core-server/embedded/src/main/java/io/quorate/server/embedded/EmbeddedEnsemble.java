@@ -7,6 +7,8 @@ import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerOptions;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.status.NodeStatus;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -110,6 +112,27 @@ public final class EmbeddedEnsemble implements AutoCloseable {
    */
   public String connectString(int id) {
     return server(id).clientAddress();
+  }
+
+  /**
+   * {@return the base URL of one server's HTTP API, such as {@code http://127.0.0.1:15001}}
+   *
+   * @param id one of the {@link #ids}
+   */
+  public URI httpUri(int id) {
+    return server(id).httpUri();
+  }
+
+  /**
+   * {@return the address at which one server answers DNS queries, over UDP and TCP} It stays the
+   * same after a restart.
+   *
+   * @param id one of the {@link #ids}
+   * @throws IllegalStateException without the {@linkplain Builder#setting setting} {@code
+   *     dns.services}
+   */
+  public InetSocketAddress dnsAddress(int id) {
+    return server(id).dnsAddress();
   }
 
   /**
@@ -553,17 +576,15 @@ public final class EmbeddedEnsemble implements AutoCloseable {
 
     /**
      * Changes a setting of every server, as in {@code setting("snapshot.every.commands", "100")}.
+     * The ensemble chooses the ports for clients and peers itself. With {@code dns.services}, it
+     * also opens DNS ports: free ones, or consecutive ones from {@code dns.port}.
      *
      * @param name a setting from {@code docs/operations/configuration.md}
      * @param value the value as in a configuration file
      * @return this
-     * @throws IllegalArgumentException if there is no such setting, or if it is one of DNS
+     * @throws IllegalArgumentException if there is no such setting
      */
     public Builder setting(String name, String value) {
-      if (name.startsWith("dns.")) {
-        throw new IllegalArgumentException(
-            "An embedded server has no DNS port. Run `quorate server` to use " + name + ".");
-      }
       this.config = config.with(name, value);
       return this;
     }

@@ -5,10 +5,12 @@ import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerOptions;
 import io.quorate.server.base.FaultHandler;
 import io.quorate.server.base.NodeClock;
+import io.quorate.server.config.Need;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.status.NodeStatus;
-import io.quorate.server.zookeeper.ZooKeeperProtocol;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -66,6 +68,19 @@ final class EmbeddedServer {
     return config.client().bind() + ":" + config.client().port();
   }
 
+  URI httpUri() {
+    return URI.create(
+        (config.tls().clientMode() == Need.OFF ? "http://" : "https://") + clientAddress());
+  }
+
+  InetSocketAddress dnsAddress() {
+    if (!config.dns().isOn()) {
+      throw new IllegalStateException(
+          "DNS is off. Name the services that it shows in the setting dns.services.");
+    }
+    return new InetSocketAddress(config.dns().bind(), config.dns().port());
+  }
+
   boolean isRunning() {
     return running != null;
   }
@@ -87,7 +102,6 @@ final class EmbeddedServer {
         starter.apply(
             config,
             new ServerOptions(
-                ZooKeeperProtocol::new,
                 faults,
                 new SimpleMeterRegistry(),
                 new NodeObserver() {},

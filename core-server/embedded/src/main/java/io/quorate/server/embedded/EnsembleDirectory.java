@@ -1,5 +1,6 @@
 package io.quorate.server.embedded;
 
+import io.quorate.server.config.DnsConfig;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 record EnsembleDirectory(Path path, boolean temporary) {
   static final String LOOPBACK = "127.0.0.1";
+
+  /** For peers, clients and DNS. */
+  private static final int PORTS_PER_SERVER = 3;
 
   /** Opens a directory; null for a temporary one. */
   static EnsembleDirectory open(@Nullable Path given) {
@@ -42,7 +46,7 @@ record EnsembleDirectory(Path path, boolean temporary) {
    */
   List<ServerConfig> configs(ServerConfig base, int voters, int observers) {
     int count = voters + observers;
-    List<Integer> ports = ports(2 * count);
+    List<Integer> ports = ports(PORTS_PER_SERVER * count);
     List<PeerAddress> peers = new ArrayList<>();
     List<PeerAddress> clientAddresses = new ArrayList<>();
     for (int id = 1; id <= count; id++) {
@@ -60,12 +64,25 @@ record EnsembleDirectory(Path path, boolean temporary) {
     for (int id = 1; id <= count; id++) {
       configs.add(
           common.with(
-              "server.id", id,
-              "data.dir", ofServer(id),
-              "peer.port", ports.get(id - 1),
-              "client.port", ports.get(count + id - 1)));
+              "server.id",
+              id,
+              "data.dir",
+              ofServer(id),
+              "peer.port",
+              ports.get(id - 1),
+              "client.port",
+              ports.get(count + id - 1),
+              "dns.port",
+              dnsPort(base.dns(), id, ports.get(2 * count + id - 1))));
     }
     return configs;
+  }
+
+  private static String dnsPort(DnsConfig wanted, int id, int free) {
+    if (!wanted.isOn() && wanted.services().isEmpty()) {
+      return "off";
+    }
+    return String.valueOf(wanted.port() > 0 ? wanted.port() + id - 1 : free);
   }
 
   /**
@@ -80,7 +97,7 @@ record EnsembleDirectory(Path path, boolean temporary) {
         if (ports.size() != count) {
           throw new IllegalArgumentException(
               "%s holds an ensemble of %d servers, not of %d"
-                  .formatted(path, ports.size() / 2, count / 2));
+                  .formatted(path, ports.size() / PORTS_PER_SERVER, count / PORTS_PER_SERVER));
         }
         return ports;
       }

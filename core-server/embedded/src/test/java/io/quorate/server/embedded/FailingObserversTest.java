@@ -10,6 +10,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerOptions;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.faults.CapturedLog;
 import io.quorate.server.status.NodeObserver;
 import java.lang.reflect.Proxy;
 import org.junit.jupiter.api.Test;
@@ -47,7 +48,6 @@ class FailingObserversTest extends ServerFixture {
     return super.startServer(
         config,
         new ServerOptions(
-            options.protocol(),
             options.faults(),
             new BrokenCounters(),
             options.observer(),

@@ -24,7 +24,6 @@ import io.quorate.client.QuorateClientBuilder;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
-import io.quorate.server.config.FourLetterWord;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.security.Users;
 import io.quorate.server.transport.Await;
@@ -36,7 +35,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Date;
-import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -231,8 +229,6 @@ class LoginTest extends SecurityFixture {
       "on",
       "admin.port",
       0,
-      "zookeeper.words",
-      "*",
       "peer.secret",
       secret + "-of-the-peers",
       "tls.password",
@@ -264,9 +260,6 @@ class LoginTest extends SecurityFixture {
     }
     Files.writeString(users, "ann " + secret + "-without-a-hash", StandardOpenOption.APPEND);
     ensemble.client(builder().tls(trustOnly()).password("ann", secret + "-password")).sync();
-    for (FourLetterWord word : EnumSet.complementOf(EnumSet.of(FourLetterWord.STMK))) {
-      seen.append(exchange(trustOnly(), address(), word.text()));
-    }
     for (String page : List.of("/metrics", "/status", "/live", "/ready")) {
       seen.append(
           exchange(

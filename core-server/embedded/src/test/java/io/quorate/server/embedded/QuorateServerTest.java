@@ -40,20 +40,13 @@ class QuorateServerTest extends ServerFixture {
   private @Nullable Path dataDir;
 
   /** Whether the start of a server fails after its node is already running. */
-  private boolean protocolFails;
+  private boolean frontendFails;
 
   @Override
   QuorateServer startServer(ServerConfig config, ServerOptions options) {
-    ServerOptions failing =
-        ServerOptions.of(
-            info -> {
-              throw new IllegalStateException("no protocol");
-            },
-            options.faults(),
-            options.meters());
+    ServerConfig own = dataDir == null ? config : config.with("data.dir", dataDir);
     return super.startServer(
-        dataDir == null ? config : config.with("data.dir", dataDir),
-        protocolFails ? failing : options);
+        frontendFails ? own.with("dns.port", 0, "dns.services", "pay") : own, options);
   }
 
   @BeforeEach
@@ -153,9 +146,10 @@ class QuorateServerTest extends ServerFixture {
   @Test
   void startThatFailsWhenTheNodeRuns_leavesNothingOpen() {
     ensemble.stop(1);
-    protocolFails = true;
-    assertThatThrownBy(() -> ensemble.restart(1)).hasMessage("no protocol");
-    protocolFails = false;
+    frontendFails = true;
+    assertThatThrownBy(() -> ensemble.restart(1))
+        .hasMessage("dns.port is set, but quorate-dns is not on the class path.");
+    frontendFails = false;
     ensemble.restart(1);
     ensemble.awaitServing();
   }

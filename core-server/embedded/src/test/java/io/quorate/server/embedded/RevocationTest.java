@@ -21,8 +21,6 @@ import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
 import io.quorate.server.security.Users;
 import io.quorate.server.transport.Await;
-import io.quorate.server.zookeeper.protocol.ClientFrames;
-import io.quorate.server.zookeeper.protocol.Handshake;
 import io.quorate.tls.TlsFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -286,18 +284,8 @@ class RevocationTest extends SecurityFixture {
         renewing.put(end, holder);
       }
     }
-    Path old = directory.resolve("revoked-" + End.AUTHORITY_REMOVED);
-    try (Socket zooKeeper = connect(old, address())) {
-      zooKeeper
-          .getOutputStream()
-          .write(ClientFrames.encode(new Handshake.Hello(0, 40_000, 0, new byte[16], false)));
-      assertThat(zooKeeper.getInputStream().read()).isZero();
-
-      revoke(Edit.CLEAN);
-
-      revoked.forEach(Holder::awaitRefusal);
-      zooKeeper.getInputStream().readAllBytes(); // fails after 30 s, before the session ends
-    }
+    revoke(Edit.CLEAN);
+    revoked.forEach(Holder::awaitRefusal);
     for (Map.Entry<End, Holder> each : renewing.entrySet()) {
       Await.until("a reconnect: " + each.getKey(), () -> each.getValue().interruptions.get() > 0);
       each.getValue().assertKeepsItsSession();

@@ -9,6 +9,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerOptions;
+import io.quorate.server.faults.CapturedLog;
 import io.quorate.server.transport.Await;
 import io.quorate.tls.TlsFiles;
 import java.io.IOException;
@@ -61,7 +62,6 @@ abstract class SecurityFixture {
                   return QuorateServer.start(
                       config.with(common).with(settings.getOrDefault(id, new Object[0])),
                       new ServerOptions(
-                          options.protocol(),
                           options.faults(),
                           meters.get(id),
                           options.observer(),

@@ -101,7 +101,6 @@ abstract class ServerFixture {
     return QuorateServer.start(
         config,
         new ServerOptions(
-            options.protocol(),
             (where, cause) -> {
               faults.add("server " + id + ": " + where + ": " + cause);
               options.faults().fatal(where, cause);

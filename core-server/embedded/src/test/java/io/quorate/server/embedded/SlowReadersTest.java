@@ -109,7 +109,6 @@ class SlowReadersTest {
 
   private ServerOptions observed(ServerOptions options) {
     return new ServerOptions(
-        options.protocol(),
         options.faults(),
         options.meters(),
         new Overtakings(options),

@@ -3,6 +3,7 @@ package io.quorate.server.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.QuorateClient;
+import io.quorate.server.faults.CapturedLog;
 import io.quorate.server.statemachine.StateView;
 import io.quorate.server.storage.Disk;
 import io.quorate.server.storage.file.ForwardingDisk;

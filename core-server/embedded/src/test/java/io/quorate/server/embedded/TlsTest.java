@@ -187,7 +187,6 @@ class TlsTest extends SecurityFixture {
   void plainTextToATlsPort() throws Exception {
     startWithBystander("admin.port", 0);
     assertRefused(builder(), "this port requires TLS, but the client sends plain text");
-    assertThat(exchange(new Socket(HOST, address().getPort()), "srvr")).isEmpty();
     log.await("it sends plain text, but this port requires TLS");
 
     InetSocketAddress admin = ensemble.server(1).running().adminAddress();
@@ -195,7 +194,6 @@ class TlsTest extends SecurityFixture {
     assertThat(exchange(new Socket(HOST, admin.getPort()), request))
         .contains("this port requires TLS: use https://");
     assertThat(exchange(trustOnly(), admin, request)).startsWith("HTTP/1.1 200");
-    assertThat(exchange(trustOnly(), address(), "srvr")).contains("Mode: ");
   }
 
   @Test

@@ -19,6 +19,7 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.util.ReferenceCountUtil;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.data.Identity;
+import io.quorate.server.Frontends;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.config.HostPort;
@@ -114,11 +115,17 @@ public final class HttpApi implements HttpProtocol {
         "getDescription", (request, in) -> completedFuture(Response.ok(description.text())));
   }
 
-  /** Serves the API on the client port of a server, until the server is closed. */
-  public static HttpApi attachTo(QuorateServer server) {
-    HttpApi api = new HttpApi(server);
-    server.serveHttp(api);
-    return api;
+  /** Lets each server serve the API. */
+  public static final class Provider implements Frontends.Http {
+    @Override
+    public HttpProtocol start(QuorateServer server) {
+      return new HttpApi(server);
+    }
+  }
+
+  /** Returns the API of a server. */
+  public static HttpApi of(QuorateServer server) {
+    return (HttpApi) server.http();
   }
 
   /**

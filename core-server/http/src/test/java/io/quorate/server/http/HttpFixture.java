@@ -14,7 +14,6 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.embedded.FreePorts;
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.transport.Await;
-import io.quorate.server.zookeeper.ZooKeeperProtocol;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -79,7 +78,6 @@ abstract class HttpFixture {
           QuorateServer.start(
               config,
               new ServerOptions(
-                  ZooKeeperProtocol::new,
                   (where, cause) -> faults.add(where + ": " + cause),
                   newMeters(),
                   new NodeObserver() {},
@@ -87,7 +85,6 @@ abstract class HttpFixture {
                   clock,
                   true));
       servers.add(server);
-      HttpApi.attachTo(server);
     }
     Await.until("all servers to serve", () -> servers.stream().allMatch(QuorateServer::serves));
     return at(1);

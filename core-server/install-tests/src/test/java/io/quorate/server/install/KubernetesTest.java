@@ -214,7 +214,7 @@ class KubernetesTest {
         "mkdir parent/charts; cp -r chart parent/charts; helm install solr parent --wait --set"
             + " zookeeper.diagnosticMode.enabled=true");
     shell.run(
-        "tar -c -C %s/core-server/embedded/src/test/resources zookeeper | kubectl exec -i solr-zookeeper-0 -- tar -x -C /data --transform s/^zookeeper/data/"
+        "tar -c -C %s/core-server/zookeeper/src/test/resources zookeeper | kubectl exec -i solr-zookeeper-0 -- tar -x -C /data --transform s/^zookeeper/data/"
             .formatted(Shell.REPOSITORY));
     shell.run("helm upgrade solr parent --reset-values --wait");
     awaitVoters("solr-zookeeper", 1);

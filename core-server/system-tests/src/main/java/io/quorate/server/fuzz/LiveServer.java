@@ -13,11 +13,8 @@ import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerOptions;
 import io.quorate.server.cli.launcher.Directories;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.dns.DnsServer;
 import io.quorate.server.embedded.FreePorts;
-import io.quorate.server.http.HttpApi;
 import io.quorate.server.transport.Await;
-import io.quorate.server.zookeeper.ZooKeeperProtocol;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -50,7 +47,6 @@ final class LiveServer implements AutoCloseable {
 
   private Path directory;
   private QuorateServer server;
-  private DnsServer dns;
   private QuorateClient client;
 
   List<FuzzTarget> targets() {
@@ -73,11 +69,8 @@ final class LiveServer implements AutoCloseable {
         QuorateServer.start(
             config,
             ServerOptions.of(
-                ZooKeeperProtocol::new,
                 (where, cause) -> errors.add(new AssertionError(where + " has failed", cause)),
                 new SimpleMeterRegistry()));
-    HttpApi.attachTo(server);
-    dns = DnsServer.attachTo(server);
     Await.until("the server to serve", server::serves);
     client = QuorateClient.builder("127.0.0.1:" + clientPort()).build();
   }
@@ -89,7 +82,7 @@ final class LiveServer implements AutoCloseable {
 
   InetSocketAddress dnsAddress() throws IOException {
     start();
-    return dns.address();
+    return server.dnsAddress();
   }
 
   QuorateClient client() throws IOException {
@@ -112,7 +105,6 @@ final class LiveServer implements AutoCloseable {
   public void close() throws IOException {
     if (server != null) {
       client.close();
-      dns.close();
       server.close();
       log.detachAppender(appender);
       Directories.delete(directory);

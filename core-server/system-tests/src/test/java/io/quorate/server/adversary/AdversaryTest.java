@@ -8,14 +8,12 @@ import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerOptions;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.embedded.FreePorts;
-import io.quorate.server.http.HttpApi;
 import io.quorate.server.node.RealClock;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.status.NodeStatus;
 import io.quorate.server.transport.Await;
-import io.quorate.server.zookeeper.ZooKeeperProtocol;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;
@@ -94,14 +92,12 @@ class AdversaryTest {
                       "ensemble.servers",
                       "1@127.0.0.1:" + peerPort),
               new ServerOptions(
-                  ZooKeeperProtocol::new,
                   (where, cause) -> problems.add(where + " has failed: " + cause),
                   new SimpleMeterRegistry(),
                   this,
                   UnaryOperator.identity(),
                   new RealClock(),
                   false));
-      HttpApi.attachTo(server);
       Await.until("the server to serve", server::serves);
       heapAtFirst = liveHeap();
     }

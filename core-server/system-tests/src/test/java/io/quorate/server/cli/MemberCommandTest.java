@@ -16,7 +16,6 @@ import io.quorate.server.config.ServerList;
 import io.quorate.server.embedded.FreePorts;
 import io.quorate.server.node.RemovedException;
 import io.quorate.server.process.ServerProcesses;
-import io.quorate.server.zookeeper.ZooKeeperProtocol;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -93,9 +92,7 @@ class MemberCommandTest {
     servers.put(
         id,
         QuorateServer.start(
-            config,
-            ServerOptions.of(
-                ZooKeeperProtocol::new, (where, cause) -> stops.put(id, cause), meters)));
+            config, ServerOptions.of((where, cause) -> stops.put(id, cause), meters)));
   }
 
   private void found(int size) {

@@ -3,6 +3,7 @@ package io.quorate.server.zookeeper;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
+import io.quorate.server.Frontends;
 import io.quorate.server.config.ZooKeeperConfig;
 import io.quorate.server.transport.client.Admission;
 import io.quorate.server.transport.client.ClientPort;
@@ -34,6 +35,14 @@ public final class ZooKeeperProtocol implements ClientProtocol {
     jaas = file == null ? null : Jaas.follow(file, config);
     this.info = info;
     answers = new Answers(info);
+  }
+
+  /** Lets each server speak this protocol. */
+  public static final class Provider implements Frontends.ZooKeeper {
+    @Override
+    public ClientProtocol start(ServerInfo info) {
+      return new ZooKeeperProtocol(info);
+    }
   }
 
   @Override

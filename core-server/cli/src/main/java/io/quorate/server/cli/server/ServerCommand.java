@@ -12,8 +12,6 @@ import io.quorate.server.config.HostPort;
 import io.quorate.server.config.Need;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.console.Console;
-import io.quorate.server.dns.DnsServer;
 import io.quorate.server.http.HttpApi;
 import io.quorate.server.kubernetes.KubernetesApi;
 import io.quorate.server.kubernetes.StatefulSet;
@@ -21,7 +19,6 @@ import io.quorate.server.kubernetes.StatefulSetReconciler;
 import io.quorate.server.node.RemovedException;
 import io.quorate.server.security.Security;
 import io.quorate.server.threads.Worker;
-import io.quorate.server.zookeeper.ZooKeeperProtocol;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
@@ -139,15 +136,12 @@ public final class ServerCommand implements Callable<Integer> {
     }
     context.stop().arm();
     try (QuorateServer server = start(settings, found.needsAdminPort());
-        DnsServer dns = settings.dns().isOn() ? DnsServer.attachTo(server) : null;
         Worker members = new Worker("quorate-" + settings.serverId() + "-members")) {
       Supplier<ServerStatus> status =
           () -> server.status().toServerStatus(server.options().clock());
       if (found.dynamicFile() != null) {
         found.dynamicFile().follow(members, look -> server.post(node -> look.accept(node.view())));
       }
-      HttpApi http = HttpApi.attachTo(server);
-      Console.attachTo(server, http);
       if (reconciler != null) {
         Identity admin = StatefulSetReconciler.adminOf(settings);
         members.every(
@@ -156,12 +150,11 @@ public final class ServerCommand implements Callable<Integer> {
               if (!context.stop().isRequested()) {
                 reconciler.restartIfOutdated(status.get(), settings, context.stop()::request);
               }
-              reconciler.adjust(status.get(), () -> http.localClient(admin));
+              reconciler.adjust(status.get(), () -> HttpApi.of(server).localClient(admin));
             });
       }
       boolean stopped = awaitRole(server);
-      output.info(
-          startLine(server, settings) + (dns == null ? "" : ", DNS " + text(dns.address())));
+      output.info(startLine(server, settings));
       if (!stopped) {
         context.stop().await();
       }
@@ -196,7 +189,7 @@ public final class ServerCommand implements Callable<Integer> {
     try {
       return QuorateServer.start(
           settings,
-          ServerOptions.of(ZooKeeperProtocol::new, this::stopped, ProcessMeters.registry())
+          ServerOptions.of(this::stopped, ProcessMeters.registry())
               .withNeedOfAdminPort(needsAdminPort));
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(ExitCodes.CONFIG, String.valueOf(e.getMessage()));
@@ -226,7 +219,8 @@ public final class ServerCommand implements Callable<Integer> {
 
   private static String startLine(QuorateServer server, ServerConfig settings) {
     InetSocketAddress admin = server.adminAddress();
-    return "server %d of %d (%s): clients %s, peers %s, admin %s, data %s"
+    InetSocketAddress dns = server.dnsAddress();
+    return "server %d of %d (%s): clients %s, peers %s, admin %s, data %s%s"
         .formatted(
             server.id(),
             settings.ensemble().servers().size(),
@@ -236,7 +230,8 @@ public final class ServerCommand implements Callable<Integer> {
             admin == null
                 ? "off"
                 : (settings.tls().adminMode() == Need.OFF ? "http://" : "https://") + text(admin),
-            settings.dataDir());
+            settings.dataDir(),
+            dns == null ? "" : ", DNS " + text(dns));
   }
 
   private static HostPort text(InetSocketAddress address) {

@@ -21,7 +21,6 @@ import io.quorate.server.security.Users;
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.status.NodeStatus;
 import io.quorate.server.transport.Await;
-import io.quorate.server.zookeeper.ZooKeeperProtocol;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -128,7 +127,6 @@ public abstract class BackupFixture {
         QuorateServer.start(
             config,
             new ServerOptions(
-                ZooKeeperProtocol::new,
                 handler,
                 new SimpleMeterRegistry(),
                 observer,

@@ -12,7 +12,6 @@ import io.quorate.server.cli.backup.BackupFixture;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.transport.Await;
-import io.quorate.server.zookeeper.ZooKeeperProtocol;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -123,8 +122,7 @@ class StatusCommandTest extends BackupFixture {
             0,
             "admin.port",
             "off");
-    ServerOptions options =
-        ServerOptions.of(ZooKeeperProtocol::new, (where, cause) -> {}, new SimpleMeterRegistry());
+    ServerOptions options = ServerOptions.of((where, cause) -> {}, new SimpleMeterRegistry());
     try (QuorateServer copy = QuorateServer.start(config, options)) {
       awaitStatus(address(1) + ",127.0.0.1:" + copy.clientAddress().getPort(), FAILED, "2 leaders");
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code quorate server --container} never starts empty or outdated beside data of ZooKeeper. */
 @ExtendWith(RestoredProperties.class)
 class ContainerCommandTest {
-  private static final Path WRITTEN = Path.of("../embedded/src/test/resources/zookeeper");
+  private static final Path WRITTEN = Path.of("../zookeeper/src/test/resources/zookeeper");
 
   private final int port = FreePorts.find(1).get(0);
   private final Map<String, String> variables = new HashMap<>();

@@ -16,7 +16,6 @@ import io.quorate.server.embedded.FreePorts;
 import io.quorate.server.replication.EpochClock;
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.transport.Await;
-import io.quorate.server.zookeeper.ZooKeeperProtocol;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -353,7 +352,6 @@ class OneEnsembleTest {
         };
     ServerOptions options =
         new ServerOptions(
-            ZooKeeperProtocol::new,
             (where, cause) -> faults.add(where + ": " + cause),
             new SimpleMeterRegistry(),
             observer,

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(RestoredProperties.class)
 class SuccessionTest {
   /** {@code /a} with "kept", and {@code /e}, which is ephemeral; written by ZooKeeper 3.9.4. */
-  private static final Path WRITTEN = Path.of("../embedded/src/test/resources/zookeeper");
+  private static final Path WRITTEN = Path.of("../zookeeper/src/test/resources/zookeeper");
 
   @TempDir private Path directory;
 

@@ -64,8 +64,6 @@ public final class ClientListener implements AutoCloseable {
   private final List<Channel> listeners = new ArrayList<>();
   private volatile @Nullable ProtocolDetector detector;
 
-  private Supplier<@Nullable HttpProtocol> http = () -> null;
-
   /** Opens nothing before {@link #bind}. */
   public ClientListener(Security security, EventLoops loops, PortMeters meters) {
     this.security = security;
@@ -81,7 +79,7 @@ public final class ClientListener implements AutoCloseable {
   }
 
   /**
-   * Opens the client ports, which accept connections after {@link #start}.
+   * Opens the client ports, which accept connections after {@link #accept()}.
    *
    * @param port replaces {@code client.port}
    * @return the address of {@code client.port}
@@ -119,26 +117,30 @@ public final class ClientListener implements AutoCloseable {
   }
 
   /**
-   * Begins to accept.
+   * Connects the ports to the node and the protocols.
    *
    * @param inbox the node
    * @param other serves the connections that are not native
+   * @param http returns the HTTP API, which starts after the node
    * @param faults told when a connection cannot continue because of an error of the JVM
    * @return the HTTP pages of the other protocol
    */
   public Monitors start(
-      ClientInbox inbox, MemberStatuses members, ClientProtocol other, FaultHandler faults) {
+      ClientInbox inbox,
+      MemberStatuses members,
+      ClientProtocol other,
+      Supplier<@Nullable HttpProtocol> http,
+      FaultHandler faults) {
     Invariant.check(!listeners.isEmpty(), "bind() comes before start()");
     security.follow(other.files());
     ClientPort port = new ClientPort(inbox, security, meters, faults).relaying(members);
     detector = new ProtocolDetector(port, other, http);
-    listeners.forEach(listener -> listener.config().setAutoRead(true));
     return other.monitors(port, listeners.get(0).eventLoop());
   }
 
-  /** Sets the source of the HTTP API, which can arrive later. Call it before {@link #start}. */
-  public void serveHttp(Supplier<@Nullable HttpProtocol> api) {
-    http = api;
+  /** Begins to accept connections. Call it after {@link #start}. */
+  public void accept() {
+    listeners.forEach(listener -> listener.config().setAutoRead(true));
   }
 
   private void accept(SocketChannel channel, Need tls) {

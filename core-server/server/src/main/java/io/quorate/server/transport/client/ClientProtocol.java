@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /** Serves the clients of another system on the client port. */
 @FunctionalInterface
 public interface ClientProtocol {
+  /** Serves no connection. */
+  ClientProtocol NONE = (firstByte, port, channel, admission) -> null;
+
   /**
    * Creates the handler for a connection; null if no connection of this protocol begins with that
    * byte.

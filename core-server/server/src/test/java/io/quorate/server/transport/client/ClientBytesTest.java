@@ -46,7 +46,7 @@ class ClientBytesTest {
   ClientBytesTest() {
     PortMeters meters = new PortMeters(new ServerMeters(new SimpleMeterRegistry(), 1));
     ClientPort port = new ClientPort(inbox, TestClientPort.security(), meters, faults);
-    detector = new ProtocolDetector(port, TestClientPort.NONE, () -> null);
+    detector = new ProtocolDetector(port, ClientProtocol.NONE, () -> null);
   }
 
   @AfterEach

@@ -14,7 +14,6 @@ import java.util.Locale;
 
 /** A whole client port on one event loop, as in a server. The test plays the node. */
 final class TestClientPort implements AutoCloseable {
-  static final ClientProtocol NONE = (firstByte, port, channel, admission) -> null;
 
   private final RecordedFaults faults = new RecordedFaults();
   private final EventLoops loops = EventLoops.start("test-client", 1);
@@ -31,7 +30,8 @@ final class TestClientPort implements AutoCloseable {
     PortMeters meters = new PortMeters(new ServerMeters(registry, 1));
     listener = new ClientListener(security(settings), loops, meters);
     address = listener.bind(0);
-    listener.start(inbox, MemberStatuses.NONE, NONE, faults);
+    listener.start(inbox, MemberStatuses.NONE, ClientProtocol.NONE, () -> null, faults);
+    listener.accept();
   }
 
   /** Without certificates, it has no thread to close. */

@@ -1,4 +1,4 @@
-package io.quorate.server.embedded;
+package io.quorate.server.faults;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;

@@ -15,7 +15,6 @@ import io.quorate.server.replication.PeerStatus;
 import io.quorate.server.replication.ReplicaStatus;
 import io.quorate.server.status.NodeStatus;
 import io.quorate.server.transport.RecordedFaults;
-import io.quorate.server.zookeeper.ZooKeeperProtocol;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,9 +46,7 @@ class MetricsReferenceTest {
     MeterRegistry peers = new SimpleMeterRegistry();
     new NodeMeters(peers, clock, 1).turnEnded(statusWithAPeer());
     try (RecordedFaults faults = new RecordedFaults();
-        QuorateServer server =
-            QuorateServer.start(
-                config(), ServerOptions.of(ZooKeeperProtocol::new, faults, registry));
+        QuorateServer server = QuorateServer.start(config(), ServerOptions.of(faults, registry));
         QuorateClient client =
             QuorateClient.builder("127.0.0.1:" + server.clientAddress().getPort())
                 .meters(registry)

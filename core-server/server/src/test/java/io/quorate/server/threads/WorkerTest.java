@@ -1,9 +1,8 @@
-package io.quorate.server.embedded;
+package io.quorate.server.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.server.threads.Threads;
-import io.quorate.server.threads.Worker;
+import io.quorate.server.faults.CapturedLog;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;

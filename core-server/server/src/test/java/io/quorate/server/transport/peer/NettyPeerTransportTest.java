@@ -6,10 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.server.base.InvariantViolation;
 import io.quorate.server.config.Secret;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.embedded.CertificateAuthority;
-import io.quorate.server.embedded.FreePorts;
 import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Membership;
+import io.quorate.server.security.Authority;
 import io.quorate.server.transport.Await;
 import io.quorate.server.transport.RecordedFaults;
 import io.quorate.tls.Certificates;
@@ -19,9 +18,12 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import javax.net.ssl.SSLContext;
+import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Links over loopback sockets. */
 class NettyPeerTransportTest {
+  private static final Instant EXPIRY = Instant.parse("2099-01-01T00:00:00Z");
   private final RecordedFaults faults = new RecordedFaults();
 
   @AfterEach
@@ -108,10 +111,11 @@ class NettyPeerTransportTest {
 
   @Test
   void peerThatEnds_isNoticedAtOnceAndFoundAgainWhenItReturns() {
-    ServerConfig config = TestPeer.config(1, "peer.port", FreePorts.find(1).get(0));
     try (TestPeer two = peer(2)) {
       Membership membership;
-      try (TestPeer one = new TestPeer(config, faults)) {
+      ServerConfig config;
+      try (TestPeer one = peer(1)) {
+        config = TestPeer.config(1, "peer.port", one.address.getPort());
         membership = TestPeer.start(one, two);
         two.expect("up 1");
         one.expect("up 2");
@@ -260,21 +264,22 @@ class NettyPeerTransportTest {
     }
   }
 
+  private static Path issue(Authority authority, Path file, String host) throws IOException {
+    Authority.Issued issued =
+        authority.issue(new X500Principal("CN=" + file.getFileName()), List.of(host), EXPIRY);
+    return Files.writeString(file, issued.key() + issued.certificate());
+  }
+
   @ParameterizedTest
   @CsvSource({"127.0.0.1, true", "127.0.0.2, false"})
   void strangerThatBecomesKnownInItsHandshake_needsTheCertificateOfItsHost(
       String host, boolean links, @TempDir Path directory) throws IOException {
-    CertificateAuthority authority = new CertificateAuthority("CN=Servers");
-    Path own = authority.issue(directory.resolve("1"), "CN=server", "127.0.0.1");
-    Path other = authority.issue(directory.resolve("2"), "CN=stranger", host);
-    SSLContext tls = Certificates.read(TlsFiles.at(other)).context();
-    ServerConfig config =
-        TestPeer.config(
-            1,
-            "tls.certificate",
-            own.resolve("tls-combined.pem"),
-            "tls.trust",
-            own.resolve("ca.crt"));
+    Authority authority = new Authority(new X500Principal("CN=Servers"), EXPIRY);
+    Path trust = Files.writeString(directory.resolve("ca.crt"), authority.certificate());
+    Path own = issue(authority, directory.resolve("server"), "127.0.0.1");
+    Path other = issue(authority, directory.resolve("stranger"), host);
+    SSLContext tls = Certificates.read(new TlsFiles(other, other, "", trust, "")).context();
+    ServerConfig config = TestPeer.config(1, "tls.certificate", own, "tls.trust", trust);
     try (TestPeer one = new TestPeer(config, faults)) {
       one.start(new Membership(0, List.of()));
       try (RawPeer stranger = new RawPeer(one.address, tls.getSocketFactory().createSocket())) {

@@ -1,10 +1,12 @@
-package io.quorate.server.embedded;
+package io.quorate.server.zookeeper;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.server.embedded.EmbeddedEnsemble;
+import io.quorate.server.faults.CapturedLog;
 import io.quorate.server.security.Users;
 import io.quorate.server.transport.Await;
 import java.io.IOException;
@@ -21,18 +23,28 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** ZooKeeper's Java client logs in with the users file. {@code OtherClientsTest} has kazoo. */
 @Tag("slow")
-class ZooKeeperLoginTest extends SecurityFixture {
+class ZooKeeperLoginTest {
   private static final String PASSWORD = "a:b c";
   private static final String TOKEN = "only-for-this-test";
 
   private final List<ZooKeeper> clients = new ArrayList<>();
+  private final CapturedLog log = new CapturedLog();
+  @TempDir private Path directory;
+  private EmbeddedEnsemble ensemble;
 
   private void startWithUsers(String required) throws IOException {
     Path users = writeUsers(Users.passwordLine("ann", PASSWORD, 10), Users.tokenLine("job", TOKEN));
-    start(1, "auth.users.file", users, "auth.required", required, "auth.open.root", "on");
+    ensemble =
+        EmbeddedEnsemble.builder()
+            .servers(1)
+            .setting("auth.users.file", users.toString())
+            .setting("auth.required", required)
+            .setting("auth.open.root", "on")
+            .start();
   }
 
   private Path writeUsers(String... lines) throws IOException {
@@ -40,10 +52,13 @@ class ZooKeeperLoginTest extends SecurityFixture {
   }
 
   @AfterEach
-  void closeClients() throws InterruptedException {
+  void close() throws InterruptedException {
     for (ZooKeeper client : clients) {
       client.close();
     }
+    log.close();
+    assertThat(ensemble.describe()).doesNotContain("stopped itself");
+    ensemble.close();
   }
 
   private ZooKeeper connect(CompletableFuture<Boolean> refused) throws IOException {
@@ -97,7 +112,11 @@ class ZooKeeperLoginTest extends SecurityFixture {
         .containsExactly("user:job", "digest:job");
     assertThat(identities(logIn("password", "ann:" + PASSWORD))).containsExactly("user:ann");
     assertThat(identities(logIn("token", TOKEN))).containsExactly("user:job");
-    assertThat(ensemble.client(builder().password("ann", PASSWORD)).get("/ann").data())
+    assertThat(
+            ensemble
+                .client(ensemble.clientBuilder("ann").password("ann", PASSWORD))
+                .get("/ann")
+                .data())
         .containsExactly(7);
     assertThatThrownBy(() -> logIn("token", TOKEN).getData("/ann", false, null))
         .isInstanceOf(KeeperException.NoAuthException.class);
