@@ -8,7 +8,6 @@
       <outputDirectory>bin</outputDirectory>
       <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>
-      <lineEnding>unix</lineEnding>
     </fileSet>
     <fileSet>
       <directory>src/main/conf</directory>

@@ -234,6 +234,12 @@ public final class QuorateServer implements AutoCloseable {
   }
 
   private void warnAboutMachine() {
+    if (!RealDisk.SYNCS_DIRECTORIES) {
+      LOG.warn(
+          "Use this server only for development. Java cannot sync a directory on Windows, so a"
+              + " power failure can lose acknowledged writes. server={}",
+          config.serverId());
+    }
     long free = config.dataDir().toFile().getUsableSpace();
     if (free < config.storage().diskReserveBytes()) {
       LOG.warn(

@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * 0700; an existing one keeps its mode.
  */
 public final class RealDisk implements Disk, AutoCloseable {
+  /** False on Windows, where a power failure can therefore lose a new file. */
+  public static final boolean SYNCS_DIRECTORIES =
+      !System.getProperty("os.name").startsWith("Windows");
+
   static final String LOCK = "lock";
 
   private final Path root;
@@ -223,8 +227,18 @@ public final class RealDisk implements Disk, AutoCloseable {
 
   @Override
   public void syncDirectory(String name) throws IOException {
-    try (FileChannel directory = FileChannel.open(path(name), StandardOpenOption.READ)) {
-      directory.force(true);
+    syncNames(path(name));
+  }
+
+  /**
+   * Makes the names in a directory durable, after a file was created, renamed or deleted. On
+   * Windows it does nothing, because Java cannot open a directory there.
+   */
+  public static void syncNames(Path directory) throws IOException {
+    if (SYNCS_DIRECTORIES) {
+      try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
+        names.force(true);
+      }
     }
   }
 
