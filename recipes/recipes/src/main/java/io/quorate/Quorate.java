@@ -32,7 +32,6 @@ import io.quorate.recipes.lock.DistributedSemaphore;
 import io.quorate.recipes.lock.LockQueue;
 import io.quorate.recipes.lock.MultiLock;
 import io.quorate.recipes.queue.WorkQueue;
-import io.quorate.recipes.reaper.ParentReaper;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -306,16 +305,6 @@ public final class Quorate implements AutoCloseable {
    */
   public MultiLock lockAll(String... paths) {
     return new MultiLock(internal, List.of(paths));
-  }
-
-  /**
-   * {@return a new reaper, which deletes parents that stay empty} Call {@code start} to begin.
-   *
-   * @param paths the znodes to look below
-   * @throws IllegalArgumentException if there is no path
-   */
-  public ParentReaper reaper(String... paths) {
-    return new ParentReaper(internal, List.of(paths));
   }
 
   /**

@@ -5,7 +5,7 @@ package io.quorate.recipes;
  * or dies.
  *
  * @param name the name of the request's znode
- * @param label what the request asks for, as its policy says
+ * @param label the part of the name that says what the request asks for
  * @param number grows in the order in which the requests came, but continues at -2^31 after 2^31-1
  */
 public record Contender(String name, String label, int number) {}

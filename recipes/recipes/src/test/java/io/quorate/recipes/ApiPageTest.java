@@ -48,9 +48,9 @@ class ApiPageTest {
       static byte[] v;
       static void work(Grant grant) {}
       static Object job;
-      static void print(Object job) {}
-      record ByPriority(int priority) implements LockPolicy {
-        public Decision decide(Contender own, List<Contender> all) { return Decision.grant(); }
+      static void print(Object job, long token) {}
+      record PriorityLock(Quorate quorate, String path) {
+        Grant acquire(int priority, Duration timeout) { return null; }
       }
       static int compute() { return 1; }
       static CompletableFuture<Integer> computeAsync() { return null; }
@@ -93,7 +93,7 @@ class ApiPageTest {
     List<JavaBlock> blocks =
         JavaBlock.of(Files.readString(Path.of("..", "..", "docs", "write-a-recipe.md")));
     String recipe =
-        Files.readString(Path.of("src/test/java/io/quorate/recipes/lock/ByPriority.java"));
+        Files.readString(Path.of("src/test/java/io/quorate/recipes/docs/PriorityLock.java"));
 
     assertThat(problems(blocks.subList(0, 1))).isEmpty();
     assertThat(blocks.get(1).code()).isEqualTo(recipe.substring(recipe.indexOf("import ")));

@@ -3,12 +3,9 @@ package io.quorate.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.client.QuorateClient;
 import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.internal.EnsembleFixture;
 import io.quorate.recipes.leader.LeaderLatch;
-import io.quorate.recipes.reaper.ParentReaper;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -56,24 +53,5 @@ class ListenersTest extends EnsembleFixture {
       assertThat(takeTwo()).containsExactly("taken 1", "taken 2");
     }
     assertThat(takeTwo()).containsExactly("given up 1", "given up 2");
-  }
-
-  @Test
-  void reaper_callsAll() throws InterruptedException {
-    QuorateClient client = client("a");
-    for (String each : List.of("/root", "/root/parent", "/root/parent/child")) {
-      get(client.createAsync(each, null));
-    }
-    get(client.deleteAsync("/root/parent/child"));
-    try (ParentReaper reaper =
-        Quorate.on(client)
-            .reaper("/root")
-            .emptyFor(Duration.ofMillis(20))
-            .onReaped(path -> told.add("1 " + path))
-            .onReaped(path -> told.add("2 " + path))
-            .start()) {
-      assertThat(reaper).isNotNull();
-      assertThat(takeTwo()).containsExactly("1 /root/parent", "2 /root/parent");
-    }
   }
 }

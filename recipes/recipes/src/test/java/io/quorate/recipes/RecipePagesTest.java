@@ -40,7 +40,6 @@ class RecipePagesTest {
       import io.quorate.recipes.leader.*;
       import io.quorate.recipes.lock.*;
       import io.quorate.recipes.queue.*;
-      import io.quorate.recipes.reaper.*;
       import jakarta.persistence.EntityManager;
       import java.io.IOException;
       import java.time.Duration;

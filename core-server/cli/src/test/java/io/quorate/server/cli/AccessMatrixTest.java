@@ -20,7 +20,6 @@ import io.quorate.recipes.group.PersistentNode;
 import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.queue.WorkQueue;
-import io.quorate.recipes.reaper.ParentReaper;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.ExitCodes;
@@ -50,13 +49,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -401,24 +398,6 @@ class AccessMatrixTest {
                   SetPartitioner member = q.partitioner(path, "one", List.of("a")).start();
                   keep(member, () -> member.await(time));
                   Await.until("the item", () -> !member.owned().isEmpty());
-                })),
-        recipe(
-            "reaper",
-            write(
-                (q, path, time) -> {
-                  q.client().create(path, null);
-                  q.client().create(path + "/empty", null);
-                  q.client().create(path + "/empty/child", null);
-                  q.client().delete(path + "/empty/child");
-                }),
-            write(
-                (q, path, time) -> {
-                  CompletableFuture<String> reaped = new CompletableFuture<>();
-                  try (ParentReaper reaper = q.reaper(path).emptyFor(Duration.ofMillis(1))) {
-                    reaper.onReaped(reaped::complete).onProblem(reaped::completeExceptionally);
-                    reaper.start();
-                    reaped.get(time.toMillis(), TimeUnit.MILLISECONDS);
-                  }
                 })),
         recipe(
             "atomicLong",

@@ -6,7 +6,6 @@ import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.LockHolder;
-import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.config.ConfigZnodes;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
@@ -230,10 +229,6 @@ record Recipes(ReadableTree tree, Journal journal) {
               holds,
               heldSinceMillis));
     }
-    queue.turns().stream()
-        .limit(LIST_MAX)
-        .forEach(
-            turn -> requests.add(request(turn, "by policy", LockRequest.QUORATE, false, false, 0)));
     int waiters = queue.size() - holders.size();
     return new Lock(
         path,
@@ -253,7 +248,8 @@ record Recipes(ReadableTree tree, Journal journal) {
         queue.first(queue.size()).stream()
             .filter(each -> each.kind() != LockQueue.Kind.ELECTION && !holders.contains(each))
             .map(each -> ZnodePath.child(path, each.name()));
-    return Stream.concat(waiters.limit(1), queue.turns().stream().limit(1))
+    return waiters
+        .limit(1)
         .map(tree::stat)
         .filter(Objects::nonNull)
         .mapToLong(ZnodeStat::ctimeMillis)

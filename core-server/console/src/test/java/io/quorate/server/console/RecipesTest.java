@@ -9,9 +9,7 @@ import io.quorate.client.NoNodeException;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
 import io.quorate.recipes.Codec;
-import io.quorate.recipes.Decision;
 import io.quorate.recipes.Grant;
-import io.quorate.recipes.LockPolicy;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.Revision;
@@ -133,19 +131,6 @@ class RecipesTest extends ConsoleFixture {
       assertThat(each(spans, "/owner/name")).containsExactly("third", "second", "first");
       assertThat(each(spans, "/owner/token")).isEqualTo(tokens);
     }
-  }
-
-  @Test
-  void lockWithAPolicy_showsItsWaiters() {
-    LockPolicy inOrder =
-        (own, all) -> all.get(0).equals(own) ? Decision.grant() : Decision.waitFor(all.get(0));
-    enqueue("/l", connect("first").lock("/l").policy(inOrder)).join();
-    var unused = enqueue("/l", connect("second").lock("/l").policy(inOrder));
-
-    Await.until(
-        "one holder, one waiter",
-        () -> each(requests("/l"), "/holds").equals(List.of("true", "false")));
-    assertThat(get("recipe?path=/l").at("/locks/0/waiters").asInt()).isOne();
   }
 
   @Test

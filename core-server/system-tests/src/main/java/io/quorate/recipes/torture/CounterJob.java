@@ -17,8 +17,8 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 
 /**
- * Increments a shared counter, takes ids, holds a barrier or waits at it, and caches a tree. It
- * also runs a reaper. A latch opens when two clients have started.
+ * Increments a shared counter, takes ids, holds a barrier or waits at it, and caches a tree. A
+ * latch opens when two clients have started.
  */
 final class CounterJob implements Job {
   static final String SUM = "/counters/sum";
@@ -48,7 +48,6 @@ final class CounterJob implements Job {
     this.barrier = context.recipes().barrier(BARRIER);
     this.begun = context.recipes().countDownLatch("/latches/begun", 2);
     this.config = context.recipes().treeCache(CONFIG).start();
-    var unused = context.recipes().reaper("/barriers").emptyFor(Duration.ofSeconds(1)).start();
     this.loop = new Loop(context, "counter", this::step);
   }
 

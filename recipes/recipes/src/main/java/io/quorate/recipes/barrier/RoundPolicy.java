@@ -4,7 +4,7 @@ import io.quorate.client.Op;
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.Contender;
-import io.quorate.recipes.Decision;
+import io.quorate.recipes.internal.Decision;
 import io.quorate.recipes.internal.Ephemeral;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.QueuePolicy;

@@ -39,8 +39,6 @@ public final class AcquireRequest {
   Function<MultiResult, List<Op>> atRelease = granted -> List.of();
 
   byte @Nullable [] data;
-  String holderDirectory;
-  @Nullable Function<String, @Nullable String> holderLabelOf;
   byte @Nullable [] directoryData;
   boolean listed = true;
   boolean wakesNext;
@@ -55,7 +53,6 @@ public final class AcquireRequest {
     this.what = what;
     this.directory = directory;
     this.prefix = prefix;
-    this.holderDirectory = directory;
     this.aliases = RequestNames.aliasLabels(prefix);
     this.labelOf = aliases.isEmpty() ? QueueView.labels(prefix) : RequestNames::labelOf;
   }
@@ -99,13 +96,6 @@ public final class AcquireRequest {
     return this;
   }
 
-  /** Sets another queue, whose first contender is named as the holder after a timeout. */
-  public AcquireRequest heldIn(String path, Function<String, @Nullable String> labels) {
-    this.holderDirectory = path;
-    this.holderLabelOf = labels;
-    return this;
-  }
-
   /** Lets the grant write to its znode if another request may be behind it and watch it. */
   public AcquireRequest wakingNext() {
     this.wakesNext = true;
@@ -129,11 +119,6 @@ public final class AcquireRequest {
     }
     return QueueView.of(names, ownName, labelOf)
         .with(directoryData == null ? null : event.znode(), true);
-  }
-
-  CompletableFuture<QueueView> holders(QuorateClient client, String ownName) {
-    return QueueView.read(
-        client, holderDirectory, ownName, holderLabelOf == null ? labelOf : holderLabelOf);
   }
 
   /**

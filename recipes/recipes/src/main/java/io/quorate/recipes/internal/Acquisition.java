@@ -14,7 +14,6 @@ import io.quorate.client.UnavailableException;
 import io.quorate.client.Znode;
 import io.quorate.client.ZnodeEvent;
 import io.quorate.data.ZnodePath;
-import io.quorate.recipes.Decision;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.WaitTimeoutException;
 import java.time.Duration;
@@ -469,8 +468,7 @@ public final class Acquisition<G> {
     }
     QuorateClient brief = client.withRequestTimeout(TIME_TO_EXPLAIN);
     Settled.then(
-        request
-            .holders(brief, ZnodePath.name(mine.znode.path()))
+        QueueView.read(brief, request.directory, ZnodePath.name(mine.znode.path()), request.labelOf)
             .thenCompose(queue -> explain(brief, mine, queue)),
         executor,
         why -> fail(new WaitTimeoutException(notGranted() + why)),
@@ -502,7 +500,7 @@ public final class Acquisition<G> {
           wait == null ? "nobody holds it now" : "nobody holds it, but it waits for " + path(wait));
     }
     return brief
-        .getAsync(ZnodePath.child(request.holderDirectory, queue.contenders().get(0).name()))
+        .getAsync(ZnodePath.child(request.directory, queue.contenders().get(0).name()))
         .thenApply(
             znode -> {
               LockHolder holder = LockHolder.of(znode);

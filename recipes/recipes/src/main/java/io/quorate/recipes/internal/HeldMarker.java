@@ -7,7 +7,6 @@ import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.Contender;
-import io.quorate.recipes.Decision;
 import io.quorate.recipes.ZnodeReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

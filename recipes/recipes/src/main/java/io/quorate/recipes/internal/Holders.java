@@ -34,17 +34,17 @@ public record Holders(
   public CompletableFuture<Optional<LockHolder>> firstIf(Predicate<Contender> matches) {
     return each(
             all -> all.stream().limit(TO_FIND_THE_FIRST).takeWhile(matches).toList(),
-            Holders::counts)
+            Holders::noAction)
         .thenApply(all -> all.stream().findFirst());
   }
 
   /** Returns the first matching clients of the queue, in its order. */
   public CompletableFuture<List<LockHolder>> first(int most, Predicate<Contender> matches) {
-    return each(all -> all.stream().filter(matches).limit(most).toList(), Holders::counts);
+    return each(all -> all.stream().filter(matches).limit(most).toList(), Holders::noAction);
   }
 
-  private static CompletableFuture<Boolean> counts(String path, Znode znode) {
-    return CompletableFuture.completedFuture(true);
+  private static CompletableFuture<?> noAction(String path, Znode znode) {
+    return CompletableFuture.completedFuture(null);
   }
 
   /**
@@ -52,29 +52,21 @@ public record Holders(
    * watches its znode anyway.
    *
    * @param whom chooses from the queue
-   * @param sparedSession is not asked; 0 to spare nobody
    * @return the clients that were asked, in the order of the queue
    */
-  public CompletableFuture<List<LockHolder>> recall(
-      UnaryOperator<List<Contender>> whom, long sparedSession) {
+  public CompletableFuture<List<LockHolder>> recall(UnaryOperator<List<Contender>> whom) {
     return each(
         whom,
         (path, znode) ->
-            znode.stat().ephemeralOwner() == sparedSession
-                ? CompletableFuture.completedFuture(false)
-                : client
-                    .multiAsync(
-                        Op.checkCzxid(path, znode.stat().czxid()), Op.set(path, znode.data()))
-                    .thenApply(done -> true));
+            client.multiAsync(
+                Op.checkCzxid(path, znode.stat().czxid()), Op.set(path, znode.data())));
   }
 
   /**
-   * @param action does something with the path and the znode of a client, and returns whether the
-   *     client counts
+   * @param action does something with the path and the znode of a client
    */
   private CompletableFuture<List<LockHolder>> each(
-      UnaryOperator<List<Contender>> whom,
-      BiFunction<String, Znode, CompletableFuture<Boolean>> action) {
+      UnaryOperator<List<Contender>> whom, BiFunction<String, Znode, CompletableFuture<?>> action) {
     return QueueView.read(client, directory, "", labelOf)
         .thenCompose(
             queue ->
@@ -86,16 +78,13 @@ public record Holders(
   }
 
   private CompletableFuture<Optional<LockHolder>> one(
-      String path, BiFunction<String, Znode, CompletableFuture<Boolean>> action) {
+      String path, BiFunction<String, Znode, CompletableFuture<?>> action) {
     CompletableFuture<Optional<LockHolder>> found =
         client
             .getAsync(path)
             .thenCompose(
                 znode ->
-                    action
-                        .apply(path, znode)
-                        .thenApply(
-                            counts -> Optional.of(LockHolder.of(znode)).filter(holder -> counts)));
+                    action.apply(path, znode).thenApply(done -> Optional.of(LockHolder.of(znode))));
     return Settled.orIfGone(found, Optional.empty());
   }
 }

@@ -9,7 +9,6 @@ import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodePath;
-import io.quorate.recipes.Decision;
 import io.quorate.recipes.LockHolder;
 import java.time.Duration;
 import java.util.ArrayList;

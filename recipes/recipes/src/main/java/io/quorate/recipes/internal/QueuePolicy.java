@@ -1,7 +1,6 @@
 package io.quorate.recipes.internal;
 
 import io.quorate.recipes.Contender;
-import io.quorate.recipes.Decision;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 

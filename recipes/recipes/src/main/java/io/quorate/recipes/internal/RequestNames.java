@@ -24,9 +24,6 @@ public final class RequestNames {
   public static final String WRITE = "write-";
   public static final String PARTICIPANT = "participant-";
 
-  /** Begins the label of a lock request that has waited for its turn, and ends in {@link #LOCK}. */
-  public static final String TURN = "turn.";
-
   /** Begins the label of a request for a semaphore, which has a queue of its own. */
   public static final String PERMITS = "permits-";
 

@@ -45,7 +45,7 @@ public enum RequestType {
         } else if (label.startsWith(RequestNames.PROTECTED)) {
           yield label.length() == GO_LABEL_CHARS ? GO_LOCK : CURATOR_MUTEX;
         }
-        yield label.startsWith(RequestNames.TURN) ? LOCK : UNKNOWN;
+        yield UNKNOWN;
       }
     };
   }

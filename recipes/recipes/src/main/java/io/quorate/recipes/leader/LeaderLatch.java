@@ -386,8 +386,7 @@ public final class LeaderLatch implements AutoCloseable {
                 all.stream()
                     .limit(1)
                     .filter(first -> first.label().equals(RequestNames.PARTICIPANT))
-                    .toList(),
-            0)
+                    .toList())
         .thenApply(asked -> asked.stream().findFirst().map(LeaderLatch::participant));
   }
 

@@ -4,7 +4,6 @@ import io.quorate.client.GrantLostException;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.LockHolder;
-import io.quorate.recipes.LockPolicy;
 import io.quorate.recipes.internal.AcquireRequest;
 import io.quorate.recipes.internal.Acquisition;
 import io.quorate.recipes.internal.Holders;
@@ -19,7 +18,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A lock that one process at a time can hold. Waiters get it in the order of their arrival. It
@@ -34,7 +32,6 @@ public final class DistributedLock extends Acquirable<Grant> {
   private final String path;
   private final Duration maxHold;
   private final Duration lockDelay;
-  private final @Nullable LockPolicy policy;
   private final boolean cached;
 
   /** Count the requests at the servers. The cache counts the grants of a cached lock itself. */
@@ -49,28 +46,22 @@ public final class DistributedLock extends Acquirable<Grant> {
    * @param path the path of the lock
    */
   public DistributedLock(QuorateClient client, String path) {
-    this(client, RecipePaths.valid(path, "a lock"), Duration.ZERO, Duration.ZERO, null, false);
+    this(client, RecipePaths.valid(path, "a lock"), Duration.ZERO, Duration.ZERO, false);
   }
 
   private DistributedLock(
-      QuorateClient client,
-      String path,
-      Duration maxHold,
-      Duration lockDelay,
-      @Nullable LockPolicy policy,
-      boolean cached) {
+      QuorateClient client, String path, Duration maxHold, Duration lockDelay, boolean cached) {
     super(client);
-    if (cached && (!maxHold.isZero() || policy != null)) {
+    if (cached && !maxHold.isZero()) {
       throw new IllegalStateException(
           "The cached lock "
               + path
-              + " cannot have maxHold or a policy, because the servers do not see its grants."
+              + " cannot have maxHold, because the servers do not see its grants."
               + " Remove one of the options.");
     }
     this.path = path;
     this.maxHold = maxHold;
     this.lockDelay = lockDelay;
-    this.policy = policy;
     this.cached = cached;
     this.meters = new RecipeMeters(client.spi().meters(), cached ? "lock-cache" : "lock");
   }
@@ -84,8 +75,7 @@ public final class DistributedLock extends Acquirable<Grant> {
    * @throws IllegalStateException if this lock is {@link #cached}
    */
   public DistributedLock maxHold(Duration longest) {
-    return new DistributedLock(
-        client, path, limited("maxHold", longest), lockDelay, policy, cached);
+    return new DistributedLock(client, path, limited("maxHold", longest), lockDelay, cached);
   }
 
   /**
@@ -98,17 +88,7 @@ public final class DistributedLock extends Acquirable<Grant> {
    * @throws IllegalArgumentException if the time is out of range
    */
   public DistributedLock lockDelay(Duration delay) {
-    return new DistributedLock(client, path, maxHold, limited("lockDelay", delay), policy, cached);
-  }
-
-  /**
-   * {@return this lock with another order than first come, first served}
-   *
-   * @param order decides which request is next
-   * @throws IllegalStateException if this lock is {@link #cached}
-   */
-  public DistributedLock policy(LockPolicy order) {
-    return new DistributedLock(client, path, maxHold, lockDelay, order, cached);
+    return new DistributedLock(client, path, maxHold, limited("lockDelay", delay), cached);
   }
 
   /**
@@ -124,10 +104,10 @@ public final class DistributedLock extends Acquirable<Grant> {
    * accepts a late write of the earlier grant; see {@link Grant#isSuperseded}. All objects of one
    * client for this path share the cache.
    *
-   * @throws IllegalStateException if this lock has {@link #maxHold} or a {@link #policy}
+   * @throws IllegalStateException if this lock has {@link #maxHold}
    */
   public DistributedLock cached() {
-    return new DistributedLock(client, path, maxHold, lockDelay, policy, true);
+    return new DistributedLock(client, path, maxHold, lockDelay, true);
   }
 
   static Duration limited(String what, Duration duration) {
@@ -161,26 +141,9 @@ public final class DistributedLock extends Acquirable<Grant> {
     if (cached) {
       return LockCache.of(client).acquire(path, timeout, this::enqueueForCache);
     }
-    if (policy == null) {
-      return enqueue(RequestNames.LOCK, timeout);
-    }
-    Turn turn = new Turn(client, path, policy);
-    AcquireRequest request = turn.request();
-    List<Sequence.Step> steps =
-        List.of(
-            (before, left) -> acquire(request, left),
-            (before, left) -> enqueue(Turn.lockPrefix(before.get(0)), left));
-    return new Sequence<>(
-            client,
-            toString(),
-            steps,
-            timeout,
-            grants -> Turn.endWith(grants.get(1), grants.get(0)))
+    return new Acquisition<Grant>(
+            client, request(RequestNames.LOCK), timeout, meters, grant -> grant)
         .begin();
-  }
-
-  private CompletableFuture<Grant> enqueue(String prefix, Duration timeout) {
-    return acquire(request(prefix), timeout);
   }
 
   private CompletableFuture<ZnodeGrant> enqueueForCache(Duration timeout) {
@@ -192,10 +155,6 @@ public final class DistributedLock extends Acquirable<Grant> {
     return new AcquireRequest(toString(), path, prefix)
         .maxHold(maxHold)
         .lockDelay(client, lockDelay);
-  }
-
-  private CompletableFuture<Grant> acquire(AcquireRequest request, Duration timeout) {
-    return new Acquisition<Grant>(client, request, timeout, meters, grant -> grant).begin();
   }
 
   /**
@@ -239,23 +198,7 @@ public final class DistributedLock extends Acquirable<Grant> {
 
   /** {@return the result of {@link #recall} as a future} */
   public CompletableFuture<List<LockHolder>> recallAsync() {
-    return queue().recall(RequestNames::holders, 0);
-  }
-
-  /**
-   * Asks the holder and all waiters to release the lock, except this client. A waiter hears of it
-   * when it gets the lock.
-   *
-   * @return the clients that were asked, in the order of the queue
-   * @throws InterruptedException if the thread is interrupted while it waits
-   */
-  public List<LockHolder> recallAll() throws InterruptedException {
-    return Waits.forAnswer(client, toString(), this::recallAllAsync);
-  }
-
-  /** {@return the result of {@link #recallAll} as a future} */
-  public CompletableFuture<List<LockHolder>> recallAllAsync() {
-    return queue().recall(all -> all, client.sessionId());
+    return queue().recall(RequestNames::holders);
   }
 
   private Holders queue() {

@@ -2,12 +2,12 @@ package io.quorate.recipes.lock;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Contender;
-import io.quorate.recipes.Decision;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.AcquireRequest;
 import io.quorate.recipes.internal.Acquisition;
+import io.quorate.recipes.internal.Decision;
 import io.quorate.recipes.internal.Holders;
 import io.quorate.recipes.internal.QueuePolicy;
 import io.quorate.recipes.internal.QueueView;
@@ -175,7 +175,7 @@ public final class DistributedReadWriteLock {
 
   /** {@return the result of {@link #recall} as a future} */
   public CompletableFuture<List<LockHolder>> recallAsync() {
-    return new Holders(client, path, RequestNames::labelOf).recall(RequestNames::holders, 0);
+    return new Holders(client, path, RequestNames::labelOf).recall(RequestNames::holders);
   }
 
   @Override

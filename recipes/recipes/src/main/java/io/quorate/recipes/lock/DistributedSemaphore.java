@@ -225,7 +225,7 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
     return Settled.orIfGone(
         Parents.value(client, path)
             .thenCompose(
-                znode -> queue.recall(all -> PermitQueue.within(all, stored(znode).highest()), 0)),
+                znode -> queue.recall(all -> PermitQueue.within(all, stored(znode).highest()))),
         List.of());
   }
 

@@ -195,7 +195,6 @@ public final class LockQueue {
 
   private final Set<Visibility> distinctVisibilities = new LinkedHashSet<>();
   private final Map<Visibility, String> warnings;
-  private final List<String> turns;
   private final int permits;
   private final long delayedUntilMillis;
   private Kind kind = Kind.LOCK;
@@ -214,7 +213,6 @@ public final class LockQueue {
     }
     forPermits.forEach(found -> note(Request.of(found), alias -> false));
     warnings = Visibility.warnings(distinctVisibilities);
-    turns = Turn.waiting(tree, path, names);
     delayedUntilMillis = HeldMarker.delayedUntilMillis(tree, path, names);
     isDelayed = delayedUntilMillis != 0;
     // Without a limit, as after the deletion of a semaphore, at least one permit was available.
@@ -313,12 +311,6 @@ public final class LockQueue {
                 LockHolder.of(znode),
                 request.library(),
                 queue.warning(request)));
-      }
-    }
-    for (String turn : queue.turns) {
-      Znode znode = tree.get(turn);
-      if (znode != null) {
-        found.add(new LockRequest("lock", false, LockHolder.of(znode)));
       }
     }
     return List.copyOf(found);
@@ -432,21 +424,12 @@ public final class LockQueue {
   }
 
   /**
-   * Returns the number of holders and waiters, including the {@link #turns}.
+   * Returns the number of holders and waiters.
    *
    * @return the number of requests
    */
   public int size() {
-    return exclusive.size() + forPermits.size() + turns.size();
-  }
-
-  /**
-   * Returns the paths of the requests that wait for a {@code LockPolicy}, oldest first.
-   *
-   * @return the absolute paths
-   */
-  public List<String> turns() {
-    return turns;
+    return exclusive.size() + forPermits.size();
   }
 
   /**

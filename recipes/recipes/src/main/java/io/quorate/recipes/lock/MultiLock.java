@@ -2,7 +2,6 @@ package io.quorate.recipes.lock;
 
 import io.quorate.client.QuorateClient;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
@@ -39,9 +38,7 @@ public final class MultiLock extends Acquirable<MultiGrant> {
   @Override
   CompletableFuture<MultiGrant> begin(Duration timeout) {
     Objects.requireNonNull(timeout, "timeout");
-    List<Sequence.Step> steps = new ArrayList<>();
-    locks.forEach(lock -> steps.add((before, left) -> lock.begin(left)));
-    return new Sequence<>(client, toString(), steps, timeout, MultiGrant::new).begin();
+    return new MultiAcquisition(client, toString(), locks, timeout).begin();
   }
 
   @Override

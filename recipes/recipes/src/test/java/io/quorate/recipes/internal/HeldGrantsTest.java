@@ -9,12 +9,9 @@ import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.recipes.Codec;
-import io.quorate.recipes.Contender;
-import io.quorate.recipes.Decision;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.HeldGrant;
-import io.quorate.recipes.LockPolicy;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.lock.MultiGrant;
 import io.quorate.recipes.queue.Item;
@@ -28,16 +25,6 @@ import org.junit.jupiter.api.Test;
 /** Goal: a process can list its grants and is notified of each loss, whichever recipe it used. */
 class HeldGrantsTest extends EnsembleFixture {
 
-  /**
-   * A lock with a policy has a second queue, whose grants are of no interest to the application.
-   */
-  private record AnyOrder(String label) implements LockPolicy {
-    @Override
-    public Decision decide(Contender own, List<Contender> all) {
-      return Decision.grant();
-    }
-  }
-
   @Test
   void grantsOfAllRecipes_areListedWhileTheyAreHeld() throws InterruptedException {
     MeterRegistry meters = new SimpleMeterRegistry();
@@ -46,7 +33,7 @@ class HeldGrantsTest extends EnsembleFixture {
     queue.put("work");
     WorkQueue<String> idle = quorate.queue(path + "/idle", Codec.TEXT);
 
-    try (Grant lock = quorate.lock(path + "/lock").policy(new AnyOrder("any")).acquire(LONG);
+    try (Grant lock = quorate.lock(path + "/lock").acquire(LONG);
         Grant permit = quorate.semaphore(path + "/permits", 2).acquire(LONG);
         MultiGrant both = quorate.lockAll(path + "/a", path + "/b").acquire(LONG);
         LeaderLatch leader = quorate.leader(path + "/leader", "me").start();
@@ -88,7 +75,7 @@ class HeldGrantsTest extends EnsembleFixture {
     Subscription subscription = quorate.onGrantLost(ended::add);
     quorate.lock(path + "/released").acquire(LONG).close();
     Grant first = quorate.lock(path + "/first").acquire(LONG);
-    Grant second = quorate.lock(path + "/second").policy(new AnyOrder("any")).acquire(LONG);
+    Grant second = quorate.lock(path + "/second").acquire(LONG);
 
     ensemble.expireSession(client.sessionId());
 

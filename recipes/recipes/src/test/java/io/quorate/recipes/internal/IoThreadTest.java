@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.recipes.Codec;
-import io.quorate.recipes.Decision;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.group.PersistentNode;
@@ -40,13 +39,6 @@ class IoThreadTest extends EnsembleFixture {
             .thenRun(() -> note("released"));
     first.close();
     get(released);
-    lock.policy(
-            (own, all) -> {
-              note("policy");
-              return Decision.grant();
-            })
-        .acquire(LONG)
-        .close();
     Codec<String> codec =
         Codec.of(
             "text",
@@ -64,8 +56,7 @@ class IoThreadTest extends EnsembleFixture {
     }
     get(node.closeAsync().thenRun(() -> note("closed")));
 
-    assertThat(threads)
-        .containsOnlyKeys("acquired", "released", "policy", "decoder", "written", "closed");
+    assertThat(threads).containsOnlyKeys("acquired", "released", "decoder", "written", "closed");
     assertThat(threads.values()).noneMatch(name -> name.contains("quorate-client"));
   }
 }

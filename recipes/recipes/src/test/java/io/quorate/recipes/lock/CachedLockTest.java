@@ -461,7 +461,7 @@ class CachedLockTest extends LockTestBase {
 
     assertThatThrownBy(() -> lock.cached().maxHold(SHORT))
         .isInstanceOf(IllegalStateException.class);
-    assertThatThrownBy(() -> lock.policy(new ByPriority(1)).cached())
+    assertThatThrownBy(() -> lock.maxHold(SHORT).cached())
         .isInstanceOf(IllegalStateException.class);
   }
 }

@@ -62,37 +62,6 @@ class RecallTest extends LockTestBase {
   }
 
   @Test
-  void l15_waiter_hearsWhenItIsGranted_andTheAskerIsSpared() throws InterruptedException {
-    QuorateClient asker = client("asker");
-    DistributedLock lock = Quorate.on(asker).lock(path);
-    Grant first = recipes("holder").lock(path).acquire(LONG);
-    CompletableFuture<Grant> waiting = recipes("waiter").lock(path).acquireAsync(LONG);
-    awaitQueued(asker, 2);
-    CompletableFuture<Grant> own = lock.acquireAsync(LONG);
-    awaitQueued(asker, 3);
-
-    List<LockHolder> who = lock.recallAll();
-
-    assertThat(who).extracting(LockHolder::clientName).containsExactly("holder", "waiter");
-    assertThat(waiting).isNotDone();
-    BlockingQueue<String> heard = new LinkedBlockingQueue<>();
-    first.onRecall(
-        () -> {
-          heard.add("holder");
-          first.close();
-        });
-    Grant second = get(waiting);
-    second.onRecall(
-        () -> {
-          heard.add("waiter");
-          second.close();
-        });
-    assertThat(get(own).isHeld()).isTrue();
-    assertThat(heard).containsExactly("holder", "waiter");
-    get(own).close();
-  }
-
-  @Test
   void readersAreAskedTogether_andAWriterCanAnswerByADowngrade() throws InterruptedException {
     QuorateClient asker = client("asker");
     DistributedReadWriteLock asked = Quorate.on(asker).readWriteLock(path);

@@ -41,7 +41,6 @@ class ShortWaitTest extends LockTestBase {
         Named.of("cached", (quorate, at) -> quorate.lock(at).cached()),
         Named.of("maxHold", (quorate, at) -> quorate.lock(at).maxHold(Duration.ofHours(1))),
         Named.of("lockDelay", (quorate, at) -> quorate.lock(at).lockDelay(Duration.ofHours(1))),
-        Named.of("policy", (quorate, at) -> quorate.lock(at).policy(new ByPriority(1))),
         Named.of("write", (quorate, at) -> quorate.readWriteLock(at).writeLock()),
         Named.of("semaphore", (quorate, at) -> quorate.semaphore(at, 1)),
         Named.of("two locks", (quorate, at) -> quorate.lockAll(at, at + "-2")));

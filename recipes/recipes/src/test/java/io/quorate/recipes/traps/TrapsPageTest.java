@@ -42,7 +42,6 @@ class TrapsPageTest {
           new LatchContractTest(),
           new BarrierContractTest(),
           new DoubleBarrierContractTest(),
-          new ReaperContractTest(),
           new PersistentNodeContractTest(),
           new GroupContractTest(),
           new PartitionerContractTest());

@@ -8,7 +8,6 @@ import io.quorate.recipes.Grant;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.cache.TreeCache;
 import io.quorate.recipes.lock.DistributedLock;
-import io.quorate.recipes.reaper.ParentReaper;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
@@ -16,7 +15,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** A board shows runs as they come and go, asks for a lock, and has what is left empty deleted. */
+/** A board shows runs as they come and go, and asks a worker to release its lock. */
 public final class TreeSample {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final String RUNS = "/runs";
@@ -61,10 +60,8 @@ public final class TreeSample {
       out.accept("granted   the board, after the worker gave it back");
 
       worker.delete(RUNS + "/17/state");
-      try (ParentReaper reaper = quorate.reaper(RUNS).emptyFor(Duration.ofMillis(100)).start()) {
-        out.accept("dry run   " + reaper.find());
-        await("deleted   " + RUNS + "/17");
-      }
+      worker.delete(RUNS + "/17");
+      await("deleted   " + RUNS + "/17");
     }
   }
 

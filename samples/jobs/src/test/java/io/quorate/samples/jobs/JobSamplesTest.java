@@ -73,7 +73,6 @@ class JobSamplesTest {
             "together  [state]",
             "asked     1",
             "granted   the board, after the worker gave it back",
-            "dry run   [/runs/17]",
             "deleted   /runs/17/state",
             "deleted   /runs/17");
   }

@@ -6,9 +6,7 @@ import io.quorate.Quorate;
 import io.quorate.client.Op;
 import io.quorate.data.CreateMode;
 import io.quorate.recipes.Codec;
-import io.quorate.recipes.Decision;
 import io.quorate.recipes.Grant;
-import io.quorate.recipes.LockPolicy;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
@@ -255,13 +253,7 @@ class RecipeCommandsTest {
   }
 
   @Test
-  void who_showsWaitersOfAPolicyAndOfALockDelay() throws InterruptedException {
-    LockPolicy first =
-        (own, all) -> own.equals(all.get(0)) ? Decision.grant() : Decision.waitFor(all.get(0));
-    ann.lock("/policy").policy(first).acquire();
-    enqueue(bob.lock("/policy").policy(first), "/policy", 2);
-    assertThat(who("/policy")).containsExactly("holds lock ann", "waits lock bob");
-
+  void who_showsWaitersOfALockDelay() throws InterruptedException {
     ann.lock("/delay").lockDelay(Duration.ofHours(1)).acquire();
     enqueue(bob.lock("/delay").lockDelay(Duration.ofHours(1)), "/delay", 2);
     ensemble.expireSession(ann.client());

@@ -85,8 +85,7 @@ class TenantTest {
           entry("barrier", (q, path) -> q.barrier(path).set()),
           entry("doubleBarrier", (q, path) -> q.doubleBarrier(path, 1).enter(LONG)));
 
-  private static final Set<String> CREATE_NOTHING =
-      Set.of("nearCache", "treeCache", "discover", "reaper");
+  private static final Set<String> CREATE_NOTHING = Set.of("nearCache", "treeCache", "discover");
 
   private EmbeddedEnsemble ensemble;
   private QuorateClient admin;

@@ -1,11 +1,12 @@
-package io.quorate.recipes;
+package io.quorate.recipes.internal;
 
 import io.quorate.client.Op;
+import io.quorate.recipes.Contender;
 import java.util.List;
 
-/** What a policy decides about a request in a queue. */
+/** What a {@link QueuePolicy} decides about a request in a queue. */
 public sealed interface Decision {
-  /** {@return the decision that the request gets the lock as soon as nobody holds it} */
+  /** {@return the decision that the request is granted} */
   static Decision grant() {
     return new Granted(List.of());
   }

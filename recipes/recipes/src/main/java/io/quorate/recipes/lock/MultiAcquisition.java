@@ -10,50 +10,32 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 
 /**
- * Acquires several grants one after the other. If one of them fails, or the caller ends the result,
- * it releases the others. Confined to a serial executor.
- *
- * @param <G> what the caller gets for the grants
+ * Acquires the locks of a {@link MultiLock} one after the other. If one of them fails, or the
+ * caller ends the result, it releases the others. Confined to a serial executor.
  */
-final class Sequence<G> {
-  /** Asks for one of the grants, and knows those before it. */
-  @FunctionalInterface
-  interface Step {
-    CompletableFuture<Grant> acquire(List<Grant> before, Duration timeout);
-  }
-
+final class MultiAcquisition {
   private final String what;
-  private final List<Step> steps;
-  private final Function<List<Grant>, G> view;
+  private final List<DistributedLock> locks;
   private final Executor executor;
   private final Deadline deadline;
   private final boolean mayWait;
-  private final CompletableFuture<G> result = new CompletableFuture<>();
+  private final CompletableFuture<MultiGrant> result = new CompletableFuture<>();
   private final List<Grant> granted = new ArrayList<>();
   private CompletableFuture<?> request = CompletableFuture.completedFuture(null);
 
-  /**
-   * @param view makes what the caller gets
-   */
-  Sequence(
-      QuorateClient client,
-      String what,
-      List<Step> steps,
-      Duration timeout,
-      Function<List<Grant>, G> view) {
+  MultiAcquisition(
+      QuorateClient client, String what, List<DistributedLock> locks, Duration timeout) {
     this.what = what;
-    this.steps = steps;
-    this.view = view;
+    this.locks = locks;
     this.executor = client.spi().newSerialExecutor(what);
     this.deadline = Deadline.after(timeout, client.spi()::nanoTime);
     this.mayWait = !timeout.isZero() && !timeout.isNegative();
   }
 
   /** Sends the first request. Call once. */
-  CompletableFuture<G> begin() {
+  CompletableFuture<MultiGrant> begin() {
     executor.execute(this::next);
     Settled.then(result, executor, done -> end(), failure -> end());
     return result;
@@ -63,12 +45,12 @@ final class Sequence<G> {
     if (result.isDone()) {
       return;
     }
-    if (granted.size() == steps.size()) {
+    if (granted.size() == locks.size()) {
       finish();
       return;
     }
     Duration left = mayWait ? deadline.remaining() : Duration.ZERO;
-    CompletableFuture<Grant> asked = steps.get(granted.size()).acquire(List.copyOf(granted), left);
+    CompletableFuture<Grant> asked = locks.get(granted.size()).begin(left);
     request = asked;
     Settled.then(
         asked,
@@ -88,7 +70,7 @@ final class Sequence<G> {
     if (granted.stream().allMatch(Grant::isHeld)) {
       List<Grant> all = List.copyOf(granted);
       granted.clear();
-      if (!result.complete(view.apply(all))) {
+      if (!result.complete(new MultiGrant(all))) {
         all.forEach(Grant::close);
       }
     } else if (mayWait && !deadline.hasPassed()) {

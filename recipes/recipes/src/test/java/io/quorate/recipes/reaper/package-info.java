@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.recipes.reaper;
-
-import org.jspecify.annotations.NullMarked;
