@@ -6,10 +6,10 @@ const quorate = new Quorate();
 
 async function lead(term) {
   while (!term.recalled) { // "quorate leader depose" recalls the leader
-    const patience = term.remaining();
+    const timeout = term.remaining();
     console.log(`exporting with token ${term.fencingToken}`);
     const write = { path: '/billing/exporter', value: owner, guard: term.guard };
-    await quorate.call('/v1/config/set', write, { patience });
+    await quorate.call('/v1/config/set', write, { timeout });
     await sleep(200);
   }
 }

@@ -25,17 +25,17 @@ export class Quorate {
     this.ttlMillis = ttlMillis;
   }
 
-  /** Sends a POST, or a GET without a body. Tries the servers in turn for the time wait + patience. */
-  async call(endpoint, body, { patience = 30_000, wait = 0 } = {}) {
+  /** Sends a POST, or a GET without a body. Tries the servers in turn for the time wait + timeout. */
+  async call(endpoint, body, { timeout = 30_000, wait = 0 } = {}) {
     // All copies of the request have the same key, so a write takes effect once.
     const headers = { 'Content-Type': 'application/json', 'Idempotency-Key': randomUUID() };
     if (this.#tokenFile) headers.Authorization = `Bearer ${readFileSync(this.#tokenFile, 'utf8').trim()}`;
-    const end = performance.now() + wait + patience;
+    const end = performance.now() + wait + timeout;
     let failure = 'no time was left';
     for (let sent = performance.now(); sent < end; sent = performance.now()) {
       const index = this.#current;
-      const timeout = Math.min(wait + Math.min(2000, patience / 3), end - sent);
-      const [status, reply] = await this.#send(this.#servers[index], endpoint, body, headers, timeout)
+      const limit = Math.min(wait + Math.min(2000, timeout / 3), end - sent);
+      const [status, reply] = await this.#send(this.#servers[index], endpoint, body, headers, limit)
         .catch((error) => [503, error.message]);
       if (![502, 503, 504].includes(status)) {
         const answer = JSON.parse(reply);
@@ -86,12 +86,12 @@ export class Quorate {
   }
 
   /** Calls a function with a new lease. Then revokes the lease, with its locks and instances. */
-  async lease(name, use, patience = 30_000) {
-    const lease = await this.call('/v1/leases/create', { name, ttlMillis: this.ttlMillis }, { patience });
+  async lease(name, use, timeout = 30_000) {
+    const lease = await this.call('/v1/leases/create', { name, ttlMillis: this.ttlMillis }, { timeout });
     try {
       return await use(lease);
     } finally {
-      await this.call('/v1/leases/revoke', { lease: lease.lease }, { patience: lease.ttlMillis / 3 })
+      await this.call('/v1/leases/revoke', { lease: lease.lease }, { timeout: lease.ttlMillis / 3 })
         .catch(() => {}); // the lease also ends by itself
     }
   }
@@ -121,25 +121,25 @@ export class Quorate {
   async register(service, host, port, work) {
     let working;
     let stopping = false;
-    const patience = 6000; // a stop waits for the current call
+    const timeout = 6000; // a stop waits for the current call
     const stayRegistered = async ({ lease, ttlMillis }) => {
       if (stopping) return;
       const instance = { service, id: `${host}:${port}`, lease };
       const interval = ttlMillis / 5;
-      await this.call('/v1/services/register', { ...instance, host, port }, { patience });
+      await this.call('/v1/services/register', { ...instance, host, port }, { timeout });
       if (!working) {
         working = Promise.resolve().then(work);
         working.catch(() => {}).then(() => (stopping = true)); // the caller gets the failure at the end
       }
       for (await sleep(interval); !stopping; await sleep(interval)) {
-        const { znodes } = await this.call('/v1/leases/renew', { lease }, { patience: 4 * interval });
+        const { znodes } = await this.call('/v1/leases/renew', { lease }, { timeout: 4 * interval });
         if (znodes.length === 0) return; // somebody has deleted the instance
       }
-      await this.call('/v1/services/drain', instance, { patience: interval });
+      await this.call('/v1/services/drain', instance, { timeout: interval });
       await sleep(interval); // callers finish their requests
     };
     while (!stopping) {
-      await this.lease(service, stayRegistered, patience).catch(async (problem) => {
+      await this.lease(service, stayRegistered, timeout).catch(async (problem) => {
         // After a crash, the old instance exists until its lease ends.
         if (!working && !problem.temporary && problem.code !== 'already-exists') throw problem;
         console.error(`The instance of ${service} is not registered: ${problem.message}`);
@@ -179,7 +179,7 @@ class Grant {
       for (;;) {
         await sleep(interval, undefined, { ref: false });
         const body = { ...request, fencingToken: this.fencingToken };
-        const answer = await quorate.call(endpoint, body, { patience: this.remaining() });
+        const answer = await quorate.call(endpoint, body, { timeout: this.remaining() });
         this.#safeUntil = answer.safeUntil;
         this.recalled = answer.recalled;
       }

@@ -13,7 +13,7 @@ while True:
                 seconds = term.remaining()
                 print(f"exporting with token {term.fencing_token}", flush=True)
                 write = {"path": "/billing/exporter", "value": owner, "guard": term.guard}
-                quorate.call("/v1/config/set", write, patience=seconds)
+                quorate.call("/v1/config/set", write, timeout=seconds)
                 time.sleep(0.2)
     except Problem as problem:
         if not problem.temporary:

@@ -12,5 +12,5 @@ with quorate.hold("locks", "/locks/ledger", owner) as grant:
         print(f"writing invoice {invoice} with token {grant.fencing_token}", flush=True)
         # The guard contains the fencing token. The servers refuse the write of a former holder.
         write = {"path": "/invoices/last", "value": f"{invoice} by {owner}", "guard": grant.guard}
-        quorate.call("/v1/config/set", write, patience=seconds)
+        quorate.call("/v1/config/set", write, timeout=seconds)
         time.sleep(0.2)

@@ -31,18 +31,18 @@ class Quorate:
         self._tls = ssl.create_default_context(cafile=ca_file) if ca_file else None
         self._current = 0
 
-    def call(self, endpoint, body=None, patience=30, wait=0):
-        """Sends a POST, or a GET without a body. Tries the servers in turn for wait + patience seconds."""
+    def call(self, endpoint, body=None, timeout=30, wait=0):
+        """Sends a POST, or a GET without a body. Tries the servers in turn for wait + timeout seconds."""
         # All copies of the request have the same key, so a write takes effect once.
         headers = {"Content-Type": "application/json", "Idempotency-Key": str(uuid.uuid4())}
         if self._token_file:
             headers["Authorization"] = "Bearer " + pathlib.Path(self._token_file).read_text().strip()
-        end, failure = time.monotonic() + wait + patience, "no time was left"
+        end, failure = time.monotonic() + wait + timeout, "no time was left"
         while (sent := time.monotonic()) < end:
             server = self._servers[index := self._current]
-            timeout = min(wait + min(2, patience / 3), end - sent)
+            limit = min(wait + min(2, timeout / 3), end - sent)
             try:
-                status, text = self._send(server, endpoint, body, headers, timeout)
+                status, text = self._send(server, endpoint, body, headers, limit)
             except (OSError, http.client.HTTPException) as error:
                 status, text = 503, str(error)
             if status not in (502, 503, 504):
@@ -91,14 +91,14 @@ class Quorate:
                 yield state
 
     @contextlib.contextmanager
-    def lease(self, name, patience=30):
+    def lease(self, name, timeout=30):
         """Creates a lease. The end of the block revokes it, with its locks and instances."""
-        lease = self.call("/v1/leases/create", {"name": name, "ttlMillis": self.ttl_millis}, patience)
+        lease = self.call("/v1/leases/create", {"name": name, "ttlMillis": self.ttl_millis}, timeout)
         try:
             yield lease
         finally:
             with contextlib.suppress(Problem):  # the lease also ends by itself
-                self.call("/v1/leases/revoke", {"lease": lease["lease"]}, patience=lease["ttlMillis"] / 3000)
+                self.call("/v1/leases/revoke", {"lease": lease["lease"]}, timeout=lease["ttlMillis"] / 3000)
 
     @contextlib.contextmanager
     def hold(self, kind, path, owner):
@@ -130,19 +130,19 @@ class Quorate:
         def stay_registered(lease):
             instance = {"service": service, "id": f"{host}:{port}", "lease": lease["lease"]}
             interval = lease["ttlMillis"] / 5000
-            self.call("/v1/services/register", {**instance, "host": host, "port": port}, patience=6)
+            self.call("/v1/services/register", {**instance, "host": host, "port": port}, timeout=6)
             if not registered.done():
                 registered.set_result(None)
             while not stopping.wait(interval):
-                if not self.call("/v1/leases/renew", {"lease": lease["lease"]}, patience=4 * interval)["znodes"]:
+                if not self.call("/v1/leases/renew", {"lease": lease["lease"]}, timeout=4 * interval)["znodes"]:
                     return  # somebody has deleted the instance
-            self.call("/v1/services/drain", instance, patience=interval)
+            self.call("/v1/services/drain", instance, timeout=interval)
             time.sleep(interval)  # callers finish their requests
 
         def run():
             while not stopping.is_set():
                 try:
-                    with self.lease(service, patience=6) as lease:  # a stop waits for this call
+                    with self.lease(service, timeout=6) as lease:  # a stop waits for this call
                         if not stopping.is_set():
                             stay_registered(lease)
                 except Exception as error:

@@ -23,22 +23,22 @@ warn() { echo "$CODE: $DETAIL" >&2; }
 die() { warn; exit 1; }
 die_unless_temporary() { if [[ $CODE =~ ^(unavailable|grant-lost|lease-ended)$ ]]; then warn; else die; fi; }
 
-# call ENDPOINT [BODY [PATIENCE [WAIT]]]: sends a POST, or a GET without a body, and sets ANSWER and SENT.
-# Tries the servers in turn for the time WAIT + PATIENCE.
+# call ENDPOINT [BODY [TIMEOUT [WAIT]]]: sends a POST, or a GET without a body, and sets ANSWER and SENT.
+# Tries the servers in turn for the time WAIT + TIMEOUT.
 call() {
-  local patience=${3:-30000} wait=${4:-0} failure='no time was left' end timeout status headers
+  local timeout=${3:-30000} wait=${4:-0} failure='no time was left' end limit status headers
   local options=(--silent --show-error --stderr - --globoff --noproxy '*' --write-out '%{http_code}')
   [[ -z ${2:-} ]] || options+=(--data-binary @-)
   [[ -z ${QUORATE_TLS:-} ]] || options+=(--cacert "$QUORATE_TLS")
   # All copies of the request have the same key, so a write takes effect once.
   headers=$'Content-Type: application/json\n'"Idempotency-Key: $(</proc/sys/kernel/random/uuid)"
   [[ -z ${QUORATE_TOKEN_FILE:-} ]] || headers+=$'\n'"Authorization: Bearer $(<"$QUORATE_TOKEN_FILE")"
-  end=$(($(now) + wait + patience))
+  end=$(($(now) + wait + timeout))
   while SENT=$(now) && ((SENT < end)); do
-    timeout=$((wait + (patience < 6000 ? patience / 3 + 1 : 2000)))
-    ((timeout < end - SENT)) || timeout=$((end - SENT))
+    limit=$((wait + (timeout < 6000 ? timeout / 3 + 1 : 2000)))
+    ((limit < end - SENT)) || limit=$((end - SENT))
     # The token and the lease are secret, and arguments would appear in the process list.
-    ANSWER=$(curl "${options[@]}" --max-time "$(seconds $timeout)" --header @<(echo "$headers") \
+    ANSWER=$(curl "${options[@]}" --max-time "$(seconds $limit)" --header @<(echo "$headers") \
       "http${QUORATE_TLS:+s}://${servers[current]}$1" <<<"${2:-}") || ANSWER=${ANSWER%???}503
     status=${ANSWER: -3} ANSWER=${ANSWER%???}
     case $status in

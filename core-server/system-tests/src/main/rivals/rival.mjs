@@ -45,7 +45,7 @@ function workTime(path) {
 
 async function guard(path, grant, late) {
   const znode = `/guarded/${path.slice(1).replaceAll('/', '-')}`;
-  const options = { patience: TTL / 2 };
+  const options = { timeout: TTL / 2 };
   try {
     const written = await quorate.call('/v1/znodes/set', { path: znode, value: WHO, guard: grant.guard }, options);
     const { stat } = await quorate.call(`/v1/znodes?path=${znode}`, undefined, options);

@@ -62,8 +62,8 @@ def guard(quorate, path, grant, late=""):
     znode = "/guarded/" + path[1:].replace("/", "-")
     try:
         body = {"path": znode, "value": WHO, "guard": grant.guard}
-        written = quorate.call("/v1/znodes/set", body, patience=TTL / 2)
-        stat = quorate.call("/v1/znodes?path=" + znode, patience=TTL / 2)["stat"]
+        written = quorate.call("/v1/znodes/set", body, timeout=TTL / 2)
+        stat = quorate.call("/v1/znodes?path=" + znode, timeout=TTL / 2)["stat"]
         if stat["version"] == written["version"]:  # otherwise the zxid of the write is unknown
             note("GUARDED", path, grant.fencing_token, stat["mzxid"], late)
     except Problem as problem:

@@ -34,7 +34,7 @@ import org.springframework.web.client.RestClient;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class FaultsTest {
   private static final int PRICE = 100;
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   /** Each charge must belong to an invoice, and each report must continue the one before. */
   private static final String WRONG_ROWS =
@@ -249,7 +249,7 @@ class FaultsTest {
   /** Prints long waits, so that the output shows what a slow run waited for. */
   private void await(String what, BooleanSupplier condition) {
     long begin = System.nanoTime();
-    shop.ensemble.await(what, PATIENCE, condition);
+    shop.ensemble.await(what, TIMEOUT, condition);
     long seconds = Duration.ofNanos(System.nanoTime() - begin).toSeconds();
     if (seconds > 0) {
       System.out.println("waited " + seconds + " s for " + what);

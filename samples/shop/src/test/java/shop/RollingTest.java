@@ -30,7 +30,7 @@ import org.springframework.web.client.RestClient;
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class RollingTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final AtomicInteger calls = new AtomicInteger();
   private final Queue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
@@ -165,6 +165,6 @@ class RollingTest {
   }
 
   private void await(String what, BooleanSupplier condition) {
-    shop.ensemble.await(what, PATIENCE, condition);
+    shop.ensemble.await(what, TIMEOUT, condition);
   }
 }

@@ -70,7 +70,7 @@ class StarterTest {
     }
   }
 
-  record Limits(int max, Duration patience) {}
+  record Limits(int max, Duration timeout) {}
 
   /** The recipes use Jackson, Caffeine, Resilience4j and Micrometer in Spring Boot's versions. */
   @Test
@@ -90,7 +90,7 @@ class StarterTest {
         var cache = quorate.nearCache("/config", Json.of(Limits.class)).start();
         var me = quorate.register("pay", Instance.at("127.0.0.1", 8080)).start();
         var pay = quorate.discover("pay").strategy(Strategy.leastOutstanding()).start()) {
-      limits.update(present -> new Limits(present.max() + 1, present.patience()));
+      limits.update(present -> new Limits(present.max() + 1, present.timeout()));
       assertThat(cache.get("limits")).contains(new Limits(1, Duration.ofSeconds(1)));
       pay.await(Duration.ofSeconds(20));
       ensemble.await("an instance", () -> !pay.instances().available().isEmpty());

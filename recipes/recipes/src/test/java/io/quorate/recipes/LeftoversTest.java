@@ -75,7 +75,7 @@ class LeftoversTest {
   }
 
   /** Waits for a sweep, by waiting until the server deletes a container that was emptied last. */
-  private void letTheServerLook() throws InterruptedException {
+  private void awaitSweep() throws InterruptedException {
     quorate.lock("/zz-last").acquire(LONG).close();
     awaitGone("/zz-last");
   }
@@ -114,7 +114,7 @@ class LeftoversTest {
   void parentsOfStoredValues_goWithTheValues() throws Exception {
     quorate.atomicLong("/stored/by/counter").incrementAndGet();
     quorate.countDownLatch("/stored/latch", 1).countDown();
-    letTheServerLook();
+    awaitSweep();
 
     assertThat(quorate.atomicLong("/stored/by/counter").incrementAndGet()).isEqualTo(2);
     quorate.countDownLatch("/stored/latch", 1).await(Duration.ZERO);
@@ -144,7 +144,7 @@ class LeftoversTest {
     }
     quorate.atomicLong("/total").incrementAndGet();
 
-    letTheServerLook();
+    awaitSweep();
 
     assertThat(text(client, "/prices")).isEqualTo("1");
     assertThat(text(client, "/app/color")).isEqualTo("red");
@@ -178,7 +178,7 @@ class LeftoversTest {
       color.update(before -> before + "ish");
     }
     below.forEach(Grant::close);
-    letTheServerLook();
+    awaitSweep();
 
     assertThat(quorate.ids("/shared/ids", 10).next()).isEqualTo(11);
     assertThat(pool.limit()).isEqualTo(7);
@@ -196,7 +196,7 @@ class LeftoversTest {
     semaphore.acquire(LONG).close();
     semaphore.setLimit(7);
 
-    letTheServerLook();
+    awaitSweep();
 
     assertThat(semaphore.limit()).isEqualTo(7);
   }

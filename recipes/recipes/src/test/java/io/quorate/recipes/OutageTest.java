@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class OutageTest {
   private static final Duration SOON = Duration.ofMillis(50);
-  private static final Duration PATIENCE = Duration.ofSeconds(50);
+  private static final Duration TIMEOUT = Duration.ofSeconds(50);
 
   @Test
   void waitThatFailsWithoutServers_namesTheServerAndItsError() throws IOException {
@@ -77,7 +77,7 @@ final class OutageTest {
   }
 
   private static WorkQueue<String> queue(Quorate quorate) {
-    return quorate.queue("/q", Codec.TEXT).visibility(PATIENCE);
+    return quorate.queue("/q", Codec.TEXT).visibility(TIMEOUT);
   }
 
   private static int freePort() throws IOException {
@@ -99,23 +99,23 @@ final class OutageTest {
     WorkQueue<String> queue = queue(quorate);
     queue.put("item");
     Map<String, AutoCloseable> handles = new LinkedHashMap<>();
-    handles.put("item", queue.poll(PATIENCE));
+    handles.put("item", queue.poll(TIMEOUT));
     QueueConsumer consumer = queue.consumer(workers, item -> {}).concurrency(2).start();
     handles.put("consumer", consumer);
-    handles.put("lock", quorate.lock("/l").acquire(PATIENCE));
-    handles.put("locks", quorate.lockAll("/a", "/b").acquire(PATIENCE));
-    handles.put("permits", quorate.semaphore("/s", 2).acquire(PATIENCE));
+    handles.put("lock", quorate.lock("/l").acquire(TIMEOUT));
+    handles.put("locks", quorate.lockAll("/a", "/b").acquire(TIMEOUT));
+    handles.put("permits", quorate.semaphore("/s", 2).acquire(TIMEOUT));
     var leader = quorate.leader("/e", "me").start();
-    leader.await(PATIENCE);
+    leader.await(TIMEOUT);
     handles.put("leader", leader);
     var partitioner = quorate.partitioner("/p", "me", List.of("s0")).start();
-    partitioner.await(PATIENCE);
+    partitioner.await(TIMEOUT);
     handles.put("partitioner", partitioner);
     var registration = quorate.register("pay", Instance.at("h", 1)).start();
-    registration.await(PATIENCE);
+    registration.await(TIMEOUT);
     handles.put("registration", registration);
     var member = quorate.persistentNode("/m", Codec.TEXT, "x").start();
-    member.await(PATIENCE);
+    member.await(TIMEOUT);
     handles.put("member", member);
 
     ensemble.close();

@@ -50,7 +50,7 @@ import org.junit.jupiter.api.Test;
  * the other tests look at the monitors of platform threads.
  */
 final class VirtualThreadsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(50);
+  private static final Duration TIMEOUT = Duration.ofSeconds(50);
   private static final int THREADS = 2000;
   private static final int LOCKS = 50;
 
@@ -58,7 +58,7 @@ final class VirtualThreadsTest {
   void waitingThread_holdsNoMonitor() throws InterruptedException {
     List<Thread> threads = new ArrayList<>();
     try (QuorateClient client = QuorateClient.builder("127.0.0.1:1").build()) {
-      OutageTest.waits(Quorate.on(client), PATIENCE)
+      OutageTest.waits(Quorate.on(client), TIMEOUT)
           .forEach(
               (what, wait) ->
                   threads.add(new Thread(() -> assertThatThrownBy(wait).isNotNull(), what)));
@@ -114,7 +114,7 @@ final class VirtualThreadsTest {
       problem.get();
       PersistentNode<String> node = quorate.persistentNode("/node", Codec.TEXT, "x").start();
       node.onPresenceChange(present -> {});
-      node.await(PATIENCE);
+      node.await(TIMEOUT);
       NearCache<String> cache = quorate.nearCache("/", Codec.TEXT).start();
       assertThat(cache.get("config")).hasValue("a");
       node.close();

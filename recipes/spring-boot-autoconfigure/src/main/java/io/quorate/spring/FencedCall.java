@@ -60,21 +60,21 @@ final class FencedCall implements MethodInterceptor {
    * @throws IllegalArgumentException if the work of the method could escape the transaction
    */
   FencedCall(
-      GuardedMethod guarded, BeanFactory beans, Environment environment, CurrentGrant current) {
+      AdvisedMethod advised, BeanFactory beans, Environment environment, CurrentGrant current) {
     this.beans = beans;
-    this.beanType = guarded.beanType();
-    String idle = guarded.annotation(Fenced.class).synthesize().idleTimeout();
+    this.beanType = advised.beanType();
+    String idle = advised.annotation(Fenced.class).synthesize().idleTimeout();
     this.idleTimeout =
-        LockGuard.duration("idleTimeout", environment.resolveRequiredPlaceholders(idle));
+        LockSource.duration("idleTimeout", environment.resolveRequiredPlaceholders(idle));
     this.current = current;
-    if (ResultShape.of(guarded) != ResultShape.VALUE) {
+    if (ResultShape.of(advised) != ResultShape.VALUE) {
       throw new IllegalArgumentException(
           "A JDBC transaction belongs to one thread, but the result is asynchronous. Return void"
               + " or the finished result.");
     }
     TransactionAttribute declared =
         new AnnotationTransactionAttributeSource(false)
-            .getTransactionAttribute(guarded.method(), guarded.beanType());
+            .getTransactionAttribute(advised.method(), advised.beanType());
     if (declared == null) {
       declared =
           new RuleBasedTransactionAttribute(

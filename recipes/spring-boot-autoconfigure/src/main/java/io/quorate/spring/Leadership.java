@@ -163,7 +163,7 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
       start();
       first = decided;
     }
-    return MethodGuard.then(first.copy(), done -> CompletableFuture.completedFuture(admit()));
+    return GrantSource.then(first.copy(), done -> CompletableFuture.completedFuture(admit()));
   }
 
   private synchronized @Nullable Hold admit() {

@@ -60,7 +60,7 @@ final class LockPath {
    * @param annotated the declaration with the annotation, whose parameters can have other names
    * @throws IllegalArgumentException if the template is invalid
    */
-  LockPath(String template, GuardedMethod method, Method annotated, BeanFactory beans) {
+  LockPath(String template, AdvisedMethod method, Method annotated, BeanFactory beans) {
     this.template = template;
     this.method = method.method();
     this.beanType = method.beanType();

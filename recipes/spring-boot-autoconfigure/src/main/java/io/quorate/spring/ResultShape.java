@@ -49,22 +49,22 @@ enum ResultShape {
   /**
    * @throws IllegalArgumentException if we cannot tell when the work ends
    */
-  static ResultShape of(GuardedMethod guarded) {
-    Method method = guarded.method();
+  static ResultShape of(AdvisedMethod advised) {
+    Method method = advised.method();
     if (Stream.of(method.getParameterTypes())
         .anyMatch(type -> type.getName().equals("kotlin.coroutines.Continuation"))) {
       throw new IllegalArgumentException(
           "Suspending functions are not supported. Return a Mono, for example with mono { }.");
     }
-    ResolvableType result = ResolvableType.forMethodReturnType(method, guarded.beanType());
+    ResolvableType result = ResolvableType.forMethodReturnType(method, advised.beanType());
     Class<?> type = result.toClass();
     requireNoLaterWork(result.getGenerics(), new HashSet<>());
     if (type == CompletableFuture.class
         || type == CompletionStage.class
-        || (type == Future.class && guarded.isAsync())) {
+        || (type == Future.class && advised.isAsync())) {
       return FUTURE;
     }
-    if (adapter(guarded) != null) {
+    if (adapter(advised) != null) {
       return REACTIVE;
     }
     requireNoLaterWork(new ResolvableType[] {result}, new HashSet<>());
@@ -72,9 +72,9 @@ enum ResultShape {
   }
 
   /** Returns null unless the return type is reactive and Reactor can convert it. */
-  static @Nullable ReactiveAdapter adapter(GuardedMethod guarded) {
+  static @Nullable ReactiveAdapter adapter(AdvisedMethod advised) {
     Class<?> type =
-        ResolvableType.forMethodReturnType(guarded.method(), guarded.beanType()).toClass();
+        ResolvableType.forMethodReturnType(advised.method(), advised.beanType()).toClass();
     ReactiveAdapter adapter = ReactiveAdapterRegistry.getSharedInstance().getAdapter(type);
     return adapter != null
             && adapter.getReactiveType() == type

@@ -33,7 +33,7 @@ import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Finds calls of a guarded method on {@code this}. Such a call bypasses the proxy, so the method
+ * Finds calls of an advised method on {@code this}. Such a call bypasses the proxy, so the method
  * would run without its lock.
  *
  * <p>It reads the bytecode of the bean's class, its supertypes and their inner classes. A call on
@@ -44,18 +44,18 @@ final class SelfCalls {
   private static final BasicValue THIS = new BasicValue(Type.getObjectType("this"));
 
   private final Class<?> beanType;
-  private final Map<String, GuardedMethod> bySignature = new HashMap<>();
+  private final Map<String, AdvisedMethod> bySignature = new HashMap<>();
   private final Set<String> supertypes = new HashSet<>();
   private final Set<String> visited = new HashSet<>();
 
-  private SelfCalls(Class<?> beanType, List<GuardedMethod> methods) {
+  private SelfCalls(Class<?> beanType, List<AdvisedMethod> methods) {
     this.beanType = beanType;
     methods.forEach(each -> bySignature.put(signature(each.method()), each));
     // A supertype calls a generic method by its erased signature.
     ReflectionUtils.doWithMethods(
         beanType,
         bridge -> {
-          GuardedMethod bridged =
+          AdvisedMethod bridged =
               bySignature.get(signature(BridgeMethodResolver.findBridgedMethod(bridge)));
           if (bridged != null) {
             bySignature.put(signature(bridge), bridged);
@@ -65,9 +65,9 @@ final class SelfCalls {
   }
 
   /**
-   * @throws IllegalStateException if the class calls one of its guarded methods directly
+   * @throws IllegalStateException if the class calls one of its advised methods directly
    */
-  static void requireNone(Class<?> beanType, List<GuardedMethod> methods) {
+  static void requireNone(Class<?> beanType, List<AdvisedMethod> methods) {
     SelfCalls calls = new SelfCalls(beanType, methods);
     calls.addSupertypes(beanType);
     calls.supertypes.forEach(name -> calls.scan(name, true));
@@ -135,7 +135,7 @@ final class SelfCalls {
     } catch (AnalyzerException e) {
       throw new IllegalStateException("Cannot analyze " + owner + "." + caller.name, e);
     }
-    GuardedMethod guardedCaller =
+    AdvisedMethod advisedCaller =
         thisLocal == 0 ? bySignature.get(caller.name + caller.desc) : null;
     for (int i = 0; i < frames.length; i++) {
       AbstractInsnNode instruction = caller.instructions.get(i);
@@ -152,10 +152,10 @@ final class SelfCalls {
                 .sum();
         scan(type, helper, local);
       }
-      GuardedMethod callee = callee(instruction);
+      AdvisedMethod callee = callee(instruction);
       if (callee != null
           && arguments.indexOf(THIS) == 0
-          && !isCovered(instruction, callee, guardedCaller)) {
+          && !isCovered(instruction, callee, advisedCaller)) {
         throw callee.refusal(
             ("%s.%s calls it directly, which bypasses Spring's proxy. Move one of the two methods"
                     + " to another bean, or call it on the bean that you inject with @Lazy.")
@@ -165,8 +165,8 @@ final class SelfCalls {
     }
   }
 
-  /** Returns the guarded method that an instruction calls or refers to. */
-  private @Nullable GuardedMethod callee(AbstractInsnNode instruction) {
+  /** Returns the advised method that an instruction calls or refers to. */
+  private @Nullable AdvisedMethod callee(AbstractInsnNode instruction) {
     Handle target = target(instruction);
     return target == null || target.getTag() == Opcodes.H_INVOKESTATIC
         ? null
@@ -218,7 +218,7 @@ final class SelfCalls {
 
   /** Returns whether the caller already provides everything that the callee promises. */
   private static boolean isCovered(
-      AbstractInsnNode instruction, GuardedMethod callee, @Nullable GuardedMethod caller) {
+      AbstractInsnNode instruction, AdvisedMethod callee, @Nullable AdvisedMethod caller) {
     if (caller == null || !(instruction instanceof MethodInsnNode)) {
       return false;
     }
@@ -241,7 +241,7 @@ final class SelfCalls {
         && List.of("0s", held.holdAtLeast()).contains(needed.holdAtLeast());
   }
 
-  private static Optional<Locked> locked(GuardedMethod method) {
+  private static Optional<Locked> locked(AdvisedMethod method) {
     return method.annotation(Locked.class).synthesize(MergedAnnotation::isPresent);
   }
 

@@ -3,7 +3,7 @@
  * health. The subpackages add configuration and discovery.
  *
  * <p>Start with {@link io.quorate.spring.Locked} and {@link io.quorate.spring.LeaderOnly}. {@code
- * GuardPostProcessor} implements both, and {@link io.quorate.spring.QuorateAutoConfiguration}
+ * AnnotationsPostProcessor} implements both, and {@link io.quorate.spring.QuorateAutoConfiguration}
  * creates the client.
  */
 @NullMarked

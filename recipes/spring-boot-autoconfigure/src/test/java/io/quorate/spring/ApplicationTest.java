@@ -41,7 +41,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 /** Goal: the starter's beans work in an application, and recover when the server comes back. */
 @QuorateEnsemble(servers = 1)
 class ApplicationTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final List<ConfigurableApplicationContext> applications = new ArrayList<>();
 
@@ -99,7 +99,7 @@ class ApplicationTest {
     ensemble.await("health UP again", () -> health(shop).getStatus().getCode().equals("UP"));
     assertThat(same.tryAcquire()).isNull();
     lock.unlock();
-    same.acquire(PATIENCE).close();
+    same.acquire(TIMEOUT).close();
     assertThat(
             shop.getBean(MeterRegistry.class).get("quorate.client.connections").counter().count())
         .isEqualTo(2);
@@ -129,7 +129,7 @@ class ApplicationTest {
             "spring.main.lazy-initialization=true");
     GrantsEndpoint endpoint = shop.getBean(GrantsEndpoint.class);
 
-    Grant grant = shop.getBean(Quorate.class).lock("/locks/held").acquire(PATIENCE);
+    Grant grant = shop.getBean(Quorate.class).lock("/locks/held").acquire(TIMEOUT);
     Leadership leadership = shop.getBean(Leadership.class);
     ensemble.await("the leadership", () -> leadership.term().isPresent());
 
@@ -148,7 +148,7 @@ class ApplicationTest {
     BlockingQueue<GrantLoss> losses = shop.getBean(Careful.class).losses;
     List<String> lost = new ArrayList<>();
     while (lost.size() < 2) {
-      GrantLoss loss = losses.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      GrantLoss loss = losses.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       lost.add(loss == null ? "nothing" : loss.path());
     }
     assertThat(lost).containsExactlyInAnyOrder("/locks/held", "/leaders/shop");
@@ -189,7 +189,7 @@ class ApplicationTest {
     }
 
     String next() throws InterruptedException {
-      return String.valueOf(told.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+      return String.valueOf(told.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
     }
   }
 

@@ -27,7 +27,7 @@ import org.springframework.context.event.EventListener;
 
 /** Starts applications with Quorate's auto-configuration, and closes them after each test. */
 public final class Applications implements AfterEachCallback {
-  public static final Duration PATIENCE = Duration.ofSeconds(20);
+  public static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final List<ConfigurableApplicationContext> started = new ArrayList<>();
 
@@ -36,7 +36,7 @@ public final class Applications implements AfterEachCallback {
   @ImportAutoConfiguration({
     PropertyPlaceholderAutoConfiguration.class,
     QuorateAutoConfiguration.class,
-    GuardAutoConfiguration.class,
+    AnnotationsAutoConfiguration.class,
     ConfigImportAutoConfiguration.class,
     DiscoveryAutoConfiguration.class
   })
@@ -59,7 +59,7 @@ public final class Applications implements AfterEachCallback {
     /** Waits for the next event of a type, and drops those before it. */
     public <T> T next(Class<T> type) throws InterruptedException {
       while (true) {
-        Object event = heard.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        Object event = heard.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertThat(event).as("an event " + type.getSimpleName()).isNotNull();
         if (type.isInstance(event)) {
           return type.cast(event);

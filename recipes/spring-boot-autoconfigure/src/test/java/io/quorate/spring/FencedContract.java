@@ -1,6 +1,6 @@
 package io.quorate.spring;
 
-import static io.quorate.spring.Applications.PATIENCE;
+import static io.quorate.spring.Applications.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -185,7 +185,7 @@ abstract class FencedContract {
     }
 
     @Locked(value = "/locks/#{#invoice}", timeout = "3s")
-    public void look(String invoice) {}
+    public void read(String invoice) {}
   }
 
   private ConfigurableApplicationContext start(Class<?> access) {
@@ -270,13 +270,13 @@ abstract class FencedContract {
     new TransactionTemplate(shop.getBean(PlatformTransactionManager.class))
         .executeWithoutResult(
             status -> {
-              billing.look("callers");
-              billing.look("callers");
+              billing.read("callers");
+              billing.read("callers");
               held.add(isHeld(own, "/locks/callers"));
             });
 
     assertThat(held).containsExactly(true, true);
-    Quorate.on(other).lock("/locks/callers").acquire(PATIENCE).close();
+    Quorate.on(other).lock("/locks/callers").acquire(TIMEOUT).close();
   }
 
   static class TwoDatabases {

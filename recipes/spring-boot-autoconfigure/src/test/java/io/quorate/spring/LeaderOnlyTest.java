@@ -1,6 +1,6 @@
 package io.quorate.spring;
 
-import static io.quorate.spring.Applications.PATIENCE;
+import static io.quorate.spring.Applications.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -34,7 +34,7 @@ import reactor.core.publisher.Mono;
 class LeaderOnlyTest {
   private static final String PATH = "/leaders/shop";
   private static final String ELECTION = "quorate.leader.path=" + PATH;
-  private static final String IMPATIENT = "quorate.leader.hand-over=1s";
+  private static final String SHORT_HAND_OVER = "quorate.leader.hand-over=1s";
 
   @RegisterExtension final Applications applications = new Applications();
 
@@ -51,7 +51,7 @@ class LeaderOnlyTest {
     }
 
     String next() throws InterruptedException {
-      return told.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      return told.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
   }
 
@@ -59,10 +59,10 @@ class LeaderOnlyTest {
   void scheduledMono_followsTheLeadership(EmbeddedEnsemble ensemble, QuorateClient other)
       throws InterruptedException {
     ConfigurableApplicationContext first =
-        applications.start(ensemble, Ticker.class, ELECTION, IMPATIENT);
+        applications.start(ensemble, Ticker.class, ELECTION, SHORT_HAND_OVER);
     assertThat(first.getBean(Ticker.class).next()).isEqualTo("begun");
     ConfigurableApplicationContext second =
-        applications.start(ensemble, Ticker.class, ELECTION, IMPATIENT);
+        applications.start(ensemble, Ticker.class, ELECTION, SHORT_HAND_OVER);
     LeaderLatch onlooker = Quorate.on(other).leader(PATH, "onlooker");
     ensemble.await("two participants", () -> onlooker.participantsAsync().join().size() == 2);
 
@@ -107,7 +107,7 @@ class LeaderOnlyTest {
   void processThatDoesNotLead_logsWhoDoes(EmbeddedEnsemble ensemble, QuorateClient other)
       throws InterruptedException {
     try (LeaderLatch stranger = Quorate.on(other).leader(PATH, "stranger").start()) {
-      stranger.await(PATIENCE);
+      stranger.await(TIMEOUT);
       Leadership leadership =
           applications
               .start(
@@ -140,7 +140,7 @@ class LeaderOnlyTest {
   void stop_cancelsAnEndlessCall_andLeavesTheElection(EmbeddedEnsemble ensemble)
       throws InterruptedException {
     ConfigurableApplicationContext shop =
-        applications.start(ensemble, Ticker.class, ELECTION, IMPATIENT);
+        applications.start(ensemble, Ticker.class, ELECTION, SHORT_HAND_OVER);
     assertThat(shop.getBean(Ticker.class).next()).isEqualTo("begun");
 
     shop.getBean(Leadership.class).stop();
@@ -166,7 +166,7 @@ class LeaderOnlyTest {
           .isInstanceOf(WaitTimeoutException.class);
       running.complete("done");
       assertThat(result.join()).isEqualTo("done");
-      next.await(PATIENCE);
+      next.await(TIMEOUT);
     }
   }
 
@@ -186,7 +186,7 @@ class LeaderOnlyTest {
         applications.start(ensemble, Listener.class, ELECTION, "spring.application.name=shop");
     Applications.Events events = shop.getBean(Applications.Events.class);
 
-    assertThat(shop.getBean(Listener.class).read).succeedsWithin(PATIENCE);
+    assertThat(shop.getBean(Listener.class).read).succeedsWithin(TIMEOUT);
     assertThat(shop.getBean(QuorateClient.class).clientName()).startsWith("shop on ");
 
     shop.close();

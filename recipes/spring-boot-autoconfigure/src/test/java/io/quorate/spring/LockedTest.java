@@ -1,6 +1,6 @@
 package io.quorate.spring;
 
-import static io.quorate.spring.Applications.PATIENCE;
+import static io.quorate.spring.Applications.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -123,7 +123,7 @@ class LockedTest {
   }
 
   private static void awaitFree(QuorateClient other, String path) throws InterruptedException {
-    Quorate.on(other).lock(path).acquire(PATIENCE).close();
+    Quorate.on(other).lock(path).acquire(TIMEOUT).close();
   }
 
   /** ShedLock #1284 and #1753. */
@@ -348,7 +348,7 @@ class LockedTest {
 
     shop.close();
 
-    assertThat(held).succeedsWithin(PATIENCE).isEqualTo(true);
+    assertThat(held).succeedsWithin(TIMEOUT).isEqualTo(true);
   }
 
   @Test
@@ -435,13 +435,13 @@ class LockedTest {
             "a",
             () -> {
               work.value("b", () -> work.value("a", () -> "ran"));
-              work.mono("a", Mono.just("ran")).block(PATIENCE);
+              work.mono("a", Mono.just("ran")).block(TIMEOUT);
               return isFree(other, "/locks/a");
             });
 
     assertThat(freeAfterInner).isEqualTo(false);
     Mono<String> inner = work.mono("a", Mono.just("ran"));
-    assertThat(work.mono("a", Mono.delay(Duration.ofMillis(1)).then(inner)).block(PATIENCE))
+    assertThat(work.mono("a", Mono.delay(Duration.ofMillis(1)).then(inner)).block(TIMEOUT))
         .isEqualTo("ran");
     awaitFree(other, "/locks/a");
   }

@@ -1,6 +1,6 @@
 package io.quorate.spring;
 
-import static io.quorate.spring.Applications.PATIENCE;
+import static io.quorate.spring.Applications.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -88,13 +88,13 @@ public class MatrixTest {
   private static final String SCHEDULED =
       "@Scheduled(fixedDelay = 1, initialDelay = 1, timeUnit = TimeUnit.DAYS)";
 
-  enum Guarded {
+  enum Advice {
     LOCKED("@Locked(value = \"${path}\", skip = true)"),
     LEADER_ONLY("@LeaderOnly");
 
     final String annotation;
 
-    Guarded(String annotation) {
+    Advice(String annotation) {
       this.annotation = annotation;
     }
   }
@@ -151,59 +151,59 @@ public class MatrixTest {
     }
   }
 
-  /** In the source, GUARD stands for the annotation, and WORK for the body. */
+  /** In the source, ADVICE stands for the annotation, and WORK for the body. */
   enum Kind {
-    PUBLIC("class Bean extends Base { GUARD public void run() WORK }"),
-    PROTECTED("class Bean extends Base { GUARD protected void run() WORK }"),
-    PACKAGE_PRIVATE("class Bean extends Base { GUARD void run() WORK }"),
-    INHERITED("class Top extends Base { GUARD public void run() WORK } class Bean extends Top {}"),
+    PUBLIC("class Bean extends Base { ADVICE public void run() WORK }"),
+    PROTECTED("class Bean extends Base { ADVICE protected void run() WORK }"),
+    PACKAGE_PRIVATE("class Bean extends Base { ADVICE void run() WORK }"),
+    INHERITED("class Top extends Base { ADVICE public void run() WORK } class Bean extends Top {}"),
     OVERRIDDEN(
-        "class Top extends Base { GUARD public void run() WORK }"
+        "class Top extends Base { ADVICE public void run() WORK }"
             + " class Bean extends Top { public void run() { super.run(); } }"),
     ON_INTERFACE(
-        "interface Job { GUARD void run(); }"
+        "interface Job { ADVICE void run(); }"
             + " class Bean extends Base implements Job { public void run() WORK }"),
     ON_IMPLEMENTATION(
         "interface Job { void run(); }"
-            + " class Bean extends Base implements Job { GUARD public void run() WORK }"),
+            + " class Bean extends Base implements Job { ADVICE public void run() WORK }"),
     INHERITED_FOR_INTERFACE(
-        "interface Job { GUARD void run(); } class Top extends Base { public void run() WORK }"
+        "interface Job { ADVICE void run(); } class Top extends Base { public void run() WORK }"
             + " class Bean extends Top implements Job {}"),
     DEFAULT_METHOD(
-        "interface Job { Probe probe(); GUARD default void run() { probe().work(); } }"
+        "interface Job { Probe probe(); ADVICE default void run() { probe().work(); } }"
             + " class Bean extends Base implements Job { public Probe probe() { return probe; } }"),
     GENERIC(
         "interface Job<T> { void run(T t); } class Bean extends Base implements Job<String> {"
-            + " GUARD public void run(String s) WORK }"),
+            + " ADVICE public void run(String s) WORK }"),
     // The remaining kinds are refused.
-    FINAL("class Bean extends Base { GUARD public final void run() WORK }"),
+    FINAL("class Bean extends Base { ADVICE public final void run() WORK }"),
     FINAL_FOR_INTERFACE(
-        "interface Job { GUARD void run(); }"
+        "interface Job { ADVICE void run(); }"
             + " class Bean extends Base implements Job { public final void run() WORK }"),
-    PRIVATE("class Bean extends Base { GUARD private void run() WORK }"),
-    STATIC("class Bean extends Base { GUARD static void run() {} }"),
+    PRIVATE("class Bean extends Base { ADVICE private void run() WORK }"),
+    STATIC("class Bean extends Base { ADVICE static void run() {} }"),
     SUSPENDING(
-        "class Bean { GUARD public Object run(kotlin.coroutines.Continuation c) { return c; } }"),
+        "class Bean { ADVICE public Object run(kotlin.coroutines.Continuation c) { return c; } }"),
     POST_CONSTRUCT(
-        "class Bean extends Base { GUARD @jakarta.annotation.PostConstruct void run() WORK }"),
-    PRE_DESTROY("class Bean extends Base { GUARD @jakarta.annotation.PreDestroy void run() {} }"),
-    SELF_CALL("class Bean extends Base { GUARD public void run() WORK void go() { run(); } }"),
+        "class Bean extends Base { ADVICE @jakarta.annotation.PostConstruct void run() WORK }"),
+    PRE_DESTROY("class Bean extends Base { ADVICE @jakarta.annotation.PreDestroy void run() {} }"),
+    SELF_CALL("class Bean extends Base { ADVICE public void run() WORK void go() { run(); } }"),
     SELF_CALL_IN_LAMBDA(
-        "class Bean extends Base { GUARD public void run() WORK Runnable r = () -> run(); }"),
+        "class Bean extends Base { ADVICE public void run() WORK Runnable r = () -> run(); }"),
     SELF_REFERENCE(
-        "class Bean extends Base { GUARD public void run() WORK Runnable r = this::run; }"),
+        "class Bean extends Base { ADVICE public void run() WORK Runnable r = this::run; }"),
     SELF_CALL_IN_INNER_CLASS(
-        "class Bean extends Base { GUARD public void run() WORK"
+        "class Bean extends Base { ADVICE public void run() WORK"
             + " Object o = new Object() { void go() { run(); } }; }"),
     SELF_CALL_IN_STATIC_METHOD(
-        "class Bean extends Base { GUARD public void run() WORK void go() { on(1, this); } static"
+        "class Bean extends Base { ADVICE public void run() WORK void go() { on(1, this); } static"
             + " void on(long n, Bean bean) { bean.run(); } }"),
     BEAN_METHOD(
-        "class Bean { GUARD @org.springframework.context.annotation.Bean Object run() { return 1; }"
-            + " }"),
+        "class Bean { ADVICE @org.springframework.context.annotation.Bean Object run() { return 1;"
+            + " } }"),
     TEMPLATE_METHOD(
         "abstract class Top<T> extends Base { abstract void run(T t); void go(T t) { run(t); } }"
-            + " class Bean extends Top<String> { GUARD public void run(String s) WORK }");
+            + " class Bean extends Top<String> { ADVICE public void run(String s) WORK }");
 
     final String source;
 
@@ -227,10 +227,10 @@ public class MatrixTest {
     FINISHED_OBJECT
   }
 
-  record Cell(Guarded guarded, Caller caller, Result result, Kind kind, Proxying proxying) {
+  record Cell(Advice advice, Caller caller, Result result, Kind kind, Proxying proxying) {
     String source() {
       String method =
-          "class Bean extends Base { GUARD %s public %s run() { %s } }"
+          "class Bean extends Base { ADVICE %s public %s run() { %s } }"
               .formatted(caller.annotations, result.type, result.body);
       String bean =
           switch (proxying) {
@@ -242,7 +242,7 @@ public class MatrixTest {
           };
       return (kind == Kind.PUBLIC ? method : kind.source)
           .replace("class Bean", bean)
-          .replace("GUARD", guarded.annotation)
+          .replace("ADVICE", advice.annotation)
           .replace("WORK", "{ probe.work(); }");
     }
 
@@ -276,21 +276,21 @@ public class MatrixTest {
 
     @Override
     public String toString() {
-      return "%s %s %s %s %s".formatted(guarded, caller, result, kind, proxying);
+      return "%s %s %s %s %s".formatted(advice, caller, result, kind, proxying);
     }
   }
 
   static Stream<Cell> cells() {
     Set<Cell> cells = new LinkedHashSet<>();
-    for (Guarded guarded : Guarded.values()) {
+    for (Advice advice : Advice.values()) {
       for (Caller caller : Caller.values()) {
         for (Result result : Result.values()) {
-          cells.add(new Cell(guarded, caller, result, Kind.PUBLIC, Proxying.NONE));
+          cells.add(new Cell(advice, caller, result, Kind.PUBLIC, Proxying.NONE));
         }
       }
       for (Kind kind : Kind.values()) {
         for (Proxying proxying : Proxying.values()) {
-          cells.add(new Cell(guarded, Caller.BEAN, Result.VOID, kind, proxying));
+          cells.add(new Cell(advice, Caller.BEAN, Result.VOID, kind, proxying));
         }
       }
     }
@@ -407,14 +407,14 @@ public class MatrixTest {
         .getEnvironment()
         .getPropertySources()
         .addFirst(new MapPropertySource("cell", Map.of("path", path)));
-    context.register(Features.class, GuardAutoConfiguration.class);
+    context.register(Features.class, AnnotationsAutoConfiguration.class);
     context.getBeanFactory().registerSingleton("quorate", own);
     context.registerBean(Probe.class, () -> new Probe(context.getBean(CurrentGrant.class)));
-    if (cell.guarded == Guarded.LEADER_ONLY) {
+    if (cell.advice == Advice.LEADER_ONLY) {
       context.registerBean(QuorateEvents.class, () -> new QuorateEvents(own, context));
       context.registerBean(
           Leadership.class,
-          () -> new Leadership(own, path, PATIENCE, context.getBean(QuorateEvents.class)));
+          () -> new Leadership(own, path, TIMEOUT, context.getBean(QuorateEvents.class)));
     }
     register(context, cell.proxying, classes.loadClass(cell.packageName() + ".Bean"));
     context.refresh();
@@ -491,7 +491,7 @@ public class MatrixTest {
             ? null
             : ReactiveAdapterRegistry.getSharedInstance().getAdapter(null, result);
     if (adapter != null) {
-      Flux.from(adapter.toPublisher(result)).blockLast(PATIENCE);
+      Flux.from(adapter.toPublisher(result)).blockLast(TIMEOUT);
     }
   }
 
@@ -502,9 +502,9 @@ public class MatrixTest {
     try (AnnotationConfigApplicationContext context = start(cell)) {
       BlockingQueue<Boolean> runs = context.getBean(Probe.class).runs;
       call(context, cell);
-      assertThat(runs.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+      assertThat(runs.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
 
-      try (AutoCloseable taken = takeOver(cell.guarded, path)) {
+      try (AutoCloseable taken = takeOver(cell.advice, path)) {
         call(context, cell);
         own.client().sync();
         assertThat(runs).isEmpty();
@@ -512,16 +512,16 @@ public class MatrixTest {
     }
   }
 
-  private static AutoCloseable takeOver(Guarded guarded, String path) throws InterruptedException {
-    if (guarded == Guarded.LOCKED) {
-      return rival.lock(path).acquire(PATIENCE);
+  private static AutoCloseable takeOver(Advice advice, String path) throws InterruptedException {
+    if (advice == Advice.LOCKED) {
+      return rival.lock(path).acquire(TIMEOUT);
     }
     LeaderLatch other = rival.leader(path, "rival").start();
     while (other.participants().size() < 2) {
       rival.client().sync();
     }
     other.depose();
-    other.await(PATIENCE);
+    other.await(TIMEOUT);
     return other;
   }
 

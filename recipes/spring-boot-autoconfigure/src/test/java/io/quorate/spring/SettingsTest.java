@@ -39,7 +39,7 @@ class SettingsTest {
     QuorateAutoConfiguration.class,
     QuorateLockRegistryAutoConfiguration.class,
     Boot3HealthAutoConfiguration.class,
-    GuardAutoConfiguration.class
+    AnnotationsAutoConfiguration.class
   })
   static class Shop {}
 

@@ -15,8 +15,8 @@ import io.quorate.recipes.InvalidValueException;
 import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ConfigZnodes;
 import io.quorate.recipes.config.Revision;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RecipePaths;
-import io.quorate.recipes.internal.Settled;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -95,9 +95,9 @@ final class Configs {
                         .map(version -> version(client, path, now.czxid(), version, version - next))
                         .orElse(completedFuture(current)));
     // A writer may have trimmed the history meanwhile. The current state says what is missing.
-    return Settled.orIf(
+    return Futures.orIf(
         InvalidValueException.class,
-        Settled.orIf(OperationException.class, stored, current),
+        Futures.orIf(OperationException.class, stored, current),
         current);
   }
 
@@ -129,7 +129,7 @@ final class Configs {
         .exceptionallyCompose(
             failure ->
                 failedFuture(
-                    Settled.unwrap(failure) instanceof InvalidValueException missing
+                    Futures.unwrap(failure) instanceof InvalidValueException missing
                         ? Problem.Code.NOT_FOUND.because(String.valueOf(missing.getMessage()))
                         : failure));
   }
@@ -188,7 +188,7 @@ final class Configs {
       int kept,
       Write.Further further) {
     List<Op> also = further.ops(current == null ? null : current.stat());
-    return Settled.recover(
+    return Futures.recover(
         IllegalArgumentException.class, // the client refuses a transaction that is too large
         ConfigZnodes.replace(client, path, current, data, kept, also),
         () ->

@@ -6,7 +6,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchScope;
-import io.quorate.recipes.internal.Settled;
+import io.quorate.recipes.internal.Futures;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -65,7 +65,7 @@ final class Feed<S> {
             .awaitAsync()
             .exceptionally(
                 failure -> {
-                  fail(Settled.unwrap(failure));
+                  fail(Futures.unwrap(failure));
                   return null;
                 });
     // A read fails if this server stays without a quorum, and the client can go to another one.

@@ -10,9 +10,9 @@ import io.quorate.data.ZnodePath;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.internal.Ephemeral;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.LeasedQueue;
 import io.quorate.recipes.internal.RemoteTree;
-import io.quorate.recipes.internal.Settled;
 import io.quorate.recipes.lock.LockQueue;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -126,7 +126,7 @@ final class Grants {
               int waiters = queue.size() - holding.size();
               List<String> warnings = queue.warnings();
               CompletableFuture<Lock> lock =
-                  Settled.all(
+                  Futures.all(
                           holding.stream()
                               .limit(HOLDERS_MAX)
                               .map(each -> client.getAsync(ZnodePath.child(path, each.name())))
@@ -141,7 +141,7 @@ final class Grants {
                                   waiters,
                                   warnings));
               // If the holder has just left, the lock is not free but has the next one.
-              return Settled.recover(NoNodeException.class, lock, () -> read(client, path));
+              return Futures.recover(NoNodeException.class, lock, () -> read(client, path));
             });
   }
 

@@ -28,8 +28,8 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
 import io.quorate.data.Identity;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RecipePaths;
-import io.quorate.recipes.internal.Settled;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.security.Remote;
 import io.quorate.server.threads.Threads;
@@ -490,7 +490,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       User user = User.of(headers, identities, port.security().config(), "http");
       started = true;
       userQueue = scheduler.of(user);
-      Settled.then(
+      Futures.then(
           userQueue.next().thenCompose(turn -> api.answer(takeRequest(headers, user))),
           userQueue,
           this::answer,

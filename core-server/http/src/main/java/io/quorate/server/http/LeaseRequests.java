@@ -9,8 +9,8 @@ import io.quorate.client.QuorateClient;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.internal.Ephemeral;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.LeasedQueue;
-import io.quorate.recipes.internal.Settled;
 import io.quorate.recipes.lock.LockQueue;
 import java.util.HashMap;
 import java.util.Map;
@@ -49,7 +49,7 @@ final class LeaseRequests {
         .ephemeralsAsync()
         .thenCompose(
             paths ->
-                Settled.all(
+                Futures.all(
                     paths.stream()
                         .filter(path -> LockQueue.Request.parse(ZnodePath.name(path)) != null)
                         .map(this::load)
@@ -71,7 +71,7 @@ final class LeaseRequests {
                   return true;
                 });
     // A queue that the lease may no longer read must not block its other locks.
-    return Settled.orIf(NoAuthException.class, Settled.orIfGone(found, false), false);
+    return Futures.orIf(NoAuthException.class, Futures.orIfGone(found, false), false);
   }
 
   void add(String owner, Ephemeral znode) {

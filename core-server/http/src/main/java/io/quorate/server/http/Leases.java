@@ -9,8 +9,8 @@ import io.quorate.client.session.SessionMachine;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Zxid;
 import io.quorate.protocol.message.ServerMessage;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.LeasedQueue;
-import io.quorate.recipes.internal.Settled;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.request.Renewals;
 import java.time.Duration;
@@ -195,8 +195,8 @@ final class Leases {
     return inTime(session, session.ready().thenCompose(ready -> action.apply(session)))
         .exceptionallyCompose(
             wrapped -> {
-              Throwable failure = Settled.unwrap(wrapped);
-              if (!session.over().isDone() || !Settled.isSessionEnd(failure)) {
+              Throwable failure = Futures.unwrap(wrapped);
+              if (!session.over().isDone() || !Futures.isSessionEnd(failure)) {
                 return failedFuture(failure);
               }
               ServerMessage.Refused why = session.over().join();

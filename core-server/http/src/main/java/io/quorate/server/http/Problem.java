@@ -19,7 +19,7 @@ import io.quorate.client.RequestTooLargeException;
 import io.quorate.client.ResultTooLargeException;
 import io.quorate.client.SessionLostException;
 import io.quorate.client.UnavailableException;
-import io.quorate.recipes.internal.Settled;
+import io.quorate.recipes.internal.Futures;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -105,7 +105,7 @@ final class Problem extends RuntimeException {
 
   /** Translates the failure of a request. Logs it if it is a mistake of this server. */
   static Problem of(Throwable wrapped) {
-    Throwable failure = Settled.unwrap(wrapped);
+    Throwable failure = Futures.unwrap(wrapped);
     if (failure instanceof Problem problem) {
       return problem;
     }
@@ -123,7 +123,7 @@ final class Problem extends RuntimeException {
   }
 
   static boolean is(Code code, Throwable failure) {
-    return Settled.unwrap(failure) instanceof Problem problem && problem.code == code;
+    return Futures.unwrap(failure) instanceof Problem problem && problem.code == code;
   }
 
   Response response() {

@@ -19,10 +19,10 @@ import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.ServiceZnodes;
 import io.quorate.recipes.internal.Ephemeral;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.LeasedQueue;
 import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RecipePaths;
-import io.quorate.recipes.internal.Settled;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -119,18 +119,18 @@ final class Services {
               client
                   .getAsync(ZnodePath.child(path, id))
                   .thenApply(znode -> valid.put(id, Shown.of(parse(id, znode))) == null);
-          return Settled.orIfGone(added, false)
+          return Futures.orIfGone(added, false)
               .exceptionallyCompose(
                   failure ->
-                      Settled.unwrap(failure) instanceof CodecException
-                              || Settled.unwrap(failure) instanceof NoAuthException
+                      Futures.unwrap(failure) instanceof CodecException
+                              || Futures.unwrap(failure) instanceof NoAuthException
                           ? completedFuture(invalid.add(id))
                           : failedFuture(failure));
         };
-    return Settled.names(client.childrenAsync(path))
+    return Futures.names(client.childrenAsync(path))
         .thenCompose(
             ids ->
-                Settled.all(
+                Futures.all(
                     ids.stream().filter(id -> !RecipePaths.isInternal(id)).map(readOne).toList()))
         .thenApply(
             done ->
@@ -170,11 +170,11 @@ final class Services {
     return Discovery.services(client, root)
         .thenCompose(
             names ->
-                Settled.all(
+                Futures.all(
                     names.stream()
                         .map(name -> targetsAt(client, ZnodePath.child(root, name)))
                         .map(
-                            found -> Settled.orIf(NoAuthException.class, found, List.<Targets>of()))
+                            found -> Futures.orIf(NoAuthException.class, found, List.<Targets>of()))
                         .toList()))
         .thenApply(all -> all.stream().flatMap(List::stream).toList());
   }

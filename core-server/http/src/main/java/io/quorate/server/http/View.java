@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.client.Subscription;
 import io.quorate.client.WatchScope;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RecipePaths;
-import io.quorate.recipes.internal.Settled;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -113,7 +113,7 @@ final class View {
                 cursor.wake();
               });
       read();
-      Settled.then(
+      Futures.then(
           request.left(),
           userQueue,
           left -> result.completeExceptionally(Problem.clientLeft()),
@@ -127,7 +127,7 @@ final class View {
 
     private void read() {
       if (!result.isDone()) {
-        Settled.then(
+        Futures.then(
             cursor.read(readsHistory ? revision : ""),
             Runnable::run,
             this::onState,

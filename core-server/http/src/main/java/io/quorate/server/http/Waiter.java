@@ -8,8 +8,8 @@ import io.quorate.client.Subscription;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.Ephemeral;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.LeasedQueue;
-import io.quorate.recipes.internal.Settled;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,13 +122,13 @@ final class Waiter {
 
   /** Other codes would promise that the request has left nothing in the queue. */
   private LeasedQueue.Order stillQueued(Throwable failure) {
-    if (Settled.unwrap(failure) instanceof ResultTooLargeException tooLarge) {
+    if (Futures.unwrap(failure) instanceof ResultTooLargeException tooLarge) {
       throw Problem.Code.UNAVAILABLE.because(
           "The request for the %s is queued, but this server cannot read the queue. Repeat the"
               + " request, or revoke the lease. %s",
           queue, String.valueOf(tooLarge.getMessage()));
     }
-    throw new CompletionException(Settled.unwrap(failure));
+    throw new CompletionException(Futures.unwrap(failure));
   }
 
   /** Starts the watch and the timers. A free lock needs none of them. */
@@ -147,11 +147,11 @@ final class Waiter {
       onGone(znode);
     } else if (order.grants(znode)) {
       ifStillOwn(znode, stat -> grant(znode, stat.version() > 0));
-    } else if (timeIsOver || timeLeft(order.patience(znode, wait)).isZero()) {
+    } else if (timeIsOver || timeLeft(order.effectiveTimeout(znode, wait)).isZero()) {
       withdraw(znode, order);
     } else if (!hasTimer) {
       hasTimer = true;
-      untilOver.add(userQueue.after(timeLeft(order.patience(znode, wait)), this::giveUp));
+      untilOver.add(userQueue.after(timeLeft(order.effectiveTimeout(znode, wait)), this::giveUp));
       read(znode); // finds what changed before the watch was there
     } else {
       follow().afterChange(() -> read(znode));
@@ -173,7 +173,7 @@ final class Waiter {
   /** A frozen client must lose its other locks, so this renews only a lease without any. */
   private void keepAlive() {
     long sentNanos = System.nanoTime();
-    Settled.then(
+    Futures.then(
         leases.keepAlive(request, lease, queue.znodesPerRequest()),
         Runnable::run,
         open -> renewedNanos = open.renewed() ? Long.valueOf(sentNanos) : renewedNanos,
@@ -247,6 +247,6 @@ final class Waiter {
   }
 
   private <T> void then(CompletableFuture<T> step, Consumer<T> next) {
-    Settled.then(step.thenAccept(next), Runnable::run, done -> {}, result::completeExceptionally);
+    Futures.then(step.thenAccept(next), Runnable::run, done -> {}, result::completeExceptionally);
   }
 }

@@ -14,9 +14,9 @@ import io.quorate.data.Acl;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.internal.Attempts;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.QueueView;
 import io.quorate.recipes.internal.RecipePaths;
-import io.quorate.recipes.internal.Settled;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,9 +141,9 @@ final class Write {
           client
               .getAclAsync(ancestor)
               .thenApply(found -> request.user().may(Acl.CREATE, found.acl()));
-      allowed.add(Settled.orIf(OperationException.class, mayCreate, false));
+      allowed.add(Futures.orIf(OperationException.class, mayCreate, false));
     }
-    return Settled.all(allowed)
+    return Futures.all(allowed)
         .thenApply(
             all -> {
               if (!all.contains(true)) {
@@ -159,7 +159,7 @@ final class Write {
 
   private CompletableFuture<Written> firstAnswerOr(
       QuorateClient client, String at, Throwable wrapped) {
-    Throwable failure = Settled.unwrap(wrapped);
+    Throwable failure = Futures.unwrap(wrapped);
     if (!(failure instanceof OperationException || failure instanceof Problem)) {
       return failedFuture(failure);
     }
@@ -190,7 +190,7 @@ final class Write {
     int slash = path.lastIndexOf('/');
     String parent = slash == 0 ? ZnodePath.ROOT : path.substring(0, slash);
     String prefix = path.substring(slash + 1);
-    return Settled.names(client.childrenAsync(parent))
+    return Futures.names(client.childrenAsync(parent))
         .thenCompose(
             names ->
                 search(

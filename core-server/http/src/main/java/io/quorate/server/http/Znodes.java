@@ -13,7 +13,7 @@ import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.Codec;
-import io.quorate.recipes.internal.Settled;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.queue.QueueZnodes;
 import io.quorate.recipes.queue.WorkQueue;
 import java.util.List;
@@ -81,7 +81,7 @@ final class Znodes {
   /** Reads a znode that may be missing. */
   static CompletableFuture<Optional<Znode>> find(
       QuorateClient client, String path, Consistency consistency) {
-    return Settled.orIfGone(
+    return Futures.orIfGone(
         client.getAsync(path, consistency).thenApply(Optional::of), Optional.empty());
   }
 

@@ -13,7 +13,7 @@ import io.quorate.client.UnavailableException;
 import io.quorate.client.connection.ClientPlatform;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.history.Kind;
-import io.quorate.recipes.internal.Settled;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.server.sim.Stage;
 import java.time.Duration;
 import java.util.List;
@@ -173,7 +173,7 @@ final class ClientContext {
       CompletableFuture<T> answer,
       Consumer<? super T> onValue,
       Consumer<? super Throwable> onFailure) {
-    Settled.then(answer, Runnable::run, onValue, onFailure);
+    Futures.then(answer, Runnable::run, onValue, onFailure);
   }
 
   /** Runs {@code next} when the work has completed, normally or exceptionally. */
@@ -215,7 +215,7 @@ final class ClientContext {
 
   /** Records a failed call, unless the failure is documented. */
   void failed(String what, Throwable failure) {
-    Throwable cause = Settled.unwrap(failure);
+    Throwable cause = Futures.unwrap(failure);
     boolean announced =
         cause instanceof SessionLostException
             || cause instanceof UnavailableException

@@ -7,7 +7,7 @@ import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.history.Entry;
 import io.quorate.recipes.history.Kind;
 import io.quorate.recipes.history.Share;
-import io.quorate.recipes.internal.Settled;
+import io.quorate.recipes.internal.Futures;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -147,7 +147,7 @@ final class Held {
             (done, failure) -> {
               if (failure == null) {
                 context.note(Kind.GUARDED, subject, token(), done.zxid(), late);
-              } else if (Settled.unwrap(failure) instanceof GrantLostException) {
+              } else if (Futures.unwrap(failure) instanceof GrantLostException) {
                 context.note(Kind.GUARD_REFUSED, subject, token(), 0, late);
               } else {
                 context.failed("guarded write", failure);

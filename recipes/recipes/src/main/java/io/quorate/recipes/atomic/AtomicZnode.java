@@ -12,10 +12,10 @@ import io.quorate.data.Zxid;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
 import io.quorate.recipes.internal.Attempts;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.RecipePaths;
-import io.quorate.recipes.internal.Settled;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -141,7 +141,7 @@ final class AtomicZnode {
     }
 
     private boolean end(@Nullable R value, @Nullable Throwable failure) {
-      Throwable cause = failure == null ? null : Settled.unwrap(failure);
+      Throwable cause = failure == null ? null : Futures.unwrap(failure);
       meters.attempted(cause, client.spi().nanoTime() - begunNanos);
       if (cause == null) {
         return result.complete(value);
@@ -204,7 +204,7 @@ final class AtomicZnode {
 
     private CompletableFuture<@Nullable Znode> read(QuorateClient inTime) {
       CompletableFuture<@Nullable Znode> znode =
-          Settled.orIfGone(inTime.getAsync(path, Consistency.LINEARIZABLE), null);
+          Futures.orIfGone(inTime.getAsync(path, Consistency.LINEARIZABLE), null);
       long session = client.sessionId();
       if (!receipts || session == 0) {
         return znode;
@@ -240,7 +240,7 @@ final class AtomicZnode {
               })
           .exceptionallyCompose(
               failure -> {
-                Throwable cause = Settled.unwrap(failure);
+                Throwable cause = Futures.unwrap(failure);
                 if (!(cause instanceof OutcomeUnknownException)) {
                   return CompletableFuture.failedFuture(cause);
                 }
@@ -270,13 +270,13 @@ final class AtomicZnode {
 
     /** Returns the doubtful write that was applied. */
     private CompletableFuture<Optional<Doubtful<R>>> applied(@Nullable Znode current) {
-      return Settled.all(doubtful.stream().map(write -> ifApplied(write, current)).toList())
+      return Futures.all(doubtful.stream().map(write -> ifApplied(write, current)).toList())
           .thenApply(all -> all.stream().flatMap(Optional::stream).findFirst());
     }
 
     private CompletableFuture<Optional<Doubtful<R>>> ifApplied(
         Doubtful<R> write, @Nullable Znode current) {
-      return Settled.orIfGone(
+      return Futures.orIfGone(
               attempts.inTime().getAsync(write.receiptPath(), Consistency.LINEARIZABLE), null)
           .thenApply(
               znode -> {

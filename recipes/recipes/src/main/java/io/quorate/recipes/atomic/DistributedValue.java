@@ -6,7 +6,7 @@ import io.quorate.client.Znode;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
 import io.quorate.recipes.atomic.AtomicZnode.Step;
-import io.quorate.recipes.internal.Settled;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Waits;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -64,7 +64,7 @@ public final class DistributedValue<T> {
 
   /** {@return the result of {@link #get} as a future} */
   public CompletableFuture<T> getAsync() {
-    return Settled.orIfGone(client.getAsync(path(), Consistency.LINEARIZABLE), null)
+    return Futures.orIfGone(client.getAsync(path(), Consistency.LINEARIZABLE), null)
         .thenApply(this::decoded);
   }
 

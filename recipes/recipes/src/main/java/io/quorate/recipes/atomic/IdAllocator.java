@@ -3,9 +3,9 @@ package io.quorate.recipes.atomic;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
 import io.quorate.recipes.atomic.AtomicZnode.Step;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.Parents;
-import io.quorate.recipes.internal.Settled;
 import io.quorate.recipes.internal.Waits;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -98,7 +98,7 @@ public final class IdAllocator {
   }
 
   private void takeBlock() {
-    Settled.then(znode.update(this::block), Runnable::run, this::handOut, this::refuse);
+    Futures.then(znode.update(this::block), Runnable::run, this::handOut, this::refuse);
   }
 
   /** Takes a block, which is larger than usual if more calls wait. */

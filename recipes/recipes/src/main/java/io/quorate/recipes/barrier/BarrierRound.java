@@ -72,7 +72,7 @@ public final class BarrierRound extends ForwardingGrant {
             client,
             "the round of " + own + " is not over",
             timeout,
-            patient -> range.thenCompose(members -> obstacle(patient, members)))
+            untimed -> range.thenCompose(members -> obstacle(untimed, members)))
         .begin(meters);
   }
 
@@ -96,8 +96,8 @@ public final class BarrierRound extends ForwardingGrant {
   }
 
   /** Returns the last member that is still there. So a member that leaves earlier wakes nobody. */
-  private CompletableFuture<Optional<String>> obstacle(QuorateClient patient, Range members) {
-    return QueueView.read(patient, path, "", QueueView.labels(RoundPolicy.PREFIX))
+  private CompletableFuture<Optional<String>> obstacle(QuorateClient untimed, Range members) {
+    return QueueView.read(untimed, path, "", QueueView.labels(RoundPolicy.PREFIX))
         .thenApply(
             queue ->
                 queue.contenders().stream()

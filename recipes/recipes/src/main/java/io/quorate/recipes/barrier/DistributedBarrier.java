@@ -11,12 +11,12 @@ import io.quorate.recipes.internal.AcquireRequest;
 import io.quorate.recipes.internal.Acquisition;
 import io.quorate.recipes.internal.Attempts;
 import io.quorate.recipes.internal.Decision;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.QueuePolicy;
 import io.quorate.recipes.internal.QueueView;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.RecipePaths;
-import io.quorate.recipes.internal.Settled;
 import io.quorate.recipes.internal.Waits;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -99,7 +99,7 @@ public final class DistributedBarrier {
               Op sameZnode = Op.checkCzxid(fixed, found.get().czxid());
               return attempts.repeatIdempotent(
                   inTime ->
-                      Settled.orIfGone(inTime.multiAsync(sameZnode, Op.delete(fixed)), null)
+                      Futures.orIfGone(inTime.multiAsync(sameZnode, Op.delete(fixed)), null)
                           .thenApply(removed -> null));
             });
   }
@@ -157,8 +157,8 @@ public final class DistributedBarrier {
    * <p>The read is linearizable. Otherwise a waiter could pass a barrier that was closed before,
    * because its server does not know that yet.
    */
-  private CompletableFuture<Optional<String>> obstacle(QuorateClient patient) {
-    return Settled.names(patient.childrenAsync(path, Consistency.LINEARIZABLE))
+  private CompletableFuture<Optional<String>> obstacle(QuorateClient untimed) {
+    return Futures.names(untimed.childrenAsync(path, Consistency.LINEARIZABLE))
         .thenApply(
             names ->
                 names.contains(ZnodePath.name(fixed))

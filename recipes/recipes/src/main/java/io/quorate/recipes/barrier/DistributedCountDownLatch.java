@@ -10,11 +10,11 @@ import io.quorate.data.ZnodePath;
 import io.quorate.recipes.CountMismatchException;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.Attempts;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.RecipePaths;
-import io.quorate.recipes.internal.Settled;
 import io.quorate.recipes.internal.Waits;
 import java.time.Duration;
 import java.util.List;
@@ -116,8 +116,8 @@ public final class DistributedCountDownLatch {
   }
 
   /** Returns the znode of the latch; empty before the first count. */
-  private CompletableFuture<Optional<Znode>> state(QuorateClient patient) {
-    return Settled.orIfGone(Parents.value(patient, path).thenApply(Optional::of), Optional.empty());
+  private CompletableFuture<Optional<Znode>> state(QuorateClient untimed) {
+    return Futures.orIfGone(Parents.value(untimed, path).thenApply(Optional::of), Optional.empty());
   }
 
   /** The znodes are persistent, because a latch stays open after its clients have left. */
@@ -137,7 +137,7 @@ public final class DistributedCountDownLatch {
         .thenApply(done -> count - (int) done.count(2))
         .exceptionallyCompose(
             failure -> {
-              Throwable cause = Settled.unwrap(failure);
+              Throwable cause = Futures.unwrap(failure);
               if (cause instanceof QuotaExceededException refusal && refusal.opIndex() == 2) {
                 return inTime
                     .multiAsync(Op.set(path, Numbers.bytes(OPEN), version), Op.create(mark, null))
@@ -171,7 +171,7 @@ public final class DistributedCountDownLatch {
 
   /** {@return the result of {@link #counted} as a future} */
   public CompletableFuture<List<String>> countedAsync() {
-    return Settled.names(client.childrenAsync(counted));
+    return Futures.names(client.childrenAsync(counted));
   }
 
   /**
@@ -198,8 +198,8 @@ public final class DistributedCountDownLatch {
             client,
             this + " is not open",
             timeout,
-            patient ->
-                state(patient)
+            untimed ->
+                state(untimed)
                     .thenApply(
                         znode ->
                             znode.isPresent() && isOpen(znode.get())

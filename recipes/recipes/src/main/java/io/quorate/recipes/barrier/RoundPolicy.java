@@ -35,7 +35,7 @@ final class RoundPolicy implements QueuePolicy {
   private final int size;
   private final Function<List<Op>, CompletableFuture<?>> transaction;
 
-  /** How many members waited at the last look, for messages. */
+  /** How many members waited at the last read, for messages. */
   private volatile int present;
 
   /**

@@ -7,9 +7,9 @@ import io.quorate.client.SessionLostException;
 import io.quorate.client.Subscription;
 import io.quorate.client.UnavailableException;
 import io.quorate.recipes.WaitTimeoutException;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.Retries;
-import io.quorate.recipes.internal.Settled;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -62,8 +62,9 @@ final class ZnodeWait {
   CompletableFuture<@Nullable Void> begin(RecipeMeters meters) {
     long begunNanos = client.spi().nanoTime();
     Subscription waiting = meters.waiting();
-    Duration patience = mayWait() ? timeout : client.requestTimeout();
-    Subscription timer = client.spi().schedule(patience, () -> executor.execute(this::onTimeout));
+    Duration effectiveTimeout = mayWait() ? timeout : client.requestTimeout();
+    Subscription timer =
+        client.spi().schedule(effectiveTimeout, () -> executor.execute(this::onTimeout));
     // Also called when the client is closed. The next read fails then.
     Subscription sessionLost = client.onSessionLost(loss -> executor.execute(this::read));
     executor.execute(this::read);
@@ -83,7 +84,7 @@ final class ZnodeWait {
   private void read() {
     if (!result.isDone()) {
       Retry retry = Retries.withBackoff(client.spi(), PAUSE, PAUSE, ZnodeWait::isTemporary);
-      Settled.then(
+      Futures.then(
           Retries.run(
               retry,
               this::scheduleUnlessDone,

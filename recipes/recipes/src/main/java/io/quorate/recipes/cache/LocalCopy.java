@@ -11,7 +11,7 @@ import io.quorate.recipes.InvalidValueException;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.internal.ConflatingListener;
-import io.quorate.recipes.internal.Problem;
+import io.quorate.recipes.internal.CurrentProblem;
 import io.quorate.recipes.internal.SubtreeFollower;
 import io.quorate.recipes.internal.Waits;
 import java.time.Duration;
@@ -50,7 +50,7 @@ public abstract class LocalCopy<C> implements AutoCloseable {
   private final Executor executor;
   private final SubtreeFollower follower;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
-  private final Problem problem;
+  private final CurrentProblem problem;
   private volatile boolean closed;
 
   // ---- confined to the executor
@@ -80,7 +80,8 @@ public abstract class LocalCopy<C> implements AutoCloseable {
     this.name = what + " " + path;
     this.merge = merge;
     this.executor = client.spi().newSerialExecutor(name);
-    this.problem = new Problem(name, client.spi().newCallbackExecutor("onProblem of " + name));
+    this.problem =
+        new CurrentProblem(name, client.spi().newCallbackExecutor("onProblem of " + name));
     this.follower = new SubtreeFollower(client, path, executor, new Owner());
   }
 
@@ -125,7 +126,7 @@ public abstract class LocalCopy<C> implements AutoCloseable {
         name + " to be loaded",
         timeout,
         this::awaitAsync,
-        () -> Problem.describe(problem()));
+        () -> CurrentProblem.describe(problem()));
   }
 
   /** {@return a future that completes when the data is loaded for the first time} */

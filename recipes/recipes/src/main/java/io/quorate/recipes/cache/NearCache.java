@@ -11,8 +11,8 @@ import io.quorate.client.ZnodeEvent;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RecipePaths;
-import io.quorate.recipes.internal.Settled;
 import io.quorate.recipes.internal.Staleness;
 import io.quorate.recipes.internal.Waits;
 import java.time.Duration;
@@ -122,7 +122,7 @@ public final class NearCache<T> implements AutoCloseable {
                 (done, failure) -> {
                   if (failure == null) {
                     staleness.confirmed(client.spi().nanoTime());
-                  } else if (!(Settled.unwrap(failure) instanceof UnavailableException)) {
+                  } else if (!(Futures.unwrap(failure) instanceof UnavailableException)) {
                     // If no server answered, the client registers it later.
                     unwatch(added);
                   }
@@ -228,7 +228,7 @@ public final class NearCache<T> implements AutoCloseable {
   }
 
   private CompletableFuture<Entry<T>> load(String path) {
-    return Settled.orIfGone(
+    return Futures.orIfGone(
         client.getAsync(path).thenApply(this::entry),
         new Entry<>(Optional.empty(), Long.MAX_VALUE));
   }

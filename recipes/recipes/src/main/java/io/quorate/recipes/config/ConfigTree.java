@@ -14,9 +14,9 @@ import io.quorate.recipes.CodecException;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.cache.LocalCopy;
 import io.quorate.recipes.internal.Attempts;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RecipePaths;
-import io.quorate.recipes.internal.Settled;
 import io.quorate.recipes.internal.Waits;
 import java.util.HashSet;
 import java.util.List;
@@ -252,7 +252,7 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
         paths.add(at);
       }
     }
-    return Settled.all(paths.stream().map(at -> operations(inTime, at, wanted.get(at))).toList())
+    return Futures.all(paths.stream().map(at -> operations(inTime, at, wanted.get(at))).toList())
         .thenCompose(ops -> inTime.multiAsync(ops.stream().flatMap(List::stream).toList()))
         .thenApply(MultiResult::zxid);
   }
@@ -268,7 +268,7 @@ public final class ConfigTree extends LocalCopy<ConfigSnapshot> {
     }
     List<Op> create = List.of(Parents.child(path, null, CreateMode.CONTAINER));
     // A client may write a key without the permission to read its folder.
-    return Settled.orIf(
+    return Futures.orIf(
         NoAuthException.class,
         found.thenApply(stat -> stat.isPresent() ? List.<Op>of() : create),
         List.of());

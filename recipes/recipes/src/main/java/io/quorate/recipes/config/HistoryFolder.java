@@ -10,8 +10,8 @@ import io.quorate.data.CreateMode;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
-import io.quorate.recipes.internal.Settled;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -47,7 +47,7 @@ record HistoryFolder(QuorateClient client, String config, String path) {
 
   /** Returns an empty list if the znode does not exist. */
   private CompletableFuture<List<Acl>> aclOf(String znode) {
-    return Settled.orIfGone(client.getAclAsync(znode).thenApply(ZnodeAcl::acl), List.of());
+    return Futures.orIfGone(client.getAclAsync(znode).thenApply(ZnodeAcl::acl), List.of());
   }
 
   private CompletableFuture<Boolean> protect(List<Acl> present, List<Acl> wanted) {
@@ -87,14 +87,14 @@ record HistoryFolder(QuorateClient client, String config, String path) {
         .thenApply(Children::names)
         .thenCompose(
             names ->
-                Settled.all(
+                Futures.all(
                     names.stream().map(name -> trySet(ZnodePath.child(path, name), acl)).toList()))
         .thenCompose(entries -> trySet(path, acl));
   }
 
   private CompletableFuture<Boolean> trySet(String znode, List<Acl> acl) {
     return falseIfDenied(
-        Settled.orIfGone(client.setAclAsync(znode, acl).thenApply(stat -> true), true));
+        Futures.orIfGone(client.setAclAsync(znode, acl).thenApply(stat -> true), true));
   }
 
   /** Returns the entries that other clients have added since the configuration was written. */
@@ -110,7 +110,7 @@ record HistoryFolder(QuorateClient client, String config, String path) {
                   .existsAsync(ZnodePath.child(path, name))
                   .thenApply(stat -> stat.isEmpty() || isGenuine(stat.get(), written))));
     }
-    return Settled.all(checks)
+    return Futures.all(checks)
         .thenApply(
             genuine ->
                 IntStream.range(0, genuine.size())
@@ -120,7 +120,7 @@ record HistoryFolder(QuorateClient client, String config, String path) {
   }
 
   private static CompletableFuture<Boolean> falseIfDenied(CompletableFuture<Boolean> answer) {
-    return Settled.orIf(NoAuthException.class, answer, false);
+    return Futures.orIf(NoAuthException.class, answer, false);
   }
 
   /** Exactly the clients that may write the configuration may add and delete entries. */

@@ -6,9 +6,9 @@ import io.quorate.client.Znode;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.InvalidValueException;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RemoteTree;
-import io.quorate.recipes.internal.Settled;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -43,7 +43,7 @@ final class VersionedZnode {
 
   /** Returns null if the znode does not exist. */
   CompletableFuture<@Nullable Znode> read(QuorateClient client) {
-    return Settled.orIfGone(client.getAsync(path), null);
+    return Futures.orIfGone(client.getAsync(path), null);
   }
 
   /**
@@ -127,7 +127,7 @@ final class VersionedZnode {
     return client
         .getAsync(path)
         .thenCombine(
-            Settled.names(client.childrenAsync(history)),
+            Futures.names(client.childrenAsync(history)),
             (current, names) ->
                 ConfigZnodes.versionsAmong(names, current.stat()).stream()
                     .filter(version -> version != current.stat().version())

@@ -7,8 +7,8 @@ import io.quorate.client.Znode;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.cache.LocalCopy;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RecipePaths;
-import io.quorate.recipes.internal.Settled;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -202,7 +202,7 @@ public final class Discovery extends LocalCopy<Instances> {
     return children(client, root)
         .thenCompose(
             services ->
-                Settled.all(
+                Futures.all(
                     services.stream().map(service -> ifUsed(client, root, service)).toList()))
         .thenApply(used -> used.stream().flatMap(Optional::stream).toList());
   }
@@ -210,7 +210,7 @@ public final class Discovery extends LocalCopy<Instances> {
   /** A service that this client may not read can have instances. */
   private static CompletableFuture<Optional<String>> ifUsed(
       QuorateClient client, String root, String service) {
-    return Settled.orIf(
+    return Futures.orIf(
         OperationException.class,
         children(client, ZnodePath.child(root, service))
             .thenApply(instances -> Optional.of(service).filter(used -> !instances.isEmpty())),
@@ -218,7 +218,7 @@ public final class Discovery extends LocalCopy<Instances> {
   }
 
   private static CompletableFuture<List<String>> children(QuorateClient client, String path) {
-    return Settled.names(client.childrenAsync(path))
+    return Futures.names(client.childrenAsync(path))
         .thenApply(names -> names.stream().filter(name -> !RecipePaths.isInternal(name)).toList());
   }
 }

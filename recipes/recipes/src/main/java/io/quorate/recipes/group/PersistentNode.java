@@ -18,12 +18,12 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.Backoff;
+import io.quorate.recipes.internal.CurrentProblem;
 import io.quorate.recipes.internal.Ephemeral;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
-import io.quorate.recipes.internal.Problem;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.Removal;
-import io.quorate.recipes.internal.Settled;
 import io.quorate.recipes.internal.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,14 +63,14 @@ public class PersistentNode<T> implements AutoCloseable {
   private record Wanted<T>(T value, byte[] data) {}
 
   private final QuorateClient client;
-  private final QuorateClient patient;
+  private final QuorateClient untimed;
   private final String path;
   private final Codec<T> codec;
   private final AtomicReference<Wanted<T>> wanted;
   private final Executor executor;
   private final Backoff pause;
   private final Presence presence;
-  private final Problem problem;
+  private final CurrentProblem problem;
   private final CompletableFuture<Void> gone = new CompletableFuture<>();
 
   // ---- facts, confined to the executor, which is the I/O thread
@@ -125,7 +125,7 @@ public class PersistentNode<T> implements AutoCloseable {
   protected PersistentNode(
       QuorateClient client, String path, Codec<T> codec, T value, String recipe) {
     this.client = client.spi().onIoThread();
-    this.patient = this.client.spi().withoutRequestTimeout();
+    this.untimed = this.client.spi().withoutRequestTimeout();
     this.path = RecipePaths.valid(path, "a persistent node");
     this.codec = Objects.requireNonNull(codec, "codec");
     this.wanted = new AtomicReference<>(wanted(value));
@@ -133,7 +133,7 @@ public class PersistentNode<T> implements AutoCloseable {
     this.pause = new Backoff(this.client.spi(), RETRY_FIRST, RETRY_MAX);
     Executor callbacks = client.spi().newCallbackExecutor("a listener of " + path);
     this.presence = new Presence(client.spi(), recipe, callbacks);
-    this.problem = new Problem(path, callbacks);
+    this.problem = new CurrentProblem(path, callbacks);
   }
 
   private Wanted<T> wanted(T value) {
@@ -236,7 +236,11 @@ public class PersistentNode<T> implements AutoCloseable {
   private void await(Duration timeout, Supplier<CompletableFuture<Void>> written)
       throws InterruptedException {
     Waits.untilReady(
-        client, path + " to be written", timeout, written, () -> Problem.describe(problem()));
+        client,
+        path + " to be written",
+        timeout,
+        written,
+        () -> CurrentProblem.describe(problem()));
   }
 
   /** {@return a future that completes when the znode exists with the newest value} */
@@ -368,7 +372,7 @@ public class PersistentNode<T> implements AutoCloseable {
   private <A> void send(
       CompletableFuture<A> request, Consumer<A> onAnswer, Consumer<Throwable> onFailure) {
     busy = true;
-    Settled.then(
+    Futures.then(
         request,
         executor,
         answer -> {
@@ -424,12 +428,12 @@ public class PersistentNode<T> implements AutoCloseable {
     store(
         data ->
             Parents.write(
-                patient,
+                untimed,
                 path,
-                () -> patient.multiAsync(Parents.child(path, data, CreateMode.EPHEMERAL))),
+                () -> untimed.multiAsync(Parents.child(path, data, CreateMode.EPHEMERAL))),
         failure -> {
           if (failure instanceof NodeExistsException) {
-            look();
+            read();
           } else {
             onFailure(failure);
           }
@@ -437,9 +441,9 @@ public class PersistentNode<T> implements AutoCloseable {
   }
 
   /** Another znode is at the path. */
-  private void look() {
+  private void read() {
     send(
-        patient.getAsync(path),
+        untimed.getAsync(path),
         found -> {
           if (found.stat().ephemeralOwner() != 0 && isOwn(found)) {
             replace(found.stat().czxid());
@@ -454,7 +458,7 @@ public class PersistentNode<T> implements AutoCloseable {
   private void replace(long old) {
     store(
         data ->
-            patient.multiAsync(
+            untimed.multiAsync(
                 Op.checkCzxid(path, old),
                 Op.delete(path),
                 Op.create(path, data, CreateMode.EPHEMERAL)),
@@ -463,9 +467,9 @@ public class PersistentNode<T> implements AutoCloseable {
 
   private void write() {
     store(
-        data -> patient.multiAsync(Op.checkCzxid(path, czxid), Op.set(path, data, version)),
+        data -> untimed.multiAsync(Op.checkCzxid(path, czxid), Op.set(path, data, version)),
         failure -> {
-          if (Settled.isGone(failure)) {
+          if (Futures.isGone(failure)) {
             onGone();
           } else if (failure instanceof BadVersionException changed) {
             LOG.info("Another client has changed {}. It is written again.", path);
@@ -492,7 +496,7 @@ public class PersistentNode<T> implements AutoCloseable {
     } else {
       return;
     }
-    lookAgainIfTaken();
+    readAgainIfTaken();
   }
 
   private void onSessionLost(long sessionId) {
@@ -500,10 +504,10 @@ public class PersistentNode<T> implements AutoCloseable {
     if (ownerSession <= lostSession) {
       onGone();
     }
-    lookAgainIfTaken();
+    readAgainIfTaken();
   }
 
-  private void lookAgainIfTaken() {
+  private void readAgainIfTaken() {
     if (problem.get().filter(ZnodeTakenException.class::isInstance).isPresent()) {
       cancelRetry();
     }
@@ -515,7 +519,7 @@ public class PersistentNode<T> implements AutoCloseable {
     if (expectedCzxid == 0) {
       return;
     }
-    Settled.then(
+    Futures.then(
         client.existsAsync(path),
         executor,
         stat -> {
@@ -529,7 +533,7 @@ public class PersistentNode<T> implements AutoCloseable {
   }
 
   private void onFailureUnlessGone(Throwable failure) {
-    if (!Settled.isGone(failure)) {
+    if (!Futures.isGone(failure)) {
       onFailure(failure);
     }
   }
@@ -538,7 +542,7 @@ public class PersistentNode<T> implements AutoCloseable {
     if (failure instanceof ClientClosedException closed) {
       czxid = 0;
       end(closed);
-    } else if (Settled.isSessionEnd(failure)) {
+    } else if (Futures.isSessionEnd(failure)) {
       LOG.debug("{} is written again in the next session: {}", path, failure.getMessage());
     } else {
       retryAfter(pause.next(), (QuorateException) failure);

@@ -17,13 +17,13 @@ import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.cache.LocalCopy;
 import io.quorate.recipes.internal.Backoff;
+import io.quorate.recipes.internal.CurrentProblem;
 import io.quorate.recipes.internal.Ephemeral;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.ListenerChain;
 import io.quorate.recipes.internal.Numbers;
-import io.quorate.recipes.internal.Problem;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.RecipePaths;
-import io.quorate.recipes.internal.Settled;
 import io.quorate.recipes.internal.Tenure;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.ZnodeGrant;
@@ -81,7 +81,7 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
    */
   private record Seat(String id, long czxid, String summary) {}
 
-  private final QuorateClient patient;
+  private final QuorateClient untimed;
   private final String id;
   private final ItemSet set;
   private final ListenerChain<OwnedItem> onTaken = new ListenerChain<>();
@@ -143,7 +143,7 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
       QuorateClient client, String path, String memberId, Collection<String> items) {
     super(
         client, "partitioner", RecipePaths.valid(path, "a partitioner"), (earlier, later) -> later);
-    this.patient = client.spi().withoutRequestTimeout();
+    this.untimed = client.spi().withoutRequestTimeout();
     this.id = RecipePaths.validName(memberId, "id of a member");
     this.set = ItemSet.of(items);
     this.listeners = client.spi().newCallbackExecutor("a listener of " + this);
@@ -229,7 +229,7 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
     started = true;
     membership.onPresenceChange(present -> executor.execute(this::step));
     membership.onProblem(failure -> executor.execute(this::step)).start();
-    Settled.then(membership.gone(), executor, gone -> leave(), failure -> {});
+    Futures.then(membership.gone(), executor, gone -> leave(), failure -> {});
     begin(1);
     return this;
   }
@@ -302,7 +302,7 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
   private String missing() {
     ItemOwners now = owners();
     return "%d members own all but %d items; %s"
-        .formatted(now.members().size(), now.free().size(), Problem.describe(problem()));
+        .formatted(now.members().size(), now.free().size(), CurrentProblem.describe(problem()));
   }
 
   /**
@@ -478,8 +478,8 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
     long askedNanos = client.spi().nanoTime();
     CompletableFuture<Void> settled = new CompletableFuture<>();
     asked.put(name, settled);
-    Settled.then(
-        patient.createAsync(
+    Futures.then(
+        untimed.createAsync(
             ZnodePath.child(path(), ITEM + name), id.getBytes(UTF_8), CreateMode.EPHEMERAL),
         executor,
         created -> {
@@ -490,7 +490,7 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
               new ZnodeGrant(client, znode.path(), znode, znode.czxid(), null, List.of(), meters);
           grant.begin();
           if (closing || !grant.isHeld() || owned().size() >= share) {
-            Settled.then(grant.releaseAsync(), executor, settled::complete, failure -> {});
+            Futures.then(grant.releaseAsync(), executor, settled::complete, failure -> {});
           } else {
             meters.attempted(null, client.spi().nanoTime() - askedNanos);
             own(name, grant);
@@ -510,7 +510,7 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
     OwnedItem item = new OwnedItem(tenure, name);
     items.put(name, item);
     tenure.begin(onTaken.tell(item, listeners), () -> onGivenUp.tell(item, listeners));
-    Settled.then(
+    Futures.then(
         tenure.over(),
         executor,
         done -> {
@@ -531,7 +531,7 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
     boolean willChange =
         failure instanceof NodeExistsException
             || failure instanceof NoNodeException
-            || Settled.isSessionEnd(failure)
+            || Futures.isSessionEnd(failure)
             || failure instanceof ClientClosedException;
     if (!willChange) {
       checked(ITEM, (QuorateException) failure);
@@ -567,7 +567,7 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
     List<CompletableFuture<Void>> ends = new ArrayList<>(asked.values());
     ends.add(membership.closeAsync());
     items.values().forEach(item -> ends.add(item.releaseAsync()));
-    Settled.then(
+    Futures.then(
         CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new)),
         executor,
         left::complete,

@@ -147,11 +147,11 @@ public final class AcquireRequest {
     // A directory with data cannot be created as a mere parent.
     Op create = Op.create(path, dataFor(client), CreateMode.EPHEMERAL_SEQUENTIAL);
     List<Op> ops = List.of(create, names, Op.get(directory));
-    return Settled.recover(
+    return Futures.recover(
         NoNodeException.class,
         client.multiAsync(ops),
         () ->
-            Settled.recover(
+            Futures.recover(
                 NodeExistsException.class, // another client was faster
                 inNewDirectory(client, ops),
                 () -> enqueue(client, namesMax)));

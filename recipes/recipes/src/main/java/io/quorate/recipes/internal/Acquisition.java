@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #enqueue} creates a znode in the queue and reads the queue, in one transaction.
  *   <li>{@link #decide} asks the policy whether the request is granted.
  *   <li>{@link #waitFor} watches the znode that the policy names. When it changes, the policy
- *       decides again. The event usually carries the queue, otherwise {@link #look} reads it.
+ *       decides again. The event usually carries the queue, otherwise {@link #read} reads it.
  *   <li>{@link #grant} hands the znode over to the {@link ZnodeGrant}.
  * </ol>
  *
@@ -53,7 +53,7 @@ public final class Acquisition<G> {
   private static final Duration TIME_TO_EXPLAIN = Duration.ofSeconds(1);
 
   private final QuorateClient client;
-  private final QuorateClient patient;
+  private final QuorateClient untimed;
   private final AcquireRequest request;
   private final Duration timeout;
   private final RecipeMeters meters;
@@ -68,7 +68,7 @@ public final class Acquisition<G> {
    * How long a request with a timeout of zero would go on, from the beginning. Null until the
    * policy has made the request wait; so far, it only waits for answers.
    */
-  private @Nullable Duration leastPatience;
+  private @Nullable Duration minimumTimeout;
 
   /** Whether the timeout has passed, and the request goes on like one with a timeout of zero. */
   private boolean isOverdue;
@@ -87,7 +87,7 @@ public final class Acquisition<G> {
       RecipeMeters meters,
       Function<ZnodeGrant, G> view) {
     this.client = client.spi().onIoThread();
-    this.patient = this.client.spi().withoutRequestTimeout();
+    this.untimed = this.client.spi().withoutRequestTimeout();
     this.request = request;
     this.timeout = timeout;
     this.meters = meters;
@@ -144,7 +144,7 @@ public final class Acquisition<G> {
     } catch (IllegalArgumentException e) {
       result.completeExceptionally(e);
     }
-    Settled.then(result, executor, ended -> withdraw(), failure -> withdraw());
+    Futures.then(result, executor, ended -> withdraw(), failure -> withdraw());
     return result;
   }
 
@@ -156,8 +156,8 @@ public final class Acquisition<G> {
     untilOver.add(
         client.onSessionLost(loss -> executor.execute(() -> onSessionEnd(loss.sessionId()))));
     if (!timeout.equals(ENDLESS)) {
-      Duration patience = mayWait() ? timeout : client.requestTimeout();
-      untilOver.add(client.spi().schedule(patience, () -> executor.execute(this::onTimer)));
+      Duration effectiveTimeout = mayWait() ? timeout : client.requestTimeout();
+      untilOver.add(client.spi().schedule(effectiveTimeout, () -> executor.execute(this::onTimer)));
     }
     if (entry != null && client.sessionId() != entry.znode.sessionId()) {
       // It ended before this listened.
@@ -179,7 +179,7 @@ public final class Acquisition<G> {
 
   private void onTimer() {
     Duration rest =
-        (leastPatience == null ? client.requestTimeout() : leastPatience).minus(elapsed());
+        (minimumTimeout == null ? client.requestTimeout() : minimumTimeout).minus(elapsed());
     if (!over && mayWait() && rest.compareTo(Duration.ZERO) > 0) {
       isOverdue = true;
       untilOver.add(client.spi().schedule(rest, () -> executor.execute(this::onTimeout)));
@@ -189,8 +189,8 @@ public final class Acquisition<G> {
   }
 
   private void enqueue() {
-    Settled.then(
-        request.enqueue(patient, FIRST_PAGE), executor, this::onEnqueued, this::onEnqueueFailed);
+    Futures.then(
+        request.enqueue(untimed, FIRST_PAGE), executor, this::onEnqueued, this::onEnqueueFailed);
   }
 
   private void onEnqueued(MultiResult answer) {
@@ -211,7 +211,7 @@ public final class Acquisition<G> {
         QueueView.of(page.names(), ZnodePath.name(znode.path()), request.labelOf)
             .with(directory, true);
     OwnZnode presence =
-        new OwnZnode(patient, znode, () -> executor.execute(() -> onGone(znode)), version -> {});
+        new OwnZnode(untimed, znode, () -> executor.execute(() -> onGone(znode)), version -> {});
     Entry mine = new Entry(znode, presence);
     entry = mine;
     if (client.sessionId() != znode.sessionId()) {
@@ -220,7 +220,7 @@ public final class Acquisition<G> {
       return;
     }
     if (page.more()) {
-      look(mine);
+      read(mine);
     } else {
       decide(mine, queue);
     }
@@ -230,7 +230,7 @@ public final class Acquisition<G> {
     if (over) {
       return;
     }
-    if (Settled.isSessionEnd(failure)) {
+    if (Futures.isSessionEnd(failure)) {
       enqueue();
     } else {
       fail(failure);
@@ -238,8 +238,8 @@ public final class Acquisition<G> {
   }
 
   private void fillDirectory() {
-    Settled.then(
-        request.fillDirectory(patient),
+    Futures.then(
+        request.fillDirectory(untimed),
         executor,
         done -> {
           if (!over) {
@@ -250,7 +250,7 @@ public final class Acquisition<G> {
   }
 
   /** Reads the queue. One at a time: a change in the meantime leads to one more reading. */
-  private void look(Entry mine) {
+  private void read(Entry mine) {
     if (mine != entry) {
       return;
     }
@@ -263,13 +263,13 @@ public final class Acquisition<G> {
     // more careful.
     CompletableFuture<QueueView> names =
         QueueView.read(
-            patient, request.directory, ZnodePath.name(mine.znode.path()), request.labelOf);
+            untimed, request.directory, ZnodePath.name(mine.znode.path()), request.labelOf);
     CompletableFuture<QueueView> queue =
         request.directoryData == null
             ? names
             : names.thenCombine(
-                patient.getAsync(request.directory), (read, znode) -> read.with(znode, false));
-    Settled.then(
+                untimed.getAsync(request.directory), (read, znode) -> read.with(znode, false));
+    Futures.then(
         queue, executor, read -> decide(mine, read), failure -> onUndecided(mine, failure));
   }
 
@@ -288,7 +288,7 @@ public final class Acquisition<G> {
     mine.mayBeFollowed = queue.mayBeFollowed();
     mine.deciding = true;
     CompletableFuture<Decision> decision = request.policy.decide(queue, mine.znode);
-    Settled.then(
+    Futures.then(
         decision,
         decision.isDone() ? Runnable::run : executor,
         chosen -> follow(mine, chosen),
@@ -305,7 +305,7 @@ public final class Acquisition<G> {
     } else if (decision instanceof Decision.Refused refused) {
       fail(refused.reason());
     } else if (mine.changed) {
-      look(mine);
+      read(mine);
     } else if (decision instanceof Decision.Wait wait) {
       waitFor(mine, wait);
     }
@@ -313,17 +313,17 @@ public final class Acquisition<G> {
 
   private void onUndecided(Entry mine, Throwable failure) {
     mine.deciding = false;
-    if (mine != entry || Settled.isSessionEnd(failure)) {
+    if (mine != entry || Futures.isSessionEnd(failure)) {
       // The end of a session is reported separately.
       return;
     }
     if (failure instanceof GrantLostException) {
       requeue();
-    } else if (Settled.isGone(failure)
+    } else if (Futures.isGone(failure)
         || failure instanceof NodeExistsException
         || failure instanceof BadVersionException) {
       // Another client was faster.
-      look(mine);
+      read(mine);
     } else {
       fail(failure);
     }
@@ -332,13 +332,13 @@ public final class Acquisition<G> {
   private void waitFor(Entry mine, Decision.Wait wait) {
     boolean watched = wait.equals(mine.waitsFor);
     if (mine.waitsFor == null && mayWait()) {
-      mine.presence.lookSoon();
+      mine.presence.readSoon();
     }
     mine.waitsFor = wait;
     // A cached holder may be idle, and releases the lock only when it sees this request.
     boolean mayYield = mine.index == 1 && wait.name().startsWith(RequestNames.CACHED_LOCK);
-    if (leastPatience == null) {
-      leastPatience = mayYield ? elapsed().plus(CachedRequests.TIME_TO_YIELD) : Duration.ZERO;
+    if (minimumTimeout == null) {
+      minimumTimeout = mayYield ? elapsed().plus(CachedRequests.TIME_TO_YIELD) : Duration.ZERO;
     }
     if (!mayWait() && !mayYield) {
       onTimeout();
@@ -351,7 +351,7 @@ public final class Acquisition<G> {
           client.watch(path(wait), event -> executor.execute(() -> onChange(mine, wait, event)))
               ::close;
       // Finds what changed before the watch was there.
-      look(mine);
+      read(mine);
     }
   }
 
@@ -368,7 +368,7 @@ public final class Acquisition<G> {
     } else if (isAwaited && isNext) {
       grant(mine, List.of());
     } else {
-      look(mine);
+      read(mine);
     }
   }
 
@@ -395,8 +395,8 @@ public final class Acquisition<G> {
       holdUntil = ZnodeGrant.holdUntil(client, request.maxHold);
     }
     mine.deciding = true;
-    mine.granting = patient.multiAsync(ops);
-    Settled.then(
+    mine.granting = untimed.multiAsync(ops);
+    Futures.then(
         mine.granting,
         executor,
         answer -> onGranted(mine, answer, holdUntil),
@@ -467,7 +467,7 @@ public final class Acquisition<G> {
       return;
     }
     QuorateClient brief = client.withRequestTimeout(TIME_TO_EXPLAIN);
-    Settled.then(
+    Futures.then(
         QueueView.read(brief, request.directory, ZnodePath.name(mine.znode.path()), request.labelOf)
             .thenCompose(queue -> explain(brief, mine, queue)),
         executor,
@@ -543,7 +543,7 @@ public final class Acquisition<G> {
       mine.stopWatching();
       // A grant that is under way may create more than the own znode. Otherwise, the znode is
       // deleted at once, before any later request of this client.
-      Settled.then(
+      Futures.then(
           mine.granting,
           mine.granting.isDone() ? Runnable::run : executor,
           granted -> remove(mine.znode, atRelease(granted)),

@@ -70,7 +70,7 @@ public record Holders(
     return QueueView.read(client, directory, "", labelOf)
         .thenCompose(
             queue ->
-                Settled.all(
+                Futures.all(
                     whom.apply(queue.contenders()).stream()
                         .map(each -> one(ZnodePath.child(directory, each.name()), action))
                         .toList()))
@@ -85,6 +85,6 @@ public record Holders(
             .thenCompose(
                 znode ->
                     action.apply(path, znode).thenApply(done -> Optional.of(LockHolder.of(znode))));
-    return Settled.orIfGone(found, Optional.empty());
+    return Futures.orIfGone(found, Optional.empty());
   }
 }

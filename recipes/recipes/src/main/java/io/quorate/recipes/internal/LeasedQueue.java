@@ -135,14 +135,14 @@ public final class LeasedQueue {
             .thenApply(done -> true)
             .exceptionallyCompose(
                 failure ->
-                    Settled.unwrap(failure) instanceof NoNodeException alias
+                    Futures.unwrap(failure) instanceof NoNodeException alias
                             && alias.opIndex() >= alone.size()
                         ? client
                             .multiAsync(alone)
                             .thenCompose(done -> removeAliases(client, znode))
                             .thenApply(done -> true)
                         : failedFuture(failure));
-    return Settled.orIfGone(removed, false);
+    return Futures.orIfGone(removed, false);
   }
 
   /**
@@ -176,7 +176,7 @@ public final class LeasedQueue {
   }
 
   private static CompletableFuture<?> removeAliases(QuorateClient client, Ephemeral znode) {
-    return Settled.all(
+    return Futures.all(
         znode.aliases().stream().map(alias -> remove(client, alias, List.of())).toList());
   }
 
@@ -221,7 +221,7 @@ public final class LeasedQueue {
     }
 
     /** Returns how long a request waits. Even a short one lets a cached holder release the lock. */
-    public Duration patience(Ephemeral request, Duration timeout) {
+    public Duration effectiveTimeout(Ephemeral request, Duration timeout) {
       boolean mayYield =
           indexOf(request) == 1
               && view.contenders().get(0).name().startsWith(RequestNames.CACHED_LOCK);
@@ -249,7 +249,7 @@ public final class LeasedQueue {
               (znode, failure) ->
                   failure == null
                       ? "It is held by %.1000s.".formatted(LockHolder.of(znode))
-                      : "The holder is unknown: " + Settled.unwrap(failure).getMessage());
+                      : "The holder is unknown: " + Futures.unwrap(failure).getMessage());
     }
   }
 }

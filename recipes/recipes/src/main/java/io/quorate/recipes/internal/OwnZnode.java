@@ -38,18 +38,18 @@ final class OwnZnode implements Subscription {
     this.whenSeen = whenSeen;
   }
 
-  /** Looks at the znode in a moment. */
-  void lookSoon() {
-    schedule(SOON, this::look);
+  /** Reads the znode in a moment. */
+  void readSoon() {
+    schedule(SOON, this::read);
   }
 
-  /** Looks at the znode now, and after each event. */
-  void look() {
+  /** Reads the znode now, and after each event. */
+  void read() {
     if (closed) {
       return;
     }
     Retry retry = Retries.withBackoff(client.spi(), RETRY, RETRY, this::shouldRetry);
-    Settled.then(
+    Futures.then(
         Retries.run(retry, this::schedule, () -> client.existsAsync(znode.path(), this::onEvent)),
         client.spi().executor(),
         stat -> {
@@ -66,12 +66,12 @@ final class OwnZnode implements Subscription {
     if (event.type() == ZnodeEvent.Type.DELETED) {
       whenGone.run();
     } else {
-      look();
+      read();
     }
   }
 
   private boolean shouldRetry(Throwable failure) {
-    return !closed && !Settled.isSessionEnd(failure) && !(failure instanceof ClientClosedException);
+    return !closed && !Futures.isSessionEnd(failure) && !(failure instanceof ClientClosedException);
   }
 
   private void schedule(Duration delay, Runnable task) {

@@ -78,7 +78,7 @@ public final class Parents {
    */
   public static <T extends @Nullable Object> CompletableFuture<T> write(
       QuorateClient client, String path, Supplier<CompletableFuture<T>> send) {
-    return Settled.recover(
+    return Futures.recover(
         NoNodeException.class,
         send.get(),
         () ->
@@ -170,9 +170,9 @@ public final class Parents {
       CompletableFuture<@Nullable Void> parent, CompletableFuture<T> child) {
     return child.exceptionallyCompose(
         failure ->
-            Settled.unwrap(failure) instanceof NoNodeException
+            Futures.unwrap(failure) instanceof NoNodeException
                 ? after(parent, child)
-                : after(Settled.recover(NoAuthException.class, parent, Parents::done), child));
+                : after(Futures.recover(NoAuthException.class, parent, Parents::done), child));
   }
 
   /** The first failure counts, because it may have caused the others. */
@@ -193,7 +193,7 @@ public final class Parents {
 
   private static CompletableFuture<@Nullable Void> createOne(
       QuorateClient client, String path, byte @Nullable [] data, CreateOptions options) {
-    return Settled.recover(
+    return Futures.recover(
         NodeExistsException.class,
         client.createAsync(path, data, options).<@Nullable Void>thenApply(created -> null),
         () -> data == null || data.length == 0 ? done() : fill(client, path, data));
@@ -215,7 +215,7 @@ public final class Parents {
                         .<@Nullable Void>thenApply(written -> null))
         .exceptionallyCompose(
             failure -> {
-              Throwable cause = Settled.unwrap(failure);
+              Throwable cause = Futures.unwrap(failure);
               return cause instanceof BadVersionException || cause instanceof CzxidMismatchException
                   ? done() // another client was faster
                   : CompletableFuture.failedFuture(cause);

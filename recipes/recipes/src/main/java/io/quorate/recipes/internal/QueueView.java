@@ -70,7 +70,7 @@ public record QueueView(
       String directory,
       String ownName,
       Function<String, @Nullable String> labelOf) {
-    return Settled.names(client.childrenAsync(directory))
+    return Futures.names(client.childrenAsync(directory))
         .thenApply(names -> of(names, ownName, labelOf));
   }
 

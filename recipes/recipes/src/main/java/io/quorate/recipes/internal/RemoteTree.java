@@ -55,7 +55,7 @@ public final class RemoteTree implements ZnodeReader {
       return (T) answer.join();
     }
     if (!pending.containsKey(key)) {
-      pending.put(key, Settled.orIfGone(request.get(), ifMissing));
+      pending.put(key, Futures.orIfGone(request.get(), ifMissing));
     }
     return ifMissing;
   }

@@ -45,7 +45,7 @@ public final class Removal {
 
   public void begin() {
     Retry retry = Retries.withBackoff(client.spi(), PAUSE_FIRST, PAUSE_LONGEST, failure -> true);
-    Settled.then(
+    Futures.then(
         Retries.run(retry, Retries.whileInSession(client), this::delete),
         Runnable::run,
         this::removeSeparately,
@@ -66,7 +66,7 @@ public final class Removal {
         .multiAsync(ops)
         .handleAsync(
             (deleted, failure) ->
-                failure == null ? onDeleted() : onFailure(Settled.unwrap(failure)),
+                failure == null ? onDeleted() : onFailure(Futures.unwrap(failure)),
             client.spi().executor())
         .thenCompose(left -> left);
   }
@@ -92,7 +92,7 @@ public final class Removal {
         also = List.of();
       }
       return delete();
-    } else if (Settled.isGone(failure)) {
+    } else if (Futures.isGone(failure)) {
       return CompletableFuture.completedFuture(znode.aliases());
     } else if (failure instanceof SessionLostException
         || failure instanceof ClientClosedException

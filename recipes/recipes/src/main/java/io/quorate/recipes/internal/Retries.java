@@ -91,7 +91,7 @@ public final class Retries {
     public void run() {
       if (!result.isDone()) {
         // The composition turns an exception of the supplier into a failed attempt.
-        Settled.then(
+        Futures.then(
             CompletableFuture.completedFuture(attempt).thenCompose(Supplier::get),
             Runnable::run,
             result::complete,

@@ -55,7 +55,7 @@ public final class SubtreeFollower {
   private static final int MULTI_BYTES_MAX = 512 << 10;
 
   /** Longer than any session lives without contact, so a read ends by an answer or with it. */
-  private static final Duration PATIENCE = Duration.ofDays(1);
+  private static final Duration TIMEOUT = Duration.ofDays(1);
 
   private static final Duration RETRY_FIRST = Duration.ofMillis(50);
   private static final Duration RETRY_LONGEST = Duration.ofSeconds(5);
@@ -153,7 +153,7 @@ public final class SubtreeFollower {
    * @param ownersExecutor runs tasks one after another
    */
   public SubtreeFollower(QuorateClient client, String root, Executor ownersExecutor, Owner owner) {
-    this.client = client.spi().onIoThread().withRequestTimeout(PATIENCE);
+    this.client = client.spi().onIoThread().withRequestTimeout(TIMEOUT);
     this.root = root;
     this.executor = this.client.spi().executor();
     this.ownersExecutor = ownersExecutor;
@@ -193,7 +193,7 @@ public final class SubtreeFollower {
     // Queued on the executor like the answers, so that both keep their order.
     Watch added = client.watch(root, scope, new WholeTransactions(executor, this::onEvents));
     watch = added;
-    Settled.then(
+    Futures.then(
         added.awaitAsync(),
         executor,
         done -> {},
@@ -435,7 +435,7 @@ public final class SubtreeFollower {
       CompletableFuture<A> answer, Consumer<A> onAnswer, Consumer<Throwable> onFailure) {
     int mine = epoch;
     underWay++;
-    Settled.then(
+    Futures.then(
         answer,
         executor,
         value -> answered(mine, () -> onAnswer.accept(value)),

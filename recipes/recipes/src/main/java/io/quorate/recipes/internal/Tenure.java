@@ -53,7 +53,7 @@ public final class Tenure extends ForwardingGrant {
    */
   public void begin(CompletableFuture<?> begun, Supplier<CompletableFuture<?>> tellEnd) {
     this.tellEnd = tellEnd;
-    Settled.then(
+    Futures.then(
         begun,
         executor,
         done -> {},
@@ -91,7 +91,7 @@ public final class Tenure extends ForwardingGrant {
     } else {
       giveBack();
     }
-    Settled.then(
+    Futures.then(
         tellEnd.get(),
         executor,
         done -> onDealtWith(),
@@ -119,7 +119,7 @@ public final class Tenure extends ForwardingGrant {
   }
 
   private void giveBack() {
-    Settled.then(
+    Futures.then(
         grant.releaseAsync(), executor, released::complete, released::completeExceptionally);
   }
 

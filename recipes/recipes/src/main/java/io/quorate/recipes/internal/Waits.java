@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 
 /** Blocking waits for grants, answers and listeners. */
 public final class Waits {
-  /** How often a close looks whether the servers are still in reach. */
-  private static final Duration LOOK = Duration.ofMillis(100);
+  /** How often a close checks whether the servers are still in reach. */
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
   private Waits() {}
 
@@ -89,7 +89,7 @@ public final class Waits {
       Consumer<? super T> release,
       BiConsumer<CompletableFuture<T>, Throwable> fail) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    Settled.then(
+    Futures.then(
         request,
         client.spi().newSerialExecutor("a future of a recipe"),
         value -> {
@@ -113,8 +113,8 @@ public final class Waits {
     Duration left = client.requestTimeout();
     while (left.compareTo(Duration.ZERO) > 0
         && !client.spi().isOutOfReach()
-        && !quietly(client, begun, left.compareTo(LOOK) < 0 ? left : LOOK)) {
-      left = left.minus(LOOK);
+        && !quietly(client, begun, left.compareTo(CHECK_INTERVAL) < 0 ? left : CHECK_INTERVAL)) {
+      left = left.minus(CHECK_INTERVAL);
     }
   }
 

@@ -128,7 +128,7 @@ public final class ZnodeGrant implements Grant {
       // The session ended before this listened.
       loseSession("it ended while this was granted");
     } else {
-      presence.lookSoon();
+      presence.readSoon();
     }
   }
 
@@ -156,7 +156,7 @@ public final class ZnodeGrant implements Grant {
               if (failure != null) {
                 // A recall in the meantime was mistaken for this write.
                 ownWrites.decrementAndGet();
-                presence.look();
+                presence.read();
               }
             });
   }
@@ -342,13 +342,13 @@ public final class ZnodeGrant implements Grant {
       ops.add(Op.create(aliasPath, data, CreateMode.EPHEMERAL));
     }
     moving = true;
-    Settled.then(
+    Futures.then(
         client.spi().withoutRequestTimeout().multiAsync(ops),
         client.spi().executor(),
         answer -> onMoved(Ephemeral.of(answer.created(2)), prepare, moved),
         failure -> {
           moving = false;
-          presence.look();
+          presence.read();
           moved.completeExceptionally(failure);
         });
     return moved;

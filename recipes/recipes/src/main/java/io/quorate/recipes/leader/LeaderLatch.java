@@ -12,15 +12,15 @@ import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.AcquireRequest;
 import io.quorate.recipes.internal.Acquisition;
 import io.quorate.recipes.internal.Backoff;
+import io.quorate.recipes.internal.CurrentProblem;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Holders;
 import io.quorate.recipes.internal.ListenerChain;
 import io.quorate.recipes.internal.Numbers;
-import io.quorate.recipes.internal.Problem;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.RequestNames;
 import io.quorate.recipes.internal.RequestType;
-import io.quorate.recipes.internal.Settled;
 import io.quorate.recipes.internal.Tenure;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.ZnodeGrant;
@@ -55,7 +55,7 @@ public final class LeaderLatch implements AutoCloseable {
   private static final Duration PAUSE_LONGEST = Duration.ofSeconds(30);
 
   /** How long a wait that timed out may read the leader for its message. */
-  private static final Duration LOOK = Duration.ofMillis(500);
+  private static final Duration TIME_TO_EXPLAIN = Duration.ofMillis(500);
 
   /** Looks for the own id among so many participants. */
   private static final int NAMESAKES = 20;
@@ -67,7 +67,7 @@ public final class LeaderLatch implements AutoCloseable {
   private final Executor listeners;
   private final ListenerChain<Term> onElected = new ListenerChain<>();
   private final ListenerChain<Term> onDeposed = new ListenerChain<>();
-  private final Problem problem;
+  private final CurrentProblem problem;
   private final RecipeMeters meters;
   private final Backoff pause;
   private final CompletableFuture<Void> left = new CompletableFuture<>();
@@ -106,7 +106,7 @@ public final class LeaderLatch implements AutoCloseable {
     this.id = id;
     this.executor = client.spi().newSerialExecutor(toString());
     this.listeners = client.spi().newCallbackExecutor("a listener of " + this);
-    this.problem = new Problem(toString(), listeners);
+    this.problem = new CurrentProblem(toString(), listeners);
     this.meters = new RecipeMeters(client.spi().meters(), "leader");
     this.pause = new Backoff(client.spi(), PAUSE_FIRST, PAUSE_LONGEST);
   }
@@ -300,7 +300,7 @@ public final class LeaderLatch implements AutoCloseable {
   }
 
   private String whoLeads() {
-    QuorateClient brief = client.withRequestTimeout(LOOK);
+    QuorateClient brief = client.withRequestTimeout(TIME_TO_EXPLAIN);
     return leader(brief)
         .thenCombine(
             queue(brief).first(),
@@ -310,7 +310,7 @@ public final class LeaderLatch implements AutoCloseable {
                     .or(() -> holder.map(it -> "nobody leads, because a lock is held by " + it))
                     .orElse("nobody leads"))
         .exceptionally(
-            failure -> "who leads could not be read: " + Settled.unwrap(failure).getMessage())
+            failure -> "who leads could not be read: " + Futures.unwrap(failure).getMessage())
         .join();
   }
 
@@ -424,7 +424,7 @@ public final class LeaderLatch implements AutoCloseable {
 
   /** Read before it queues itself, so that it does not find itself. */
   private void reportNamesakes() {
-    Settled.then(
+    Futures.then(
         participants(NAMESAKES),
         executor,
         all ->
@@ -448,7 +448,7 @@ public final class LeaderLatch implements AutoCloseable {
               .data(id.getBytes(StandardCharsets.UTF_8))
               .lockDelay(client, lockDelay);
       attempt = new Acquisition<>(client, request, Acquisition.ENDLESS, meters, it -> it).begin();
-      Settled.then(attempt, executor, this::onGranted, this::onRefused);
+      Futures.then(attempt, executor, this::onGranted, this::onRefused);
     }
   }
 
@@ -459,7 +459,7 @@ public final class LeaderLatch implements AutoCloseable {
   private void onGranted(ZnodeGrant grant) {
     attempt = null;
     if (end != null) {
-      Settled.then(grant.releaseAsync(), executor, left::complete, left::completeExceptionally);
+      Futures.then(grant.releaseAsync(), executor, left::complete, left::completeExceptionally);
       return;
     }
     problem.set(null);
@@ -475,7 +475,7 @@ public final class LeaderLatch implements AutoCloseable {
           CompletableFuture<Void> told = onDeposed.tell(next, listeners);
           return run == null ? told : CompletableFuture.allOf(told, run.cancel());
         });
-    Settled.then(mine.over(), executor, done -> onTermOver(mine), failure -> {});
+    Futures.then(mine.over(), executor, done -> onTermOver(mine), failure -> {});
     awaiting.forEach(waiter -> waiter.complete(next));
     awaiting.clear();
   }
@@ -513,7 +513,7 @@ public final class LeaderLatch implements AutoCloseable {
     jvmAlive.close();
     Tenure present = tenure;
     if (present != null) {
-      Settled.then(present.releaseAsync(), executor, left::complete, left::completeExceptionally);
+      Futures.then(present.releaseAsync(), executor, left::complete, left::completeExceptionally);
     } else if (attempt != null) {
       attempt.cancel(false);
     } else {

@@ -5,7 +5,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.Acquisition;
-import io.quorate.recipes.internal.Settled;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Waits;
 import java.time.Duration;
 import java.util.List;
@@ -194,7 +194,7 @@ public abstract class Acquirable<G extends AutoCloseable> {
     CompletableFuture<G> request = acquireAsync(timeout);
     CompletableFuture<T> result = new CompletableFuture<>();
     var unused = result.whenComplete((value, failure) -> request.cancel(false));
-    Settled.then(
+    Futures.then(
         request,
         Runnable::run,
         acquired -> {
@@ -223,7 +223,7 @@ public abstract class Acquirable<G extends AutoCloseable> {
                     throw lost(acquired);
                   }
                 });
-    Settled.then(done, Runnable::run, result::complete, result::completeExceptionally);
+    Futures.then(done, Runnable::run, result::complete, result::completeExceptionally);
   }
 
   /** Returns the grants that an owner has: one, or one for each lock. */

@@ -8,6 +8,7 @@ import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.internal.AcquireRequest;
 import io.quorate.recipes.internal.Acquisition;
 import io.quorate.recipes.internal.Attempts;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Holders;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.Parents;
@@ -15,7 +16,6 @@ import io.quorate.recipes.internal.QueuePolicy;
 import io.quorate.recipes.internal.QueueView;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.RecipePaths;
-import io.quorate.recipes.internal.Settled;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.ZnodeGrant;
 import io.quorate.recipes.lock.PermitQueue.StoredLimit;
@@ -184,7 +184,7 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
 
   /** {@return the result of {@link #limit} as a future} */
   public CompletableFuture<Integer> limitAsync() {
-    return Settled.orIfGone(
+    return Futures.orIfGone(
         Parents.value(client, path).thenApply(znode -> stored(znode).limit()), limit);
   }
 
@@ -205,7 +205,7 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
                 Parents.value(client, path),
                 (queue, znode) ->
                     (int) Math.max(0, stored(znode).limit() - PermitQueue.sum(queue.contenders())));
-    return Settled.orIfGone(available, limit);
+    return Futures.orIfGone(available, limit);
   }
 
   /**
@@ -222,7 +222,7 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
   /** {@return the result of {@link #recall} as a future} */
   public CompletableFuture<List<LockHolder>> recallAsync() {
     Holders queue = new Holders(client, path, PermitQueue::labelOf);
-    return Settled.orIfGone(
+    return Futures.orIfGone(
         Parents.value(client, path)
             .thenCompose(
                 znode -> queue.recall(all -> PermitQueue.within(all, stored(znode).highest()))),

@@ -7,9 +7,9 @@ import io.quorate.client.Subscription;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.internal.CachedRequests;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.RequestNames;
-import io.quorate.recipes.internal.Settled;
 import io.quorate.recipes.internal.ZnodeGrant;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -75,7 +75,7 @@ final class KeptZnode {
   /** Starts to watch. Call {@link #newGrant} before you release the monitor. */
   void begin() {
     // The deletion of the own znode uses this watch up, so no watch is left behind.
-    Settled.then(
+    Futures.then(
         client.childrenAsync(znode.path(), event -> stopKeeping()),
         client.spi().executor(),
         this::onChildren,
@@ -140,7 +140,7 @@ final class KeptZnode {
       wasUsed = isUsed;
       if (shownAsIdle ? isBusy : !isUsed) {
         shownAsIdle = !shownAsIdle;
-        Settled.then(
+        Futures.then(
             znode.rewrite(CachedRequests.data(client.clientName(), shownAsIdle)),
             client.spi().executor(),
             written -> {},

@@ -6,8 +6,8 @@ import io.quorate.client.Subscription;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.Acquisition;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RecipeMeters;
-import io.quorate.recipes.internal.Settled;
 import io.quorate.recipes.internal.ZnodeGrant;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -176,7 +176,7 @@ final class LockCache {
 
     private void enqueue(Request first) {
       first.queued = first.enqueue.apply(first.remaining());
-      Settled.then(
+      Futures.then(
           first.queued,
           client.spi().executor(),
           granted -> onGranted(first, granted),

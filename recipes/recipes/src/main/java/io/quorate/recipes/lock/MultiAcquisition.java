@@ -4,7 +4,7 @@ import io.quorate.client.Deadline;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
-import io.quorate.recipes.internal.Settled;
+import io.quorate.recipes.internal.Futures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,7 @@ final class MultiAcquisition {
   /** Sends the first request. Call once. */
   CompletableFuture<MultiGrant> begin() {
     executor.execute(this::next);
-    Settled.then(result, executor, done -> end(), failure -> end());
+    Futures.then(result, executor, done -> end(), failure -> end());
     return result;
   }
 
@@ -52,7 +52,7 @@ final class MultiAcquisition {
     Duration left = mayWait ? deadline.remaining() : Duration.ZERO;
     CompletableFuture<Grant> asked = locks.get(granted.size()).begin(left);
     request = asked;
-    Settled.then(
+    Futures.then(
         asked,
         executor,
         grant -> {

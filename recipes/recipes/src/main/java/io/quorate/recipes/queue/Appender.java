@@ -6,8 +6,8 @@ import io.quorate.client.NoNodeException;
 import io.quorate.client.Op;
 import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodePath;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.SequentialNames;
-import io.quorate.recipes.internal.Settled;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -94,7 +94,7 @@ final class Appender {
     }
     inFlight++;
     int last = append.before.size() + append.items.size() - 1;
-    Settled.then(
+    Futures.then(
         sent,
         core.executor,
         result -> {
@@ -130,7 +130,7 @@ final class Appender {
   private void seek() {
     String folder = core.ready(priority);
     String tooFull = full;
-    Settled.then(
+    Futures.then(
         core.client
             .childrenAsync(folder)
             .thenCompose(
@@ -152,7 +152,7 @@ final class Appender {
         },
         failure -> {
           if (failure instanceof NoNodeException) {
-            Settled.then(core.ensureFolders(priority), core.executor, done -> seek(), this::giveUp);
+            Futures.then(core.ensureFolders(priority), core.executor, done -> seek(), this::giveUp);
           } else {
             giveUp(failure);
           }

@@ -20,7 +20,7 @@ import io.quorate.data.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.Envelope;
 import io.quorate.recipes.internal.Ephemeral;
-import io.quorate.recipes.internal.Settled;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.ZnodeGrant;
 import io.quorate.recipes.queue.ReadyReader.Candidate;
 import java.nio.charset.StandardCharsets;
@@ -49,7 +49,7 @@ final class Dispatcher {
    * @param timeout null for a worker, which waits without end
    */
   private record Waiter(CompletableFuture<@Nullable Item<?>> taken, @Nullable Duration timeout) {
-    boolean looksOnce() {
+    boolean readsOnce() {
       return timeout != null && (timeout.isZero() || timeout.isNegative());
     }
   }
@@ -85,7 +85,7 @@ final class Dispatcher {
   /**
    * Takes an item. Cancel the result to withdraw the request.
    *
-   * @param timeout after which the result is null; zero or less looks once; null waits without end
+   * @param timeout after which the result is null; zero or less reads once; null waits without end
    */
   CompletableFuture<@Nullable Item<?>> take(@Nullable Duration timeout) {
     CompletableFuture<@Nullable Item<?>> taken = new CompletableFuture<>();
@@ -97,9 +97,9 @@ final class Dispatcher {
     waiting.add(waiter);
     long sinceNanos = core.nanoTime();
     Subscription running = core.meters.waiting();
-    Duration patience = waiter.looksOnce() ? core.client.requestTimeout() : waiter.timeout;
+    Duration effectiveTimeout = waiter.readsOnce() ? core.client.requestTimeout() : waiter.timeout;
     Subscription timer =
-        patience == null ? () -> {} : core.after(patience, () -> onTimeout(waiter));
+        effectiveTimeout == null ? () -> {} : core.after(effectiveTimeout, () -> onTimeout(waiter));
     var unused =
         waiter.taken.whenCompleteAsync(
             (item, failure) -> {
@@ -124,7 +124,7 @@ final class Dispatcher {
   }
 
   private void onTimeout(Waiter waiter) {
-    if (core.client.state() == ConnectionState.CONNECTED && !waiter.looksOnce()) {
+    if (core.client.state() == ConnectionState.CONNECTED && !waiter.readsOnce()) {
       waiter.taken.complete(null);
     } else {
       waiter.taken.completeExceptionally(
@@ -167,7 +167,7 @@ final class Dispatcher {
       }
     }
     if (waiting.isEmpty() && claiming == 0 && idle.isJoined() && !filling && !pausing) {
-      // Nobody here can take more. If there is more, the next client in the line has to look.
+      // Nobody here can take more. If there is more, the next client in the line has to read.
       if (reader.isStale()) {
         fill();
       } else if (reader.hasItems()) {
@@ -178,8 +178,8 @@ final class Dispatcher {
 
   private void onNothing() {
     if (claiming == 0) {
-      waiting.stream().filter(Waiter::looksOnce).forEach(waiter -> waiter.taken.complete(null));
-      waiting.removeIf(Waiter::looksOnce);
+      waiting.stream().filter(Waiter::readsOnce).forEach(waiter -> waiter.taken.complete(null));
+      waiting.removeIf(Waiter::readsOnce);
     }
     if (waiting.size() > claiming) {
       idle.join();
@@ -188,7 +188,7 @@ final class Dispatcher {
 
   private void fill() {
     filling = true;
-    Settled.then(
+    Futures.then(
         reader.fill(),
         core.executor,
         done -> {
@@ -259,7 +259,7 @@ final class Dispatcher {
       return;
     }
     if (item && waiting.size() <= claiming) {
-      // Nobody here can take it, so the next client in the line has to look.
+      // Nobody here can take it, so the next client in the line has to read.
       idle.leave();
       return;
     }
@@ -278,7 +278,7 @@ final class Dispatcher {
 
   private void claim(Candidate candidate) {
     claiming++;
-    Settled.then(
+    Futures.then(
         core.client.getAsync(candidate.path()),
         core.callbacks,
         znode -> claim(candidate, znode),
@@ -355,8 +355,8 @@ final class Dispatcher {
     }
     Envelope moved = item.outOfRoom();
     ops.addAll(to.apply(moved));
-    Settled.then(
-        core.patient.multiAsync(ops),
+    Futures.then(
+        core.untimed.multiAsync(ops),
         core.executor,
         result -> {
           claiming--;
@@ -395,6 +395,6 @@ final class Dispatcher {
         folderGone
             ? core.ensureFolders(candidate.priority())
             : CompletableFuture.failedFuture(failure);
-    Settled.then(repaired, core.executor, done -> retryLater(), this::onFailure);
+    Futures.then(repaired, core.executor, done -> retryLater(), this::onFailure);
   }
 }

@@ -9,7 +9,7 @@ import io.quorate.recipes.ForwardingGrant;
 import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.internal.Envelope;
 import io.quorate.recipes.internal.Ephemeral;
-import io.quorate.recipes.internal.Settled;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.ZnodeGrant;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -184,8 +184,8 @@ public final class Item<T> extends ForwardingGrant {
     ops.add(Op.delete(path()));
     ops.add(Op.delete(core.path(QueueCore.INFLIGHT, id())));
     ops.addAll(then);
-    Settled.then(
-        core.multi(core.patient, envelope.priority(), ops),
+    Futures.then(
+        core.multi(core.untimed, envelope.priority(), ops),
         core.callbacks,
         done -> {
           whenDone.run();
@@ -223,8 +223,8 @@ public final class Item<T> extends ForwardingGrant {
             // A shorter time counts before the answer, a longer one after it.
             setVisibleUntil(until);
           }
-          Settled.then(
-              core.patient.multiAsync(ops),
+          Futures.then(
+              core.untimed.multiAsync(ops),
               core.executor,
               done -> {
                 if (--extensions == 0) {

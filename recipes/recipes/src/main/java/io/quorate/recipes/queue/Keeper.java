@@ -12,7 +12,7 @@ import io.quorate.client.ZnodeEvent;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.internal.Backoff;
 import io.quorate.recipes.internal.Envelope;
-import io.quorate.recipes.internal.Settled;
+import io.quorate.recipes.internal.Futures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -80,7 +80,7 @@ final class Keeper {
         bringBack(items, companions, id);
       } else {
         // This client ends the claim, and takes care of the item in the same transaction.
-        Settled.then(end, core.executor, done -> {}, failure -> bringBack(items, companions, id));
+        Futures.then(end, core.executor, done -> {}, failure -> bringBack(items, companions, id));
       }
     }
   }
@@ -99,7 +99,7 @@ final class Keeper {
   private void readAll(String items, String companions) {
     // In this order: an item and its companion are created together.
     CompletableFuture<Children> all = core.client.childrenAsync(core.path(items));
-    Settled.then(
+    Futures.then(
         all.thenCombine(
             core.client.childrenAsync(core.path(companions)),
             (names, present) -> {
@@ -120,7 +120,7 @@ final class Keeper {
   /** Nothing happens if the item was acknowledged, or is claimed or delayed again. */
   private void bringBack(String items, String companions, String id) {
     String path = core.path(items, id);
-    Settled.then(
+    Futures.then(
         core.client
             .getAsync(path)
             .thenCombine(
@@ -152,7 +152,7 @@ final class Keeper {
               "attempt %d, the last, was not acknowledged: its process died, or took longer than the visibility (a consumer: than maxHold) of the queue"
                   .formatted(item.attempts())));
     } else if (item.attempts() == 0) {
-      Settled.then(
+      Futures.then(
           core.appenders.get(item.priority()).append(ops, List.of(item.encode()), List.of()),
           core.executor,
           done -> core.moved("due"),
@@ -169,15 +169,15 @@ final class Keeper {
   }
 
   private void carryOut(List<Op> ops, int priority, Runnable whenDone) {
-    Settled.then(
-        core.multi(core.patient, priority, ops),
+    Futures.then(
+        core.multi(core.untimed, priority, ops),
         core.executor,
         done -> whenDone.run(),
         this::onFailure);
   }
 
   private void onFailure(Throwable failure) {
-    if (Settled.isGone(failure) || failure instanceof ClientClosedException) {
+    if (Futures.isGone(failure) || failure instanceof ClientClosedException) {
       return;
     }
     if (failure instanceof OperationException refusal) {

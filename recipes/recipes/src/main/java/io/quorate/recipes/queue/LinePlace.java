@@ -3,7 +3,7 @@ package io.quorate.recipes.queue;
 import io.quorate.client.ClientClosedException;
 import io.quorate.recipes.internal.AcquireRequest;
 import io.quorate.recipes.internal.Acquisition;
-import io.quorate.recipes.internal.Settled;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.ZnodeGrant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -58,7 +58,7 @@ final class LinePlace {
                 core.client, request, Acquisition.ENDLESS, core.lineMeters, grant -> grant)
             .begin();
     place = mine;
-    Settled.then(
+    Futures.then(
         mine,
         core.executor,
         grant -> {

@@ -6,7 +6,7 @@ import io.quorate.client.GrantLostException;
 import io.quorate.client.OperationException;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Subscription;
-import io.quorate.recipes.internal.Settled;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Waits;
 import java.util.HashSet;
 import java.util.List;
@@ -115,7 +115,7 @@ public final class QueueConsumer implements AutoCloseable {
     }
     CompletableFuture<@Nullable Item<?>> taken = dispatcher.take(null);
     waiting.add(taken);
-    Settled.then(
+    Futures.then(
         taken,
         core.executor,
         item -> {
@@ -187,7 +187,7 @@ public final class QueueConsumer implements AutoCloseable {
           failures = 0;
           next();
         });
-    Settled.then(
+    Futures.then(
         settled,
         core.executor,
         done -> onSettled(),

@@ -9,12 +9,12 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.data.CreateMode;
 import io.quorate.recipes.internal.Backoff;
+import io.quorate.recipes.internal.CurrentProblem;
 import io.quorate.recipes.internal.Envelope;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
-import io.quorate.recipes.internal.Problem;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.SequentialNames;
-import io.quorate.recipes.internal.Settled;
 import io.quorate.recipes.internal.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,7 +64,7 @@ final class QueueCore {
   final QuorateClient client;
 
   /** The same session without a request timeout: each write has an outcome. */
-  final QuorateClient patient;
+  final QuorateClient untimed;
 
   /** The state of the queue object is confined to it. It is the I/O thread. */
   final Executor executor;
@@ -88,16 +88,16 @@ final class QueueCore {
   private final AtomicLong ids = new AtomicLong();
 
   /** The newest failure, until an item is acknowledged. */
-  final Problem problem;
+  final CurrentProblem problem;
 
   QueueCore(QuorateClient client, String root, QueueSettings settings) {
     this.callers = client;
     this.client = client.spi().onIoThread();
-    this.patient = this.client.spi().withoutRequestTimeout();
+    this.untimed = this.client.spi().withoutRequestTimeout();
     this.executor = this.client.spi().executor();
     this.callbacks = client.spi().newSerialExecutor("a future of queue " + root);
     this.problem =
-        new Problem(
+        new CurrentProblem(
             "queue " + root, client.spi().newCallbackExecutor("onProblem of queue " + root));
     this.root = root;
     this.settings = settings;
@@ -105,7 +105,7 @@ final class QueueCore {
     this.lineMeters = new RecipeMeters(client.spi().meters(), "queue-line");
     this.wakeUps =
         Counter.builder("quorate.recipes.queue.wakeups")
-            .description("Times that an idle client heard of something and looked.")
+            .description("Times that an idle client read the queue after an event.")
             .register(client.spi().meters());
     this.idPrefix = String.format(Locale.ROOT, "%016x", client.spi().nextLong());
     for (int priority = 0; priority <= Envelope.PRIORITY_MAX; priority++) {
@@ -191,7 +191,7 @@ final class QueueCore {
 
   /** If a folder is missing, creates the folders and tries once more. */
   CompletableFuture<MultiResult> multi(QuorateClient with, int priority, List<Op> ops) {
-    return Settled.recover(
+    return Futures.recover(
         NoNodeException.class,
         with.multiAsync(ops),
         () -> ensureFolders(priority).thenCompose(done -> with.multiAsync(ops)));

@@ -2,8 +2,8 @@ package io.quorate.recipes.queue;
 
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.internal.Envelope;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.SequentialNames;
-import io.quorate.recipes.internal.Settled;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -124,7 +124,7 @@ final class ReadyReader {
         core.client
             .childrenAsync(core.path(QueueCore.READY))
             .thenComposeAsync(children -> read(children.names()), core.executor);
-    return Settled.orIfGone(read, List.of())
+    return Futures.orIfGone(read, List.of())
         .thenAcceptAsync(found -> shelves = found, core.executor);
   }
 
@@ -135,7 +135,7 @@ final class ReadyReader {
         all.add(read(priority));
       }
     }
-    return Settled.all(all)
+    return Futures.all(all)
         .thenApply(
             read ->
                 new ArrayList<>(read.stream().filter(shelf -> !shelf.items.isEmpty()).toList()));
@@ -160,7 +160,7 @@ final class ReadyReader {
     }
     String folder = ZnodePath.child(core.ready(priority), folders.get(0));
     List<String> others = folders.subList(1, folders.size());
-    return Settled.orIfGone(
+    return Futures.orIfGone(
             core.client.childrenPageAsync(folder, BEFORE_ITEMS, PAGE + trying.size()), null)
         .thenComposeAsync(
             page -> {
@@ -180,7 +180,7 @@ final class ReadyReader {
               if (page != null && page.names().isEmpty() && isSegment && !others.isEmpty()) {
                 // Never the last one, because the next segment gets the number after it. If this
                 // fails, another client was faster.
-                Settled.then(
+                Futures.then(
                     core.client.deleteAsync(folder), core.executor, deleted -> {}, failure -> {});
               }
               return read(priority, others);

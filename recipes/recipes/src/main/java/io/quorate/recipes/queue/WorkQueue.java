@@ -7,10 +7,10 @@ import io.quorate.client.UnavailableException;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.Envelope;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.RemoteTree;
-import io.quorate.recipes.internal.Settled;
 import io.quorate.recipes.internal.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -248,7 +248,7 @@ public final class WorkQueue<T> {
                       .get(priority)
                       .append(List.of(), items.stream().map(Envelope::encode).toList(), rooms)
                   : putDelayed(items, rooms);
-          Settled.then(
+          Futures.then(
               sent,
               core.callbacks,
               done -> put.complete(items.stream().map(Envelope::id).toList()),
@@ -286,7 +286,7 @@ public final class WorkQueue<T> {
   /**
    * Takes an item.
    *
-   * @param timeout how long to wait for an item; zero looks once
+   * @param timeout how long to wait for an item; zero does not wait
    * @return null if no item came. Close the item after you have acknowledged it or given it up
    * @throws UnavailableException if no server answered
    * @throws InterruptedException if the thread is interrupted while it waits
@@ -298,7 +298,7 @@ public final class WorkQueue<T> {
   /**
    * {@return the result of {@link #poll} as a future} If you cancel it, no item is taken.
    *
-   * @param timeout how long to wait for an item; zero looks once
+   * @param timeout how long to wait for an item; zero does not wait
    */
   @SuppressWarnings("unchecked") // the dispatcher decodes with the codec of this queue
   public CompletableFuture<@Nullable Item<T>> pollAsync(Duration timeout) {
@@ -324,7 +324,7 @@ public final class WorkQueue<T> {
     return new QueueConsumer(core, dispatcher, executor, handler);
   }
 
-  // ---- look and repair
+  // ---- inspect and repair
 
   /**
    * {@return the numbers of items} Other clients can change the queue meanwhile.

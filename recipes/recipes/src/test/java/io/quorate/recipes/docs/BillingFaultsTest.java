@@ -23,26 +23,26 @@ import org.junit.jupiter.api.Test;
 /** More examples for docs/test-kit.md: a paused holder, a partition and the clock. */
 @QuorateEnsemble(servers = 3)
 class BillingFaultsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @Test
   void holderIsPausedForTooLong_anotherGoesOn_andItIsTold(
       EmbeddedEnsemble ensemble, QuorateClient client) throws Exception {
     DistributedLock lock = Quorate.on(client).lock("/locks/paused");
-    Grant grant = lock.acquire(PATIENCE);
+    Grant grant = lock.acquire(TIMEOUT);
     CompletableFuture<GrantLoss> lost = new CompletableFuture<>();
     grant.onLost(lost::complete);
     QuorateClient other = ensemble.client("other");
 
     try (Subscription pause = ensemble.freeze(client)) { // a long pause, but not of this thread
       ensemble.expireSession(client); // now, instead of after its timeout
-      try (Grant next = Quorate.on(other).lock("/locks/paused").acquire(PATIENCE)) {
+      try (Grant next = Quorate.on(other).lock("/locks/paused").acquire(TIMEOUT)) {
         assertTrue(next.fencingToken() > grant.fencingToken());
       }
     }
 
     assertEquals(
-        GrantLoss.Cause.SESSION_LOST, lost.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).cause());
+        GrantLoss.Cause.SESSION_LOST, lost.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).cause());
     assertFalse(grant.isHeld());
     assertEquals(List.of(), other.children("/locks/paused").names());
   }

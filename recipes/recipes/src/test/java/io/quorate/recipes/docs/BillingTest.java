@@ -13,13 +13,13 @@ import org.junit.jupiter.api.Test;
 
 @QuorateEnsemble(servers = 3)
 class BillingTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   /** The code under test. */
   record Billing(QuorateClient client) {
     void bill(String invoice) throws InterruptedException {
       DistributedLock lock = Quorate.on(client).lock("/locks/billing");
-      lock.run(PATIENCE, grant -> client.multi(grant.guard(), Op.create("/" + invoice, null)));
+      lock.run(TIMEOUT, grant -> client.multi(grant.guard(), Op.create("/" + invoice, null)));
     }
   }
 

@@ -77,7 +77,7 @@ class GroupTrapsTest extends EnsembleFixture {
   }
 
   @Test
-  void g1_frozenForLongerThanItsSession_theFirstLookAfterwardsTells() throws InterruptedException {
+  void g1_frozenForLongerThanItsSession_theFirstReadAfterwardsTells() throws InterruptedException {
     QuorateClient client = mortal("a");
     Group<String> group = joined(client, "self");
     await("self", () -> group.members().find("self").isPresent());

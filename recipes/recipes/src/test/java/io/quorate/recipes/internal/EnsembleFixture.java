@@ -179,16 +179,16 @@ public abstract class EnsembleFixture {
    */
   protected static WaitTimeoutException timeout(String text, Acquisition acquisition)
       throws InterruptedException {
-    Duration patience = Duration.ofMillis(200);
+    Duration timeout = Duration.ofMillis(200);
     while (true) {
       try {
-        throw new AssertionError("did not wait for " + acquisition.within(patience));
+        throw new AssertionError("did not wait for " + acquisition.within(timeout));
       } catch (WaitTimeoutException e) {
         if (e.getMessage().contains(text)) {
           return e;
         }
-        assertThat(patience).as(e.getMessage()).isLessThan(LONG);
-        patience = patience.multipliedBy(4);
+        assertThat(timeout).as(e.getMessage()).isLessThan(LONG);
+        timeout = timeout.multipliedBy(4);
       }
     }
   }

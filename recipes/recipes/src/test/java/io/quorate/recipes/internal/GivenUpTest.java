@@ -32,19 +32,19 @@ import org.junit.jupiter.api.Test;
  */
 class GivenUpTest extends EnsembleFixture {
   /** Longer than any test waits, so that no request ends by itself. */
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   private static final Map<String, BiFunction<Quorate, String, CompletableFuture<?>>> REQUESTS =
       Map.of(
-          "lock", (quorate, path) -> quorate.lock(path).acquireAsync(PATIENCE),
+          "lock", (quorate, path) -> quorate.lock(path).acquireAsync(TIMEOUT),
           "two locks",
-              (quorate, path) -> quorate.lockAll("/a-free-one" + path, path).acquireAsync(PATIENCE),
+              (quorate, path) -> quorate.lockAll("/a-free-one" + path, path).acquireAsync(TIMEOUT),
           "read lock",
-              (quorate, path) -> quorate.readWriteLock(path).readLock().acquireAsync(PATIENCE),
+              (quorate, path) -> quorate.readWriteLock(path).readLock().acquireAsync(TIMEOUT),
           "write lock",
-              (quorate, path) -> quorate.readWriteLock(path).writeLock().acquireAsync(PATIENCE),
-          "permits", (quorate, path) -> quorate.semaphore(path, 2).acquireAsync(PATIENCE),
-          "double barrier", (quorate, path) -> quorate.doubleBarrier(path, 2).enterAsync(PATIENCE));
+              (quorate, path) -> quorate.readWriteLock(path).writeLock().acquireAsync(TIMEOUT),
+          "permits", (quorate, path) -> quorate.semaphore(path, 2).acquireAsync(TIMEOUT),
+          "double barrier", (quorate, path) -> quorate.doubleBarrier(path, 2).enterAsync(TIMEOUT));
 
   private static final Map<String, Consumer<CompletableFuture<?>>> WAYS =
       Map.of(
@@ -110,7 +110,7 @@ class GivenUpTest extends EnsembleFixture {
   void itemWhoseTakerGaveUp_isTakenByTheNext() throws Exception {
     WorkQueue<String> queue = Quorate.on(client("a")).queue(path, Codec.TEXT);
     for (Consumer<CompletableFuture<?>> way : WAYS.values()) {
-      CompletableFuture<Item<String>> taken = queue.pollAsync(PATIENCE);
+      CompletableFuture<Item<String>> taken = queue.pollAsync(TIMEOUT);
       way.accept(taken);
       queue.put("work");
 
@@ -127,7 +127,7 @@ class GivenUpTest extends EnsembleFixture {
     DistributedLock lock = Quorate.on(client).lock(path);
     CompletableFuture<String> work = new CompletableFuture<>();
 
-    CompletableFuture<String> result = lock.callAsync(PATIENCE, grant -> work);
+    CompletableFuture<String> result = lock.callAsync(TIMEOUT, grant -> work);
     await("the lock to be held", () -> withoutAliases(client.ephemerals()).size() == 1);
     assertThat(lock.tryAcquire()).isNull();
     work.complete("done");
@@ -142,11 +142,11 @@ class GivenUpTest extends EnsembleFixture {
 
     CompletableFuture<?> failed =
         lock.callAsync(
-            PATIENCE, grant -> CompletableFuture.failedFuture(new ArithmeticException("no")));
+            TIMEOUT, grant -> CompletableFuture.failedFuture(new ArithmeticException("no")));
     assertThatThrownBy(() -> get(failed)).isInstanceOf(ArithmeticException.class);
     CompletableFuture<?> thrown =
         lock.callAsync(
-            PATIENCE,
+            TIMEOUT,
             grant -> {
               throw new ArithmeticException("no");
             });
@@ -165,7 +165,7 @@ class GivenUpTest extends EnsembleFixture {
         Quorate.on(caller)
             .lock(path)
             .callAsync(
-                PATIENCE,
+                TIMEOUT,
                 grant -> {
                   begun.set(true);
                   return CompletableFuture.completedFuture("done");
@@ -189,7 +189,7 @@ class GivenUpTest extends EnsembleFixture {
         Quorate.on(client)
             .lock(path)
             .callAsync(
-                PATIENCE,
+                TIMEOUT,
                 grant -> {
                   grants.add(grant);
                   return work;

@@ -8,14 +8,14 @@ import org.junit.jupiter.api.Test;
 
 /** Goal: a queue is ordered by sequence numbers, regardless of the rest of the names. */
 class QueueViewTest {
-  private static QueueView look(List<String> names, String own) {
+  private static QueueView view(List<String> names, String own) {
     return QueueView.of(names, own, QueueView.labels("read-", "write-"));
   }
 
   @Test
   void names_areOrderedByNumberAcrossPrefixes() {
     QueueView queue =
-        look(List.of("read-0000000003", "write-0000000001", "write-0000000002"), "read-0000000003");
+        view(List.of("read-0000000003", "write-0000000001", "write-0000000002"), "read-0000000003");
 
     assertThat(queue.index()).isEqualTo(2);
     assertThat(queue.previous()).isEqualTo(new Contender("write-0000000002", "write-", 2));
@@ -25,7 +25,7 @@ class QueueViewTest {
   @Test
   void c22_numbersThatWrapped_comeAfterThoseBeforeTheWrap() {
     QueueView queue =
-        look(
+        view(
             List.of("write--2147483648", "write--2147483647", "write-2147483647"),
             "write--2147483648");
 
@@ -38,7 +38,7 @@ class QueueViewTest {
   @Test
   void l17_foreignNames_areNoContenders() {
     QueueView queue =
-        look(List.of("held", "lock-0000000000", "read-x", "read-0000000005"), "read-0000000005");
+        view(List.of("held", "lock-0000000000", "read-x", "read-0000000005"), "read-0000000005");
 
     assertThat(queue.index()).isZero();
     assertThat(queue.others()).containsExactly("held", "lock-0000000000", "read-x");
@@ -46,7 +46,7 @@ class QueueViewTest {
 
   @Test
   void absentOwner_hasNoContender() {
-    QueueView queue = look(List.of("read-0000000005"), "read-0000000004");
+    QueueView queue = view(List.of("read-0000000005"), "read-0000000004");
 
     assertThat(queue.index()).isEqualTo(-1);
     assertThat(queue.previous()).isNull();

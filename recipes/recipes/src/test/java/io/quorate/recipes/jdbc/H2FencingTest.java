@@ -132,16 +132,16 @@ class H2FencingTest extends FencingContract {
 
   @Test
   void lockHolderThatWasPaused_isRefused() throws Exception {
-    Duration patience = Duration.ofSeconds(20);
+    Duration timeout = Duration.ofSeconds(20);
     FencedTransactions transactions = FencedTransactions.on(source);
     try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(1)) {
       QuorateClient paused = ensemble.client("paused");
       QuorateClient next = ensemble.client("next");
-      Grant lost = Quorate.on(paused).lock("/locks/a").acquire(patience);
+      Grant lost = Quorate.on(paused).lock("/locks/a").acquire(timeout);
       transactions.run(lost, connection -> {});
       try (Subscription pause = ensemble.freeze(paused)) {
         ensemble.expireSession(paused);
-        try (Grant grant = Quorate.on(next).lock("/locks/a").acquire(patience)) {
+        try (Grant grant = Quorate.on(next).lock("/locks/a").acquire(timeout)) {
           transactions.run(grant, connection -> {});
         }
       }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A request with a short timeout is at least as patient as one with a timeout of zero. */
+/** A request with a short timeout waits at least as long as one with a timeout of zero. */
 @Tag("slow")
 class ShortWaitTest extends LockTestBase {
   private static final Duration BRIEF = Duration.ofMillis(10);

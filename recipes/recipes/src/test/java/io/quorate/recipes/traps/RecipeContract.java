@@ -187,7 +187,7 @@ abstract class RecipeContract extends EnsembleFixture {
   }
 
   /** Returns a client whose session survives the faults of its connection. */
-  private QuorateClient patient(FaultProxy proxy) {
+  private QuorateClient withLongSession(FaultProxy proxy) {
     return kept(
         ensemble.client(
             ensemble
@@ -270,7 +270,7 @@ abstract class RecipeContract extends EnsembleFixture {
 
   private Writes writesOfAUse(QuorateClient admin) throws Exception {
     FaultProxy proxy = proxy();
-    QuorateClient client = patient(proxy);
+    QuorateClient client = withLongSession(proxy);
     String parent = path.substring(0, path.lastIndexOf('/'));
     get(admin.createAsync(parent, null)); // so that it is not among the writes
     prepare(admin, path + "-calm");
@@ -294,7 +294,7 @@ abstract class RecipeContract extends EnsembleFixture {
         String where = path + i + verb;
         prepare(admin, where);
         FaultProxy proxy = proxy();
-        QuorateClient client = patient(proxy);
+        QuorateClient client = withLongSession(proxy);
         Fault fault = proxy.on(FaultProxy::isWrite, i, verb);
 
         Use use = begin(client, where);
@@ -324,7 +324,7 @@ abstract class RecipeContract extends EnsembleFixture {
     String where = path + write + verb;
     prepare(admin, where);
     FaultProxy proxy = proxy();
-    QuorateClient client = patient(proxy);
+    QuorateClient client = withLongSession(proxy);
     await("a session", () -> client.state() == ConnectionState.CONNECTED);
     long before = client.sessionId();
     Fault fault = proxy.on(FaultProxy::isWrite, write, verb);
@@ -372,7 +372,7 @@ abstract class RecipeContract extends EnsembleFixture {
       String where = path + i;
       prepare(admin, where);
       FaultProxy proxy = proxy();
-      Use use = begin(patient(proxy), where);
+      Use use = begin(withLongSession(proxy), where);
       get(use.begun());
       Fault fault = proxy.on(FaultProxy::isWrite, i, Verb.DROP_REPLY);
 
@@ -423,7 +423,7 @@ abstract class RecipeContract extends EnsembleFixture {
     QuorateClient admin = client("admin");
     prepare(admin, path);
     FaultProxy proxy = proxy();
-    QuorateClient client = patient(proxy);
+    QuorateClient client = withLongSession(proxy);
     AtomicInteger heard = new AtomicInteger();
     Use use = begin(client, path, heard::incrementAndGet);
     get(use.begun());
@@ -476,7 +476,7 @@ abstract class RecipeContract extends EnsembleFixture {
     QuorateClient admin = client("admin");
     prepare(admin, path);
     FaultProxy proxy = proxy();
-    QuorateClient client = patient(proxy);
+    QuorateClient client = withLongSession(proxy);
     await("a session", () -> client.state() == ConnectionState.CONNECTED);
     long before = client.sessionId();
     proxy.refuse();
@@ -683,7 +683,7 @@ abstract class RecipeContract extends EnsembleFixture {
             CreateOptions.of(CreateMode.PERSISTENT).withAcl(Acl.CREATOR_ALL)));
     shutOut(admin);
     FaultProxy proxy = proxy();
-    QuorateClient client = patient(proxy);
+    QuorateClient client = withLongSession(proxy);
     await("a session", () -> client.state() == ConnectionState.CONNECTED);
     long before = proxy.requests();
     long beginNanos = System.nanoTime();
@@ -763,7 +763,7 @@ abstract class RecipeContract extends EnsembleFixture {
     Use holder = begin(client("holder"), path);
     get(holder.begun());
     FaultProxy proxy = proxy();
-    QuorateClient client = patient(proxy);
+    QuorateClient client = withLongSession(proxy);
     List<Use> waiting = herd(proxy, client, admin);
     long events = proxy.events();
     long reads = proxy.reads();
@@ -806,7 +806,7 @@ abstract class RecipeContract extends EnsembleFixture {
     Use holder = begin(client("holder"), path);
     get(holder.begun());
     FaultProxy proxy = proxy();
-    QuorateClient client = patient(proxy);
+    QuorateClient client = withLongSession(proxy);
     List<Use> all = new ArrayList<>();
     if (exclusive()) {
       all.addAll(herd(proxy, client, admin));
@@ -910,7 +910,7 @@ abstract class RecipeContract extends EnsembleFixture {
     int cutOff = ensemble.followers().get(0);
     FaultProxy proxy = new FaultProxy(ensemble.connectString(cutOff));
     proxies.add(proxy);
-    QuorateClient client = patient(proxy);
+    QuorateClient client = withLongSession(proxy);
     await("a session", () -> client.state() == ConnectionState.CONNECTED);
     ensemble.isolate(cutOff);
 

@@ -45,7 +45,7 @@ class RecipeMutantsTest {
 
   @Test
   void quickestMistake_isFound() throws IOException, InterruptedException {
-    look(
+    assertFound(
         RecipeMutant.ALL.stream()
             .filter(mutant -> mutant.toString().equals("order-by-name"))
             .findFirst()
@@ -56,13 +56,13 @@ class RecipeMutantsTest {
   @ParameterizedTest
   @MethodSource("wanted")
   void mistake_isFound(RecipeMutant mutant) throws IOException, InterruptedException {
-    look(mutant);
+    assertFound(mutant);
 
     Outcome without = mutant.runWithout(work);
     assertThat(without.found()).as("without the mistake: " + without.text()).isFalse();
   }
 
-  private void look(RecipeMutant mutant) throws IOException, InterruptedException {
+  private void assertFound(RecipeMutant mutant) throws IOException, InterruptedException {
     Outcome outcome = mutant.run(work);
     System.out.println(outcome.text());
     assertThat(outcome.found()).as(outcome.text()).isTrue();

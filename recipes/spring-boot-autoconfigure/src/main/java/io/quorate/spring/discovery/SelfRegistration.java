@@ -40,7 +40,7 @@ final class SelfRegistration implements SmartApplicationListener, ProblemSource 
   private static final Logger LOG = LoggerFactory.getLogger(SelfRegistration.class);
 
   /** How long the start and the shutdown wait for the servers. */
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final ApplicationContext application;
   private final Quorate quorate;
@@ -176,7 +176,7 @@ final class SelfRegistration implements SmartApplicationListener, ProblemSource 
   private void awaitBriefly(CompletableFuture<Void> write) throws InterruptedException {
     try {
       if (!quorate.client().spi().isOutOfReach()) {
-        write.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        write.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       }
     } catch (ExecutionException | TimeoutException e) {
       LOG.warn("The servers have not confirmed the registration yet. The client keeps trying.");

@@ -1,6 +1,6 @@
 package io.quorate.spring.discovery;
 
-import static io.quorate.spring.Applications.PATIENCE;
+import static io.quorate.spring.Applications.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -97,7 +97,7 @@ class LoadBalancingTest {
               .uri(uri)
               .retrieve()
               .bodyToMono(String.class)
-              .block(PATIENCE);
+              .block(TIMEOUT);
     };
   }
 
@@ -125,7 +125,7 @@ class LoadBalancingTest {
 
   private Registration register(Instance instance) throws InterruptedException {
     Registration registration = instances.register("pay", instance).start();
-    registration.await(PATIENCE);
+    registration.await(TIMEOUT);
     return registration;
   }
 

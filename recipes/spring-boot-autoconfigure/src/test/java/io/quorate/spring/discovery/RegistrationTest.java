@@ -1,6 +1,6 @@
 package io.quorate.spring.discovery;
 
-import static io.quorate.spring.Applications.PATIENCE;
+import static io.quorate.spring.Applications.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
@@ -69,7 +69,7 @@ class RegistrationTest {
             "quorate.registration.zone=a",
             "quorate.registration.attributes.version=2");
     Discovery callers = Quorate.on(other).discover("pay").start();
-    callers.await(PATIENCE);
+    callers.await(TIMEOUT);
     ensemble.await("the instance", () -> !callers.instances().available().isEmpty());
     Instance instance = callers.instances().available().get(0);
 
@@ -103,7 +103,7 @@ class RegistrationTest {
         });
     pay.close();
 
-    assertThat(whileDraining).succeedsWithin(PATIENCE).isEqualTo("hello");
+    assertThat(whileDraining).succeedsWithin(TIMEOUT).isEqualTo("hello");
     ensemble.await("no instance", () -> callers.instances().list().isEmpty());
   }
 

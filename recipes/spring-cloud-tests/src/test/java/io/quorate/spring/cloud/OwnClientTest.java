@@ -46,7 +46,7 @@ import reactor.core.publisher.Mono;
 @QuorateEnsemble(servers = 1)
 @Tag("slow")
 class OwnClientTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private static ConfigurableApplicationContext pay;
 
@@ -107,7 +107,7 @@ class OwnClientTest {
             .uri(url)
             .retrieve()
             .bodyToMono(String.class)
-            .block(PATIENCE)
+            .block(TIMEOUT)
         : pay.getBean("restClient", RestClient.Builder.class)
             .build()
             .post()
@@ -175,12 +175,12 @@ class OwnClientTest {
       throws InterruptedException {
     ReactiveLoadBalancer<ServiceInstance> balancer =
         pay.getBean(LoadBalancerClientFactory.class).getInstance("stock");
-    BooleanSupplier found = () -> Mono.from(balancer.choose()).block(PATIENCE).hasServer();
+    BooleanSupplier found = () -> Mono.from(balancer.choose()).block(TIMEOUT).hasServer();
     try (Registration one =
         Quorate.on(other).register("stock", Instance.at("10.0.0.1", 80)).start()) {
       ensemble.await("the instance", found);
     }
-    ensemble.await("no instance", PATIENCE, () -> !found.getAsBoolean());
+    ensemble.await("no instance", TIMEOUT, () -> !found.getAsBoolean());
   }
 
   @Test

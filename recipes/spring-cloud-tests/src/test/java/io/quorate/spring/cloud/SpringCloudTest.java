@@ -46,7 +46,7 @@ import org.springframework.web.client.RestClient;
 @QuorateEnsemble(servers = 3)
 @Tag("slow")
 class SpringCloudTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private static ConfigurableApplicationContext pay;
 
@@ -187,7 +187,7 @@ class SpringCloudTest {
       throws InterruptedException {
     try (Registration ours =
         Quorate.on(client).register("ours", Instance.at("10.0.0.3", 8080)).start()) {
-      ours.await(PATIENCE);
+      ours.await(TIMEOUT);
       DiscoveryClient theirs = pay.getBean(ZookeeperDiscoveryClient.class);
 
       ensemble.await("our instance", () -> !theirs.getInstances("ours").isEmpty());
@@ -214,8 +214,8 @@ class SpringCloudTest {
     Quorate quorate = Quorate.on(client);
     try (Registration one = quorate.register("stock", Instance.at("10.0.0.1", 80)).start();
         Registration two = quorate.register("stock", Instance.at("10.0.0.2", 443)).start()) {
-      one.await(PATIENCE);
-      two.await(PATIENCE);
+      one.await(TIMEOUT);
+      two.await(TIMEOUT);
       pay.getBean(QuorateClient.class).sync(); // the two clients may use different servers
       assertThat(nextTwo(balancer)).containsExactlyInAnyOrder("10.0.0.1", "10.0.0.2");
 

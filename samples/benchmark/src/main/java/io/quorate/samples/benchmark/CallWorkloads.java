@@ -32,7 +32,7 @@ final class CallWorkloads {
   }
 
   private static Measured run(Call call, Round round) throws Exception {
-    Contender.Client client = round.contender().client(0);
+    TreeCoordinator.Client client = round.contender().client(0);
     String parent = "/" + round.name();
     client.create(parent, DATA);
     for (int i = 0; i < CHILDREN; i++) {

@@ -26,8 +26,8 @@ import org.apache.curator.x.discovery.ServiceInstance;
 import org.apache.curator.x.discovery.details.ServiceCacheListener;
 
 /** Curator's client and recipes. */
-class CuratorContender implements Contender {
-  private static final long PATIENCE_SECONDS = 30;
+class CuratorContender implements TreeCoordinator {
+  private static final long TIMEOUT_SECONDS = 30;
   private static final String SERVICES = "/services";
 
   private final List<CuratorFramework> clients = new ArrayList<>();
@@ -45,14 +45,14 @@ class CuratorContender implements Contender {
           CuratorFrameworkFactory.newClient(server, new ExponentialBackoffRetry(100, 5));
       client.start();
       clients.add(client);
-      require(client.blockUntilConnected((int) PATIENCE_SECONDS, TimeUnit.SECONDS), "connection");
+      require(client.blockUntilConnected((int) TIMEOUT_SECONDS, TimeUnit.SECONDS), "connection");
     }
     return clients.get(number);
   }
 
   private static void require(boolean inTime, String what) {
     if (!inTime) {
-      throw new IllegalStateException("no " + what + " within " + PATIENCE_SECONDS + " s");
+      throw new IllegalStateException("no " + what + " within " + TIMEOUT_SECONDS + " s");
     }
   }
 
@@ -104,7 +104,7 @@ class CuratorContender implements Contender {
     return new Lock() {
       @Override
       public void acquire() throws Exception {
-        require(mutex.acquire(PATIENCE_SECONDS, TimeUnit.SECONDS), "lock");
+        require(mutex.acquire(TIMEOUT_SECONDS, TimeUnit.SECONDS), "lock");
       }
 
       @Override
@@ -130,7 +130,7 @@ class CuratorContender implements Contender {
                 .forChanges((was, now) -> onChange.accept(text(now)))
                 .build());
     cache.start();
-    require(loaded.await(PATIENCE_SECONDS, TimeUnit.SECONDS), "initial value");
+    require(loaded.await(TIMEOUT_SECONDS, TimeUnit.SECONDS), "initial value");
     return new Writer() {
       @Override
       public void write(String value) throws Exception {

@@ -14,7 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Starts and asks the servers of etcd. */
 final class Etcd {
-  private static final int PATIENCE_MILLIS = 60_000;
+  private static final int TIMEOUT_MILLIS = 60_000;
 
   /** Runs etcd in place of the shell, and kills it when its standard input closes. */
   private static final String UNTIL_INPUT_ENDS =
@@ -43,7 +43,7 @@ final class Etcd {
         get(address, "/health");
         return;
       } catch (IOException e) { // A server that does not serve yet refuses, or answers with 503.
-        if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start) > PATIENCE_MILLIS) {
+        if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start) > TIMEOUT_MILLIS) {
           throw new IOException(address + " does not serve clients", e);
         }
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
@@ -57,7 +57,7 @@ final class Etcd {
 
   private static String get(String address, String path) throws IOException {
     URLConnection connection = URI.create("http://" + address + path).toURL().openConnection();
-    connection.setReadTimeout(PATIENCE_MILLIS);
+    connection.setReadTimeout(TIMEOUT_MILLIS);
     try (InputStream in = connection.getInputStream()) {
       return new String(in.readAllBytes(), UTF_8);
     }

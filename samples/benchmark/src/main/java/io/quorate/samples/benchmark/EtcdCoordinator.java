@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 
 /** etcd's Java client, jetcd. */
 final class EtcdCoordinator implements Coordinator {
-  private static final long PATIENCE_SECONDS = 30;
+  private static final long TIMEOUT_SECONDS = 30;
   private static final long LEASE_SECONDS = 60;
 
   /** A client with one lease for all its locks, like a session of etcd's Go client. */
@@ -41,7 +41,7 @@ final class EtcdCoordinator implements Coordinator {
   }
 
   private static <T> T await(CompletableFuture<T> answer) throws Exception {
-    return answer.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    return answer.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   private static ByteSequence bytes(String text) {

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.LongAdder;
 /** Ten clients write while the leader fails. Each repeats a write that failed until it succeeds. */
 final class FailoverWorkloads {
   private static final int CLIENTS = 10;
-  private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
+  private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(2);
   private static final byte[] DATA = new byte[100];
 
   /** A shorter round could end before the leader fails, and report no pause. */
@@ -32,7 +32,7 @@ final class FailoverWorkloads {
     LongAdder failed = new LongAdder();
     List<Crowd.Operation> operations = new ArrayList<>();
     for (int i = 0; i < CLIENTS; i++) {
-      Contender.Client client = round.contender().client(i);
+      TreeCoordinator.Client client = round.contender().client(i);
       // Only the first round creates. On a slow disk, the fault would hit these untimed writes.
       String path = "/failover-" + i;
       if (!client.exists(path)) {
@@ -44,7 +44,8 @@ final class FailoverWorkloads {
     return Crowd.run(nanos, operations).withFailed(failed.sum());
   }
 
-  private static void set(Contender.Client client, String path, LongAdder failed) throws Exception {
+  private static void set(TreeCoordinator.Client client, String path, LongAdder failed)
+      throws Exception {
     long start = System.nanoTime();
     while (true) {
       try {
@@ -52,7 +53,7 @@ final class FailoverWorkloads {
         return;
       } catch (Exception e) { // Each library has its own exceptions.
         failed.increment();
-        if (System.nanoTime() - start > PATIENCE_NANOS) {
+        if (System.nanoTime() - start > TIMEOUT_NANOS) {
           throw e;
         }
       }

@@ -161,7 +161,7 @@ final class NetworkWorkloads {
   }
 
   private static Measured write(Round round, int number) throws Exception {
-    Contender.Client client = round.contender().client(number);
+    TreeCoordinator.Client client = round.contender().client(number);
     String path = "/" + round.name();
     client.create(path, DATA);
     Recorder recorder = new Recorder();

@@ -13,8 +13,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Records when the threads of a server or a client pass the places that {@link Probes} has marked.
- * The {@link Timeline} fetches the records after a round, so a round does no I/O for them.
+ * Records when the threads of a server or a client pass the places that {@link MethodProbes} has
+ * marked. The {@link Timeline} fetches the records after a round, so a round does no I/O for them.
  */
 public final class Probe {
   /** A resource with the port of the timeline. */

@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Quorate's client and recipes. */
-final class QuorateContender implements Contender {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+final class QuorateContender implements TreeCoordinator {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final List<QuorateClient> clients = new ArrayList<>();
   private final List<String> servers;
@@ -102,7 +102,7 @@ final class QuorateContender implements Contender {
 
       @Override
       public void acquire() throws InterruptedException {
-        held = lock.acquire(PATIENCE);
+        held = lock.acquire(TIMEOUT);
       }
 
       @Override
@@ -119,8 +119,8 @@ final class QuorateContender implements Contender {
   public Writer value(String path, Consumer<String> onChange) throws InterruptedException {
     Config<String> written = recipes(0).config(path, Codec.TEXT).initially("").start();
     Config<String> read = recipes(1).config(path, Codec.TEXT).initially("").start();
-    written.await(PATIENCE);
-    read.await(PATIENCE);
+    written.await(TIMEOUT);
+    read.await(TIMEOUT);
     read.onChange(now -> onChange.accept(now));
     return new Writer() {
       @Override
@@ -140,7 +140,7 @@ final class QuorateContender implements Contender {
   public Handle watchService(String service, Consumer<Collection<String>> onChange)
       throws InterruptedException {
     Discovery discovery = recipes(1).discover(service).strategy(Strategy.roundRobin()).start();
-    discovery.await(PATIENCE);
+    discovery.await(TIMEOUT);
     discovery.onChange(
         instances -> onChange.accept(instances.list().stream().map(Instance::id).toList()));
     return discovery::close;
@@ -150,7 +150,7 @@ final class QuorateContender implements Contender {
   public Handle register(String service, String id) throws InterruptedException {
     Registration registration =
         recipes(0).register(service, Instance.at("127.0.0.1", 8080).id(id)).start();
-    registration.await(PATIENCE);
+    registration.await(TIMEOUT);
     return registration::close;
   }
 

@@ -39,7 +39,7 @@ final class RawConnection implements AutoCloseable {
 
   private static final int NO_NODE = -101;
   private static final int SESSION_TIMEOUT_MILLIS = 30_000;
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   private final SocketChannel channel;
   private final ByteChannel stream;
@@ -87,7 +87,7 @@ final class RawConnection implements AutoCloseable {
         return connection;
       } catch (IOException e) { // A server that does not serve yet refuses or closes connections.
         channel.close();
-        if (System.nanoTime() - start > PATIENCE_NANOS) {
+        if (System.nanoTime() - start > TIMEOUT_NANOS) {
           throw new IOException(address + " does not serve clients", e);
         }
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));

@@ -8,7 +8,7 @@ import java.util.List;
 
 /** Sends requests on several connections from one thread. */
 final class RawLoad {
-  private static final long PATIENCE_MILLIS = 30_000;
+  private static final long TIMEOUT_MILLIS = 30_000;
 
   /** Chooses requests. */
   @FunctionalInterface
@@ -52,8 +52,8 @@ final class RawLoad {
         busy += each.send(requests) ? 1 : 0;
       }
       while (busy > 0) {
-        if (selector.select(PATIENCE_MILLIS) == 0) {
-          throw new IOException("no answer for " + PATIENCE_MILLIS + " ms");
+        if (selector.select(TIMEOUT_MILLIS) == 0) {
+          throw new IOException("no answer for " + TIMEOUT_MILLIS + " ms");
         }
         for (SelectionKey key : selector.selectedKeys()) {
           RawConnection connection = (RawConnection) key.attachment();

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Workloads for the most common uses of a coordination service. */
 final class RecipeWorkloads {
-  private static final long PATIENCE_SECONDS = 30;
+  private static final long TIMEOUT_SECONDS = 30;
 
   private RecipeWorkloads() {}
 
@@ -91,7 +91,7 @@ final class RecipeWorkloads {
         String value = "value-" + i;
         long start = System.nanoTime();
         writer.write(value);
-        Notification found = seen.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        Notification found = seen.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         if (found == null || !value.equals(found.value())) {
           throw new IllegalStateException("expected notification of " + value + ", found " + found);
         }
@@ -122,9 +122,9 @@ final class RecipeWorkloads {
 
   private static void await(BlockingQueue<Collection<String>> seen, String id, boolean present)
       throws InterruptedException {
-    Collection<String> found = seen.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    Collection<String> found = seen.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     while (found != null && found.contains(id) != present) {
-      found = seen.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      found = seen.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
     if (found == null) {
       throw new IllegalStateException(
@@ -137,7 +137,7 @@ final class RecipeWorkloads {
     Semaphore taken = new Semaphore(0);
     Recorder recorder = new Recorder();
     int put = 0;
-    try (Contender.Queue queue =
+    try (TreeCoordinator.Queue queue =
         round
             .contender()
             .queue(
@@ -155,7 +155,7 @@ final class RecipeWorkloads {
           open.add(item);
           queue.put(item);
         }
-        if (!taken.tryAcquire(batch, PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+        if (!taken.tryAcquire(batch, TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
           throw new IllegalStateException(
               "%d of %d items were never taken".formatted(open.size(), put));
         }

@@ -40,8 +40,8 @@ final class Round {
   }
 
   /** Returns the client library, for a workload that does not run on etcd. */
-  Contender contender() {
-    return (Contender) coordinator;
+  TreeCoordinator contender() {
+    return (TreeCoordinator) coordinator;
   }
 
   String name() {

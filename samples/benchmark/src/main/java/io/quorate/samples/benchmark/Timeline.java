@@ -29,7 +29,7 @@ final class Timeline {
 
   private static final int PROCESSES = 4;
   private static final int WARM_UP_ROUNDS = 15;
-  private static final int PATIENCE_MILLIS = 60_000;
+  private static final int TIMEOUT_MILLIS = 60_000;
 
   /** One record of a {@link Probe}. */
   record Event(long nanos, String process, String thread, String text) {}
@@ -55,9 +55,9 @@ final class Timeline {
     try (ServerSocket listening = new ServerSocket(0, PROCESSES, InetAddress.getLoopbackAddress());
         Processes processes =
             new Processes(directory.resolve("processes"), setup.withProbes(probes))) {
-      Probes.write(side, probes, listening.getLocalPort());
+      MethodProbes.write(side, probes, listening.getLocalPort());
       processes.run(workload, side, 1, millis);
-      listening.setSoTimeout(PATIENCE_MILLIS);
+      listening.setSoTimeout(TIMEOUT_MILLIS);
       while (reporters.size() < PROCESSES) {
         reporters.add(listening.accept());
       }
@@ -100,7 +100,7 @@ final class Timeline {
                 Long.parseLong(fields[0]),
                 process,
                 kindOf(fields[1]),
-                fields[2].replace(Probes.MESSAGE, message)));
+                fields[2].replace(MethodProbes.MESSAGE, message)));
       }
     }
     return events;
@@ -149,11 +149,11 @@ final class Timeline {
     List<Event> write = new ArrayList<>();
     int writes = 0;
     for (Event event : events.stream().sorted(Comparator.comparingLong(Event::nanos)).toList()) {
-      if (event.text().equals(Probes.BEGIN)) {
+      if (event.text().equals(MethodProbes.BEGIN)) {
         write.clear();
       }
       write.add(event);
-      if (event.text().equals(Probes.END) && writes < writesMax) {
+      if (event.text().equals(MethodProbes.END) && writes < writesMax) {
         writes++;
         add(write, steps);
       }

@@ -99,8 +99,8 @@ class BenchmarkTest {
 
   @Test
   void probes_nameMethodsThatExist(@TempDir Path directory) {
-    assertThatNoException().isThrownBy(() -> Probes.write(Side.QUORATE, directory, 1));
-    assertThatNoException().isThrownBy(() -> Probes.write(Side.ZOOKEEPER, directory, 1));
+    assertThatNoException().isThrownBy(() -> MethodProbes.write(Side.QUORATE, directory, 1));
+    assertThatNoException().isThrownBy(() -> MethodProbes.write(Side.ZOOKEEPER, directory, 1));
   }
 
   @Test
@@ -108,8 +108,8 @@ class BenchmarkTest {
     List<Timeline.Event> events = new ArrayList<>();
     for (long syncMicros : List.of(100, 300, 900)) {
       long begin = syncMicros * 1_000_000;
-      events.add(new Timeline.Event(begin, "client", "main", Probes.BEGIN));
-      events.add(new Timeline.Event(begin + 2_000_000, "client", "main", Probes.END));
+      events.add(new Timeline.Event(begin, "client", "main", MethodProbes.BEGIN));
+      events.add(new Timeline.Event(begin + 2_000_000, "client", "main", MethodProbes.END));
       events.add(new Timeline.Event(begin + 50_000, "leader", "log", "syncs"));
       events.add(
           new Timeline.Event(begin + 50_000 + syncMicros * 1000, "leader", "log", "has synced"));
@@ -118,7 +118,12 @@ class BenchmarkTest {
 
     assertThat(Timeline.table("title", List.of(), events))
         .containsSubsequence(
-            Probes.BEGIN, " 50 (   +50)", "syncs", " 350 (  +300)", "has synced", Probes.END)
+            MethodProbes.BEGIN,
+            " 50 (   +50)",
+            "syncs",
+            " 350 (  +300)",
+            "has synced",
+            MethodProbes.END)
         .doesNotContain("Heartbeat");
   }
 
@@ -211,11 +216,11 @@ class BenchmarkTest {
             "**Quorate",
             "| follower 1 | node | encodes Forward",
             "| leader | node | has read Forward",
-            Probes.END,
+            MethodProbes.END,
             "**ZooKeeper",
             "forwards",
             "proposes",
-            Probes.END);
+            MethodProbes.END);
   }
 
   @Test

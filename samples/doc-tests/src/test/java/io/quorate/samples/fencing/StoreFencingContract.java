@@ -29,7 +29,7 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("programs")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class StoreFencingContract {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   final EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(1);
   private final QuorateClient first = ensemble.client("first");
@@ -88,12 +88,12 @@ abstract class StoreFencingContract {
   }
 
   private static String result(Future<String> owner) throws Exception {
-    return owner.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    return owner.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   private Future<String> start(PausedCalls paused, QuorateClient client, String key, String word)
       throws InterruptedException {
-    Grant grant = Quorate.on(client).lock("/locks/" + key).acquire(PATIENCE);
+    Grant grant = Quorate.on(client).lock("/locks/" + key).acquire(TIMEOUT);
     return threads.submit(
         () -> {
           try (grant) {

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The examples of all languages do their jobs together with each other and with Java. */
 @Tag("programs")
 class JobsTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final String LOCK = "/locks/ledger";
   private static final String ELECTION = "/leaders/export";
 
@@ -108,7 +108,7 @@ class JobsTest {
     examples.script("write-invoices.sh", "echo with token $QUORATE_FENCING_TOKEN");
     List<Program> waiters = new ArrayList<>();
     List<Long> tokens = new ArrayList<>();
-    try (Grant first = java.lock(LOCK).acquire(PATIENCE)) {
+    try (Grant first = java.lock(LOCK).acquire(TIMEOUT)) {
       tokens.add(first.fencingToken());
       waiters.add(runShown("quorate lock "));
       awaitRequests(LOCK, 2);
@@ -160,7 +160,7 @@ class JobsTest {
     List<Program> followers = startEach("leader");
     awaitAll(followers, "the leader is nobody");
     try (LeaderLatch latch = java.leader(ELECTION, "java").start()) {
-      long first = latch.await(PATIENCE).fencingToken();
+      long first = latch.await(TIMEOUT).fencingToken();
       awaitAll(followers, "the leader is java");
       Map<String, Program> candidates = new HashMap<>();
       candidates.put("command", runShown("quorate elect "));
@@ -177,7 +177,7 @@ class JobsTest {
       }
       latch.depose();
 
-      tokens.add(latch.await(PATIENCE).fencingToken());
+      tokens.add(latch.await(TIMEOUT).fencingToken());
       assertThat(tokens).isSorted().doesNotHaveDuplicates();
       awaitRequests(ELECTION, 5);
     }
@@ -268,7 +268,7 @@ class JobsTest {
       discovery.onChange(
           now ->
               now.list().stream().filter(Instance::draining).forEach(it -> drained.add(it.id())));
-      discovery.await(PATIENCE);
+      discovery.await(TIMEOUT);
       send(Signal.TERM, instances);
       for (Program instance : instances) {
         awaitSuccess(instance);

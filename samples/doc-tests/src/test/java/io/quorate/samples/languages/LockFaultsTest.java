@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The lock example of each language works while its lock is safe, and no longer. */
 @Tag("programs")
 class LockFaultsTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final int ENDLESS = 1_000_000;
 
   /** The example pauses for 200 ms after each invoice, so these outlast a lease. */
@@ -99,7 +99,7 @@ class LockFaultsTest {
   private List<Grant> acquireAll() throws InterruptedException {
     List<Grant> grants = new ArrayList<>();
     for (String path : paths) {
-      grants.add(java.lock(path).acquire(PATIENCE));
+      grants.add(java.lock(path).acquire(TIMEOUT));
     }
     return grants;
   }

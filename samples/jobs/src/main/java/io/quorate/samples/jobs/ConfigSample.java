@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 
 /** Limits of a shop: changed, broken by hand, kept at the last good value, rolled back. */
 public final class ConfigSample {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final String PATH = "/config/limits";
 
   /** The value, as JSON in one znode. */
@@ -58,7 +58,7 @@ public final class ConfigSample {
       await("max 50", 50);
 
       operator.set(PATH, "{\"max\": many}".getBytes(StandardCharsets.UTF_8));
-      QuorateException corrupt = problems.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+      QuorateException corrupt = problems.poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       out.accept("problem   " + (corrupt == null ? "none" : corrupt.getClass().getSimpleName()));
       out.accept("still     " + limits.value());
 
@@ -82,9 +82,9 @@ public final class ConfigSample {
 
   /** Changes are told in order; of many in quick succession only the newest may be. */
   private void await(String what, int max) throws InterruptedException {
-    Limits now = changes.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+    Limits now = changes.poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     while (now != null && now.max() != max) {
-      now = changes.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+      now = changes.poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
     out.accept("changed   " + what + ": " + now);
   }

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * together.
  */
 public final class CountSample {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   public static void main(String... args) throws InterruptedException {
     try (SampleEnsemble ensemble = SampleEnsemble.of(args);
@@ -38,7 +38,7 @@ public final class CountSample {
     DistributedCountDownLatch ready = first.countDownLatch("/run-1/ready", 2);
     int missing = ready.countDown("worker-1"); // by name: started again, it does not count again
     second.countDownLatch("/run-1/ready", 2).countDown("worker-2");
-    ready.await(PATIENCE);
+    ready.await(TIMEOUT);
     out.accept("latch     " + missing + " was missing, now both are ready");
 
     first.atomicLong("/run-1/rows").addAndGet(300);
@@ -51,17 +51,17 @@ public final class CountSample {
 
     CompletableFuture<?> passed;
     try (Grant closed = first.barrier("/run-1/pause").acquire()) {
-      passed = second.barrier("/run-1/pause").awaitAsync(PATIENCE);
+      passed = second.barrier("/run-1/pause").awaitAsync(TIMEOUT);
       out.accept("barrier   " + (closed.isHeld() && !passed.isDone() ? "waits" : "is open"));
     }
     passed.join();
     out.accept("barrier   passed");
 
     CompletableFuture<BarrierRound> entered =
-        first.doubleBarrier("/run-1/step", 2).enterAsync(PATIENCE);
-    BarrierRound other = second.doubleBarrier("/run-1/step", 2).enter(PATIENCE);
-    CompletableFuture<?> left = entered.join().leaveAsync(PATIENCE);
-    other.leave(PATIENCE);
+        first.doubleBarrier("/run-1/step", 2).enterAsync(TIMEOUT);
+    BarrierRound other = second.doubleBarrier("/run-1/step", 2).enter(TIMEOUT);
+    CompletableFuture<?> left = entered.join().leaveAsync(TIMEOUT);
+    other.leave(TIMEOUT);
     left.join();
     out.accept("step      begun and ended by both");
   }

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 
 /** A service of three instances, and a shop that calls them: one drains, one fails, one ends. */
 public final class DiscoverySample {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   public static void main(String... args) throws InterruptedException {
     try (SampleEnsemble ensemble = SampleEnsemble.of(args);
@@ -52,7 +52,7 @@ public final class DiscoverySample {
         Registration first = register(one, Instance.at("10.0.0.1", 8080).zone("east"));
         Registration second = register(two, Instance.at("10.0.0.2", 8080).zone("east"));
         Registration third = register(three, Instance.at("10.0.0.3", 8080).zone("west"))) {
-      pay.await(PATIENCE);
+      pay.await(TIMEOUT);
       until("all three are there", instances -> instances.list().size() == 3);
       calls("nearby first");
 
@@ -83,15 +83,15 @@ public final class DiscoverySample {
   private Registration register(QuorateClient client, Instance instance)
       throws InterruptedException {
     Registration registration = Quorate.on(client).register("pay", instance).start();
-    registration.await(PATIENCE);
+    registration.await(TIMEOUT);
     out.accept("register  " + instance.id() + " in zone " + instance.zone());
     return registration;
   }
 
-  /** Waits until it is so: looks again after each change. */
+  /** Waits until the condition holds. Checks it again after each change. */
   private void until(String what, Predicate<Instances> wanted) throws InterruptedException {
     while (!wanted.test(pay.instances())) {
-      if (changes.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS) == null) {
+      if (changes.poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS) == null) {
         throw new IllegalStateException("waited in vain: " + what);
       }
     }

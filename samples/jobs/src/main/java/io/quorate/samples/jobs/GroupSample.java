@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 /** Workers that know of each other and divide six shards: a third one joins, the first leaves. */
 public final class GroupSample {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final List<String> SHARDS = List.of("s1", "s2", "s3", "s4", "s5", "s6");
 
   public static void main(String... args) throws InterruptedException {
@@ -33,8 +33,8 @@ public final class GroupSample {
   void run(QuorateClient one, QuorateClient two, QuorateClient three) throws InterruptedException {
     try (Group<String> here = join(one, "worker-1", "loading");
         Group<String> there = join(two, "worker-2", "ready")) {
-      here.await(PATIENCE);
-      there.await(PATIENCE);
+      here.await(TIMEOUT);
+      there.await(TIMEOUT);
       here.set("ready");
       SampleEnsemble.until(
           "two workers that are ready",
@@ -66,7 +66,7 @@ public final class GroupSample {
             .onTaken(item -> {}) // here the work for item.name() is begun,
             .onGivenUp(item -> {}) // and ended here: the item waits for it
             .start();
-    member.await(PATIENCE);
+    member.await(TIMEOUT);
     return member;
   }
 

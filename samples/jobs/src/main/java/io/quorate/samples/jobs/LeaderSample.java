@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 
 /** Three nodes, one of which leads: one is asked to step down, then one is closed. */
 public final class LeaderSample {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   public static void main(String... args) throws InterruptedException {
     try (SampleEnsemble ensemble = SampleEnsemble.of(args);
@@ -74,7 +74,7 @@ public final class LeaderSample {
   }
 
   private void hear(String expected) throws InterruptedException {
-    String heard = told.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+    String heard = told.poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     if (!expected.equals(heard)) {
       throw new IllegalStateException("expected '" + expected + "', heard '" + heard + "'");
     }
@@ -82,7 +82,7 @@ public final class LeaderSample {
   }
 
   private static long tokenOf(LeaderLatch latch) throws InterruptedException {
-    return latch.await(PATIENCE).fencingToken();
+    return latch.await(TIMEOUT).fencingToken();
   }
 
   private static List<String> ids(List<Participant> participants) {

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 
 /** Two billing services and one invoice: who waits hears who holds it, who is late is refused. */
 public final class LockSample {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Duration BRIEF = Duration.ofMillis(300);
   private static final String INVOICE = "/invoice-7";
 
@@ -41,7 +41,7 @@ public final class LockSample {
     DistributedLock lockOfA = Quorate.on(a).lock("/locks/invoice-7");
     DistributedLock lockOfB = Quorate.on(b).lock("/locks/invoice-7");
 
-    Grant first = lockOfA.acquire(PATIENCE);
+    Grant first = lockOfA.acquire(TIMEOUT);
     first.onLost(loss -> out.accept("lost      billing-A: " + loss));
     out.accept("granted   billing-A, safe for more than a second: " + isSafe(first));
     write(a, first, "A");
@@ -52,7 +52,7 @@ public final class LockSample {
     }
     first.close(); // an end that one chose oneself is no loss
 
-    try (Grant second = lockOfB.acquire(PATIENCE)) {
+    try (Grant second = lockOfB.acquire(TIMEOUT)) {
       out.accept(
           "granted   billing-B, token grew: " + (second.fencingToken() > first.fencingToken()));
       write(b, second, "B");

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 
 /** Mails to be sent: in order, the urgent one first, and one that can't be sent at all. */
 public final class QueueSample {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   /** What is queued, as JSON. */
   public record Mail(String to) {}
@@ -47,7 +47,7 @@ public final class QueueSample {
     try (QueueConsumer consumer =
         open(mailer).consumer(executor, item -> send(item.value(), item.attempt())).start()) {
       for (int i = 0; i < 5; i++) {
-        out.accept("handled   " + handled.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS));
+        out.accept("handled   " + handled.poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
       }
       out.accept("dead      " + awaitDeadLetter(producer).reason());
     } finally {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** The servers of a sample: those of {@code --connect}, or one server in this process. */
 final class SampleEnsemble implements AutoCloseable {
   private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final String servers;
   private final @Nullable EmbeddedEnsemble embedded;
@@ -42,7 +42,7 @@ final class SampleEnsemble implements AutoCloseable {
    * @throws IllegalStateException if the condition is still false after half a minute
    */
   static void until(String what, BooleanSupplier condition) throws InterruptedException {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - end > 0) {
         throw new IllegalStateException("waited in vain for " + what);

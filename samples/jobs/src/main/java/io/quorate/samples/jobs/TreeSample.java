@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 
 /** A board shows runs as they come and go, and asks a worker to release its lock. */
 public final class TreeSample {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final String RUNS = "/runs";
 
   public static void main(String... args) throws InterruptedException {
@@ -38,7 +38,7 @@ public final class TreeSample {
   void run(QuorateClient board, QuorateClient worker) throws InterruptedException {
     Quorate quorate = Quorate.on(board);
     try (TreeCache runs = quorate.treeCache(RUNS).start()) {
-      runs.await(PATIENCE);
+      runs.await(TIMEOUT);
       runs.onChange(change -> change.changes().forEach(each -> told.add(text(each))));
 
       if (worker.exists(RUNS).isEmpty()) {
@@ -53,10 +53,10 @@ public final class TreeSample {
       out.accept("together  " + runs.children(RUNS + "/17"));
 
       DistributedLock lock = Quorate.on(worker).lock("/locks/run-17");
-      Grant grant = lock.acquire(PATIENCE);
+      Grant grant = lock.acquire(TIMEOUT);
       grant.onRecall(grant::close); // or when the work allows it
       out.accept("asked     " + quorate.lock("/locks/run-17").recall().size());
-      quorate.lock("/locks/run-17").acquire(PATIENCE).close();
+      quorate.lock("/locks/run-17").acquire(TIMEOUT).close();
       out.accept("granted   the board, after the worker gave it back");
 
       worker.delete(RUNS + "/17/state");
@@ -79,10 +79,10 @@ public final class TreeSample {
 
   /** Shows what is told until that comes. */
   private void await(String last) throws InterruptedException {
-    String line = told.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+    String line = told.poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     while (line != null && !line.endsWith(last)) {
       out.accept(line);
-      line = told.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+      line = told.poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
     out.accept(line == null ? "in vain   " + last : line);
   }

@@ -26,9 +26,9 @@ final class Stage {
   private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(3);
 
   /** Much, for machines that are busy: whoever waits in vain has failed anyway. */
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private final Narrator narrator;
   private final Set<Mistake> mistakes;
@@ -51,7 +51,7 @@ final class Stage {
         QuorateClient.builder(servers.connectString())
             .clientName(TOUR)
             .sessionTimeout(SESSION_TIMEOUT)
-            .requestTimeout(PATIENCE.multipliedBy(2))
+            .requestTimeout(TIMEOUT.multipliedBy(2))
             .build();
     apps =
         new Apps(
@@ -126,17 +126,17 @@ final class Stage {
    * @throws TourFailure if there is none in time, or a process ended that nobody killed
    */
   <T> T await(String what, Supplier<@Nullable T> question) throws InterruptedException {
-    long endNanos = System.nanoTime() + PATIENCE.toNanos();
+    long endNanos = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
       T answer = question.get();
       if (answer != null) {
         return answer;
       }
       if (System.nanoTime() - endNanos > 0) {
-        throw new TourFailure("waited " + PATIENCE.toSeconds() + " s in vain for " + what);
+        throw new TourFailure("waited " + TIMEOUT.toSeconds() + " s in vain for " + what);
       }
       requireNoFailure();
-      transcript.awaitNews(LOOK_AGAIN);
+      transcript.awaitNews(POLL_INTERVAL);
     }
   }
 

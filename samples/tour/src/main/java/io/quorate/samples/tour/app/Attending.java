@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is there: each member has an ephemeral below one znode, and whoever looks hears of the same
+ * Who is there: each member has an ephemeral below one znode, and each reader hears of the same
  * joins and leaves in the same order.
  *
  * <p>It says {@code SEES zxid members} when it has read all of them (at first, and when changes may
@@ -50,7 +50,7 @@ public final class Attending {
     client.onStateChange(state -> takePlace());
   }
 
-  // ---- looking
+  // ---- reading
 
   private synchronized void readAnew() {
     read = false;

@@ -22,7 +22,7 @@ final class Invoicing implements Part {
   private static final Duration ACQUIRE_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration HOLD = Duration.ofMillis(80);
   private static final Duration ONE_WRITE = Duration.ofMillis(10);
-  private static final Duration LOSS_PATIENCE = Duration.ofSeconds(5);
+  private static final Duration LOSS_TIMEOUT = Duration.ofSeconds(5);
   private static final long GAP_TOLD_MILLIS = 50;
   private static final String INVOICE = "/invoice-7";
 
@@ -71,7 +71,7 @@ final class Invoicing implements Part {
         app.say("GAP", gapMillis);
       }
     }
-    if (!written && !lost.await(LOSS_PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+    if (!written && !lost.await(LOSS_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
       app.say("FAILED", "a write was refused, but the grant was not lost");
     }
   }

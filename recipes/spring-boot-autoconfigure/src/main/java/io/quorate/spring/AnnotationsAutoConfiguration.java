@@ -13,9 +13,9 @@ import org.springframework.core.env.Environment;
  * because without it the methods would run unprotected.
  */
 @AutoConfiguration
-public class GuardAutoConfiguration {
+public class AnnotationsAutoConfiguration {
   /** Called by Spring Boot. */
-  public GuardAutoConfiguration() {}
+  public AnnotationsAutoConfiguration() {}
 
   // The methods are static, because Spring creates a post-processor before all other beans.
 
@@ -27,8 +27,8 @@ public class GuardAutoConfiguration {
   }
 
   @Bean
-  static GuardPostProcessor quorateGuardPostProcessor(
+  static AnnotationsPostProcessor quorateAnnotationsPostProcessor(
       ConfigurableListableBeanFactory beans, Environment environment, CurrentGrant current) {
-    return new GuardPostProcessor(beans, environment, current);
+    return new AnnotationsPostProcessor(beans, environment, current);
   }
 }

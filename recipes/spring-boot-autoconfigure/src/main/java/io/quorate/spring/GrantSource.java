@@ -8,7 +8,7 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 
 /** The condition under which one method may run: a lock or the leadership. */
-interface MethodGuard {
+interface GrantSource {
   /** Returns whether a call can be skipped. */
   boolean skips();
 

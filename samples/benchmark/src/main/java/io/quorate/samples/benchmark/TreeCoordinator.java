@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** A client library with a tree of znodes, discovery and queues. */
-interface Contender extends Coordinator {
+interface TreeCoordinator extends Coordinator {
 
   /** The operations on znodes. Each returns when the server has answered. */
   interface Client {

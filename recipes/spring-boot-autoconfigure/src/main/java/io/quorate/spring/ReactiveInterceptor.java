@@ -19,16 +19,16 @@ import reactor.util.context.ContextView;
  * Runs a method that returns a reactive type. Each subscription acquires the grant, calls the
  * method, and holds the grant until it ends. Needs Reactor.
  */
-final class GuardedSubscription implements MethodInterceptor {
-  private final MethodGuard guard;
+final class ReactiveInterceptor implements MethodInterceptor {
+  private final GrantSource source;
   private final CurrentGrant current;
   private final ReactiveAdapter adapter;
 
-  GuardedSubscription(GuardedMethod guarded, MethodGuard guard, CurrentGrant current) {
-    this.guard = guard;
+  ReactiveInterceptor(AdvisedMethod advised, GrantSource source, CurrentGrant current) {
+    this.source = source;
     this.current = current;
-    this.adapter = Objects.requireNonNull(ResultShape.adapter(guarded));
-    if (guard.skips() && !adapter.supportsEmpty()) {
+    this.adapter = Objects.requireNonNull(ResultShape.adapter(advised));
+    if (source.skips() && !adapter.supportsEmpty()) {
       throw new IllegalArgumentException(
           "It returns %s, but a skipped call has no result. Return a type that can be empty."
               .formatted(adapter.getReactiveType().getSimpleName()));
@@ -39,7 +39,7 @@ final class GuardedSubscription implements MethodInterceptor {
   public Object invoke(MethodInvocation call) {
     ProxyMethodInvocation original = (ProxyMethodInvocation) call;
     ProxyMethodInvocation template = (ProxyMethodInvocation) original.invocableClone();
-    MethodGuard.Request request = guard.request(call);
+    GrantSource.Request request = source.request(call);
     return adapter.fromPublisher(
         adapter.isMultiValue()
             ? Flux.deferContextual(context -> subscribe(template, request, context))
@@ -49,7 +49,7 @@ final class GuardedSubscription implements MethodInterceptor {
   }
 
   private Flux<Object> subscribe(
-      ProxyMethodInvocation call, MethodGuard.Request request, ContextView context) {
+      ProxyMethodInvocation call, GrantSource.Request request, ContextView context) {
     // The key is the bean, so that two applications in one JVM do not share their holds.
     List<Hold> outer = Objects.requireNonNull(context.getOrDefault(current, List.<Hold>of()));
     List<Hold> enclosing = Stream.concat(current.holds().stream(), outer.stream()).toList();
@@ -60,7 +60,7 @@ final class GuardedSubscription implements MethodInterceptor {
                 // The future completes on a callback thread, which must not run the method.
                 .publishOn(Schedulers.boundedElastic())
                 .flatMapMany(hold -> run(call, hold, hold.inside(enclosing))),
-        MethodGuard::withdraw);
+        GrantSource::withdraw);
   }
 
   private Flux<Object> run(ProxyMethodInvocation call, Hold hold, List<Hold> holds) {

@@ -20,29 +20,29 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Runs a method that returns a value or a future, and holds its grant until the work ends. */
-final class GuardedCall implements MethodInterceptor {
+final class CallInterceptor implements MethodInterceptor {
   private static final boolean HAS_TRANSACTIONS =
       ClassUtils.isPresent(
           "org.springframework.transaction.support.TransactionSynchronizationManager",
-          GuardedCall.class.getClassLoader());
+          CallInterceptor.class.getClassLoader());
 
   private final Method method;
-  private final MethodGuard guard;
+  private final GrantSource source;
   private final CurrentGrant current;
   private final Supplier<Quorate> quorate;
   private final boolean returnsFuture;
   private final boolean fenced;
 
-  GuardedCall(
-      GuardedMethod guarded, MethodGuard guard, CurrentGrant current, Supplier<Quorate> quorate) {
-    this.method = guarded.method();
-    this.guard = guard;
+  CallInterceptor(
+      AdvisedMethod advised, GrantSource source, CurrentGrant current, Supplier<Quorate> quorate) {
+    this.method = advised.method();
+    this.source = source;
     this.current = current;
     this.quorate = quorate;
-    this.returnsFuture = ResultShape.of(guarded) == ResultShape.FUTURE;
-    this.fenced = guarded.has(Fenced.class);
+    this.returnsFuture = ResultShape.of(advised) == ResultShape.FUTURE;
+    this.fenced = advised.has(Fenced.class);
     Class<?> result = method.getReturnType();
-    if (guard.skips() && result.isPrimitive() && result != void.class) {
+    if (source.skips() && result.isPrimitive() && result != void.class) {
       throw new IllegalArgumentException(
           "It returns %s, but a skipped call has no result. Return void or an Optional."
               .formatted(result));
@@ -95,13 +95,13 @@ final class GuardedCall implements MethodInterceptor {
     if (HAS_TRANSACTIONS) {
       usable = Stream.concat(enclosing.stream(), CallersTransaction.holds(current)).toList();
     }
-    CompletableFuture<@Nullable Hold> request = guard.request(call).acquire(usable);
+    CompletableFuture<@Nullable Hold> request = source.request(call).acquire(usable);
     try {
       return request.isDone() && !request.isCompletedExceptionally()
           ? request.join()
           : quorate.get().client().join(request);
     } catch (InterruptedException | RuntimeException e) {
-      MethodGuard.withdraw(request);
+      GrantSource.withdraw(request);
       if (e instanceof InterruptedException) {
         throwUndeclared(e);
       }

@@ -19,7 +19,7 @@ import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.core.env.Environment;
 
 /** The lock of one {@link Locked} method. */
-final class LockGuard implements MethodGuard {
+final class LockSource implements GrantSource {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** A child of the lock that expires with the minimum hold, and so outlasts its session. */
@@ -35,7 +35,7 @@ final class LockGuard implements MethodGuard {
   /**
    * @throws IllegalArgumentException if an attribute is invalid
    */
-  LockGuard(Supplier<Quorate> quorate, Locked locked, LockPath path, Environment environment) {
+  LockSource(Supplier<Quorate> quorate, Locked locked, LockPath path, Environment environment) {
     this.quorate = quorate;
     this.path = path;
     this.skip = locked.skip();
@@ -86,8 +86,8 @@ final class LockGuard implements MethodGuard {
       DistributedLock plain = quorate.get().lock(at);
       DistributedLock lock = cached ? plain.cached() : plain;
       return skip
-          ? MethodGuard.then(lock.tryAcquireAsync(timeout), this::unlessMarked)
-          : MethodGuard.then(
+          ? GrantSource.then(lock.tryAcquireAsync(timeout), this::unlessMarked)
+          : GrantSource.then(
               lock.acquireAsync(timeout),
               grant -> CompletableFuture.completedFuture(hold(grant, false)));
     };

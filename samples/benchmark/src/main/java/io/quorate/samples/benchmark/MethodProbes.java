@@ -19,7 +19,7 @@ import org.objectweb.asm.Type;
  * The steps of the {@link Timeline}. Copies of the classes call {@link Probe} at each step, so the
  * product needs no code for the timeline.
  */
-final class Probes {
+final class MethodProbes {
   static final String BEGIN = "calls set";
   static final String END = "returns from set";
 
@@ -96,7 +96,7 @@ final class Probes {
           entry(ZOOKEEPER + "ClientCnxn$SendThread", "readResponse", "has read the reply"),
           exit(BENCHMARK + "ZooKeeperContender$Plain", "set", END));
 
-  private Probes() {}
+  private MethodProbes() {}
 
   private static Step entry(String type, String method, String text) {
     return new Step(type, method, Place.ENTRY, text);
@@ -120,9 +120,9 @@ final class Probes {
             .stream().collect(Collectors.groupingBy(Step::type));
     for (Map.Entry<String, List<Step>> each : byType.entrySet()) {
       String name = each.getKey().replace('.', '/') + ".class";
-      try (InputStream original = Probes.class.getClassLoader().getResourceAsStream(name)) {
+      try (InputStream original = MethodProbes.class.getClassLoader().getResourceAsStream(name)) {
         if (original == null) {
-          throw new IOException("Probes names a class that does not exist: " + each.getKey());
+          throw new IOException("MethodProbes names a class that does not exist: " + each.getKey());
         }
         Files.createDirectories(directory.resolve(name).getParent());
         Files.write(
@@ -147,7 +147,7 @@ final class Probes {
         },
         0);
     if (!missing.isEmpty()) {
-      throw new IOException("Probes names methods that do not exist: " + missing);
+      throw new IOException("MethodProbes names methods that do not exist: " + missing);
     }
     return copy.toByteArray();
   }

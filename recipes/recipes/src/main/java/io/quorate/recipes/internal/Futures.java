@@ -16,10 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Helps to react to futures, and to combine them. */
-public final class Settled {
-  private static final Logger LOG = LoggerFactory.getLogger(Settled.class);
+public final class Futures {
+  private static final Logger LOG = LoggerFactory.getLogger(Futures.class);
 
-  private Settled() {}
+  private Futures() {}
 
   /**
    * Calls {@code onValue} or {@code onFailure} on {@code executor}. The failure comes without the

@@ -38,7 +38,7 @@ import org.springframework.util.ClassUtils;
  * Puts a proxy around each bean with {@link Locked} or {@link LeaderOnly} methods. It fails the
  * start if such a method could run unprotected.
  */
-final class GuardPostProcessor
+final class AnnotationsPostProcessor
     implements SmartInstantiationAwareBeanPostProcessor,
         SmartInitializingSingleton,
         ApplicationListener<ContextRefreshedEvent>,
@@ -51,15 +51,15 @@ final class GuardPostProcessor
           "org.springframework.cache.interceptor.CacheInterceptor");
 
   private final ConfigurableListableBeanFactory beans;
-  private final GuardAdvisors advisors;
-  private final Map<Class<?>, List<GuardedMethod>> methods = new ConcurrentHashMap<>();
+  private final GrantAdvisors advisors;
+  private final Map<Class<?>, List<AdvisedMethod>> methods = new ConcurrentHashMap<>();
 
   private final Set<Class<?>> scanned = ConcurrentHashMap.newKeySet();
 
-  GuardPostProcessor(
+  AnnotationsPostProcessor(
       ConfigurableListableBeanFactory beans, Environment environment, CurrentGrant current) {
     this.beans = beans;
-    this.advisors = new GuardAdvisors(beans, environment, current);
+    this.advisors = new GrantAdvisors(beans, environment, current);
   }
 
   /** Comes before the processors that look for listeners, because they must find the proxy. */
@@ -71,16 +71,16 @@ final class GuardPostProcessor
   /** Refuses a bean before Spring calls its init methods. */
   @Override
   public boolean postProcessAfterInstantiation(Object bean, String name) {
-    check(guardedMethods(bean), name);
+    check(advisedMethods(bean), name);
     return true;
   }
 
   /** In a cycle, Spring would give the bean without its proxy to the scheduler and to listeners. */
   @Override
   public Object getEarlyBeanReference(Object bean, String name) {
-    List<GuardedMethod> guarded = guardedMethods(bean);
-    if (!guarded.isEmpty()) {
-      throw guarded
+    List<AdvisedMethod> advised = advisedMethods(bean);
+    if (!advised.isEmpty()) {
+      throw advised
           .get(0)
           .refusal("The bean is part of a circular reference. Inject it with @Lazy.", null);
     }
@@ -89,19 +89,19 @@ final class GuardPostProcessor
 
   @Override
   public Object postProcessAfterInitialization(Object bean, String name) {
-    List<GuardedMethod> guarded = guardedMethods(bean);
-    if (guarded.isEmpty() || isProtected(bean)) {
+    List<AdvisedMethod> advised = advisedMethods(bean);
+    if (advised.isEmpty() || isProtected(bean)) {
       return bean;
     }
     closeClientAfter(name);
-    List<Advisor> added = check(guarded, name);
-    GuardedMethod first = guarded.get(0);
+    List<Advisor> added = check(advised, name);
+    AdvisedMethod first = advised.get(0);
     if (bean instanceof Advised proxy) {
       if (proxy.isFrozen()) {
         throw first.refusal("The bean already has a frozen proxy. Do not freeze it.", null);
       }
-      requireReachable(bean, guarded);
-      int position = position(proxy, guarded);
+      requireReachable(bean, advised);
+      int position = position(proxy, advised);
       for (Advisor advisor : added) {
         proxy.addAdvisor(position++, advisor);
       }
@@ -122,24 +122,24 @@ final class GuardPostProcessor
         type.getClassLoader() == null ? beans.getBeanClassLoader() : type.getClassLoader());
   }
 
-  private List<GuardedMethod> guardedMethods(Object bean) {
+  private List<AdvisedMethod> advisedMethods(Object bean) {
     if (bean instanceof AopInfrastructureBean) {
       return List.of(); // The target of a scoped proxy is a bean of its own.
     }
-    List<GuardedMethod> guarded = guardedMethods(AopProxyUtils.ultimateTargetClass(bean));
+    List<AdvisedMethod> advised = advisedMethods(AopProxyUtils.ultimateTargetClass(bean));
     // A repository declares methods that its target class does not have.
-    return guarded.isEmpty() && Proxy.isProxyClass(bean.getClass())
-        ? guardedMethods(bean.getClass())
-        : guarded;
+    return advised.isEmpty() && Proxy.isProxyClass(bean.getClass())
+        ? advisedMethods(bean.getClass())
+        : advised;
   }
 
-  private List<GuardedMethod> guardedMethods(Class<?> type) {
-    return methods.computeIfAbsent(ClassUtils.getUserClass(type), GuardedMethod::of);
+  private List<AdvisedMethod> advisedMethods(Class<?> type) {
+    return methods.computeIfAbsent(ClassUtils.getUserClass(type), AdvisedMethod::of);
   }
 
   private static boolean isProtected(@Nullable Object bean) {
     return bean instanceof Advised proxy
-        && (Stream.of(proxy.getAdvisors()).anyMatch(GuardAdvisors::isGuard)
+        && (Stream.of(proxy.getAdvisors()).anyMatch(GrantAdvisors::isOurs)
             || isProtected(AopProxyUtils.getSingletonTarget(bean)));
   }
 
@@ -153,9 +153,9 @@ final class GuardPostProcessor
   }
 
   /** Returns the advisors for the methods of one class. */
-  private List<Advisor> check(List<GuardedMethod> guarded, String name) {
+  private List<Advisor> check(List<AdvisedMethod> advised, String name) {
     List<Advisor> all = new ArrayList<>();
-    for (GuardedMethod method : guarded) {
+    for (AdvisedMethod method : advised) {
       try {
         method.requireInterceptable(callbacks(name));
       } catch (IllegalArgumentException e) {
@@ -163,10 +163,10 @@ final class GuardPostProcessor
       }
       all.addAll(advisors.of(method));
     }
-    Class<?> type = guarded.isEmpty() ? null : guarded.get(0).beanType();
+    Class<?> type = advised.isEmpty() ? null : advised.get(0).beanType();
     // In a bean that has only interfaces, "this" is the proxy.
     if (type != null && !type.isInterface() && !scanned.contains(type)) {
-      SelfCalls.requireNone(type, guarded);
+      SelfCalls.requireNone(type, advised);
       scanned.add(type);
     }
     return all;
@@ -188,8 +188,8 @@ final class GuardPostProcessor
         .toList();
   }
 
-  private static void requireReachable(Object proxy, List<GuardedMethod> guarded) {
-    for (GuardedMethod method : guarded) {
+  private static void requireReachable(Object proxy, List<AdvisedMethod> advised) {
+    for (AdvisedMethod method : advised) {
       if (AopUtils.isJdkDynamicProxy(proxy)
           && !method.isInOneOf(List.of(proxy.getClass().getInterfaces()))) {
         throw method.refusal(
@@ -203,10 +203,10 @@ final class GuardPostProcessor
    * Returns the place of our advisors: outside transactions and caches, and otherwise innermost. So
    * advice that changes the thread or retries, such as {@code @Async}, stays outside the lock.
    */
-  private static int position(Advised proxy, List<GuardedMethod> guarded) {
+  private static int position(Advised proxy, List<AdvisedMethod> advised) {
     Advisor[] present = proxy.getAdvisors();
     // Without an implementation in the target, one of the advisors answers the call itself.
-    boolean noTarget = guarded.get(0).beanType().isInterface();
+    boolean noTarget = advised.get(0).beanType().isInterface();
     int position = noTarget ? 0 : present.length;
     for (int i = present.length - 1; i >= 0; i--) {
       if (present[i].getAdvice() instanceof AsyncExecutionInterceptor) {
@@ -231,8 +231,8 @@ final class GuardPostProcessor
       boolean pending =
           !beans.containsSingleton(name) && !beans.getBeanDefinition(name).isAbstract();
       Class<?> type = pending ? beans.getType(name, false) : null;
-      if (type != null && !guardedMethods(type).isEmpty()) {
-        check(guardedMethods(type), name);
+      if (type != null && !advisedMethods(type).isEmpty()) {
+        check(advisedMethods(type), name);
         if (beans.isSingleton(name)) {
           beans.getBean(name);
         }
@@ -240,7 +240,7 @@ final class GuardPostProcessor
     }
     requireProxies(beans);
     advisors.prepare();
-    if (methods.values().stream().anyMatch(guarded -> !guarded.isEmpty())) {
+    if (methods.values().stream().anyMatch(advised -> !advised.isEmpty())) {
       // An executor can wait for its tasks while Spring destroys it.
       Stream.of(beans.getBeanNamesForType(Executor.class, false, false))
           .forEach(this::closeClientAfter);
@@ -263,15 +263,15 @@ final class GuardPostProcessor
   private void requireProxies(ConfigurableListableBeanFactory factory) {
     for (String name : factory.getSingletonNames()) {
       Object bean = factory.getSingleton(name);
-      List<GuardedMethod> guarded = bean == null ? List.of() : guardedMethods(bean);
-      if (bean != null && !guarded.isEmpty() && !isProtected(bean) && !isMock(bean)) {
+      List<AdvisedMethod> advised = bean == null ? List.of() : advisedMethods(bean);
+      if (bean != null && !advised.isEmpty() && !isProtected(bean) && !isMock(bean)) {
         String reason =
             factory == beans
                 ? "It was registered as a finished object, or a BeanPostProcessor depends on it."
                     + " Let Spring create it, and inject it there with @Lazy."
                 : "Its application context does not load the starter. Enable auto-configuration"
                     + " there.";
-        throw guarded
+        throw advised
             .get(0)
             .refusal("The bean '%s' has no proxy. %s".formatted(name, reason), null);
       }

@@ -28,17 +28,17 @@ import org.springframework.scheduling.config.TaskManagementConfigUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Creates the advisors of guarded methods, and refuses each method that they cannot protect. */
-final class GuardAdvisors {
-  private static final Logger LOG = LoggerFactory.getLogger(GuardAdvisors.class);
+/** Creates the advisors of advised methods, and refuses each method that they cannot protect. */
+final class GrantAdvisors {
+  private static final Logger LOG = LoggerFactory.getLogger(GrantAdvisors.class);
 
   private final ConfigurableListableBeanFactory beans;
   private final Environment environment;
   private final CurrentGrant current;
   private final Supplier<Quorate> quorate;
-  private final Map<GuardedMethod, List<Advisor>> advisors = new ConcurrentHashMap<>();
+  private final Map<AdvisedMethod, List<Advisor>> advisors = new ConcurrentHashMap<>();
 
-  GuardAdvisors(
+  GrantAdvisors(
       ConfigurableListableBeanFactory beans, Environment environment, CurrentGrant current) {
     this.beans = beans;
     this.environment = environment;
@@ -51,7 +51,7 @@ final class GuardAdvisors {
    *
    * @throws IllegalStateException if they cannot protect it
    */
-  List<Advisor> of(GuardedMethod method) {
+  List<Advisor> of(AdvisedMethod method) {
     try {
       return advisors.computeIfAbsent(method, this::create);
     } catch (IllegalArgumentException e) {
@@ -59,7 +59,7 @@ final class GuardAdvisors {
     }
   }
 
-  private List<Advisor> create(GuardedMethod method) {
+  private List<Advisor> create(AdvisedMethod method) {
     if (method.isAsync()
         && beans.containsBean(TaskManagementConfigUtils.ASYNC_EXECUTION_ASPECT_BEAN_NAME)) {
       throw new IllegalArgumentException(
@@ -67,10 +67,10 @@ final class GuardAdvisors {
     }
     List<MethodInterceptor> chain = new ArrayList<>();
     if (method.has(LeaderOnly.class)) {
-      chain.add(interceptor(method, leaderGuard()));
+      chain.add(interceptor(method, leaderSource()));
     }
     if (method.has(Locked.class)) {
-      chain.add(interceptor(method, lockGuard(method)));
+      chain.add(interceptor(method, lockSource(method)));
     }
     if (chain.isEmpty()) {
       throw new IllegalArgumentException("It needs @Locked or @LeaderOnly on the same method.");
@@ -90,13 +90,13 @@ final class GuardAdvisors {
     return chain.stream().<Advisor>map(each -> new DefaultPointcutAdvisor(pointcut, each)).toList();
   }
 
-  private MethodInterceptor interceptor(GuardedMethod method, MethodGuard guard) {
+  private MethodInterceptor interceptor(AdvisedMethod method, GrantSource source) {
     return ResultShape.of(method) == ResultShape.REACTIVE
-        ? new GuardedSubscription(method, guard, current)
-        : new GuardedCall(method, guard, current, quorate);
+        ? new ReactiveInterceptor(method, source, current)
+        : new CallInterceptor(method, source, current, quorate);
   }
 
-  private MethodGuard lockGuard(GuardedMethod method) {
+  private GrantSource lockSource(AdvisedMethod method) {
     if (!exists(Quorate.class)) {
       throw new IllegalArgumentException(
           "The application has no client, because quorate.enabled is false. In a test, use"
@@ -106,11 +106,11 @@ final class GuardAdvisors {
     Locked locked = found.synthesize();
     Method annotated = found.getSource() instanceof Method source ? source : method.method();
     String template = environment.resolveRequiredPlaceholders(locked.value());
-    return new LockGuard(
+    return new LockSource(
         quorate, locked, new LockPath(template, method, annotated, beans), environment);
   }
 
-  private MethodGuard leaderGuard() {
+  private GrantSource leaderSource() {
     boolean enabled = exists(Quorate.class);
     if (enabled && !exists(Leadership.class)) {
       throw new IllegalArgumentException(
@@ -118,7 +118,7 @@ final class GuardAdvisors {
               + " /leaders/shop.");
     }
     Supplier<Leadership> leadership = SingletonSupplier.of(() -> beans.getBean(Leadership.class));
-    return new MethodGuard() {
+    return new GrantSource() {
       @Override
       public boolean skips() {
         return true;
@@ -133,7 +133,7 @@ final class GuardAdvisors {
     };
   }
 
-  static boolean isGuard(Advisor advisor) {
+  static boolean isOurs(Advisor advisor) {
     return advisor instanceof PointcutAdvisor found && found.getPointcut() instanceof Only;
   }
 
@@ -163,15 +163,15 @@ final class GuardAdvisors {
 
   /** Matches one method, under each of its declarations. */
   private static final class Only extends StaticMethodMatcherPointcut {
-    private final GuardedMethod guarded;
+    private final AdvisedMethod advised;
 
-    Only(GuardedMethod guarded) {
-      this.guarded = guarded;
+    Only(AdvisedMethod advised) {
+      this.advised = advised;
     }
 
     @Override
     public boolean matches(Method method, Class<?> targetClass) {
-      return AopUtils.getMostSpecificMethod(method, guarded.beanType()).equals(guarded.method());
+      return AopUtils.getMostSpecificMethod(method, advised.beanType()).equals(advised.method());
     }
   }
 }

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The current failure of a recipe's background work, with its listeners. Thread-safe. */
-public final class Problem {
-  private static final Logger LOG = LoggerFactory.getLogger(Problem.class);
+public final class CurrentProblem {
+  private static final Logger LOG = LoggerFactory.getLogger(CurrentProblem.class);
 
   private final String recipe;
   private final ObservableValue<Optional<QuorateException>> present;
@@ -21,7 +21,7 @@ public final class Problem {
    * @param recipe for the log
    * @param callbacks a serial executor
    */
-  public Problem(String recipe, Executor callbacks) {
+  public CurrentProblem(String recipe, Executor callbacks) {
     this.recipe = recipe;
     this.present = new ObservableValue<>(callbacks, Optional.empty());
   }

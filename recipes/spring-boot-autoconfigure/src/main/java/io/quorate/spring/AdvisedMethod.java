@@ -28,7 +28,7 @@ import org.springframework.util.ReflectionUtils;
  *
  * @param beanType the class of the bean, which can inherit the method
  */
-record GuardedMethod(Class<?> beanType, Method method) {
+record AdvisedMethod(Class<?> beanType, Method method) {
   private static final List<Class<? extends Annotation>> ANNOTATIONS =
       List.of(LeaderOnly.class, Locked.class, Fenced.class);
 
@@ -46,21 +46,21 @@ record GuardedMethod(Class<?> beanType, Method method) {
           Autowired.class.getName(),
           Value.class.getName());
 
-  /** Returns the guarded methods of a class. An overriding method inherits the annotations. */
-  static List<GuardedMethod> of(Class<?> type) {
+  /** Returns the advised methods of a class. An overriding method inherits the annotations. */
+  static List<AdvisedMethod> of(Class<?> type) {
     if (!AnnotationUtils.isCandidateClass(type, ANNOTATIONS)) {
       return List.of();
     }
     if (Proxy.isProxyClass(type)) {
       return Stream.of(type.getInterfaces()).flatMap(each -> of(each).stream()).toList();
     }
-    ReflectionUtils.MethodFilter guarded =
+    ReflectionUtils.MethodFilter advised =
         method -> ANNOTATIONS.stream().anyMatch(annotations(method)::isPresent);
     // An inherited method can implement an interface that only the subclass has.
     return Stream.concat(Stream.of(type), ClassUtils.getAllInterfacesForClassAsSet(type).stream())
         .filter(each -> AnnotationUtils.isCandidateClass(each, ANNOTATIONS))
-        .flatMap(each -> MethodIntrospector.selectMethods(each, guarded).stream())
-        .map(method -> new GuardedMethod(type, AopUtils.getMostSpecificMethod(method, type)))
+        .flatMap(each -> MethodIntrospector.selectMethods(each, advised).stream())
+        .map(method -> new AdvisedMethod(type, AopUtils.getMostSpecificMethod(method, type)))
         .distinct()
         .toList();
   }
