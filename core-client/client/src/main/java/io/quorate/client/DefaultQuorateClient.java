@@ -166,14 +166,14 @@ final class DefaultQuorateClient extends QuorateClient {
     for (Op op : ops) {
       byte[] data = op.write().data();
       if (data != null && data.length > DataLimits.DATA_BYTES_MAX) {
-        throw new IllegalArgumentException(
+        throw tooLarge(
             "expected at most %d bytes of data, found %d"
                 .formatted(DataLimits.DATA_BYTES_MAX, data.length));
       }
       bytes += op.write().bytes();
     }
     if (bytes > OPERATIONS_BYTES_MAX) {
-      throw new IllegalArgumentException(
+      throw tooLarge(
           "expected a request of at most %d bytes, found %d"
               .formatted(OPERATIONS_BYTES_MAX, bytes));
     }
@@ -477,5 +477,10 @@ final class DefaultQuorateClient extends QuorateClient {
   @Override
   public void close() {
     core.close();
+  }
+
+  /** The cause lets a caller tell the size from other invalid arguments. */
+  private static IllegalArgumentException tooLarge(String message) {
+    return new IllegalArgumentException(message, new RequestTooLargeException(message));
   }
 }

@@ -72,6 +72,7 @@ public abstract class ArchitectureContract extends TestCodeContract {
   private static final String[] SOCKETS = {
     "io.quorate.server.transport..",
     "io.quorate.server.admin..",
+    "io.quorate.server.web",
     "io.quorate.server.dns",
     "io.quorate.server.http",
     "io.quorate.server.zookeeper",

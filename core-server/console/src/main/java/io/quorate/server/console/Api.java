@@ -7,8 +7,9 @@ import io.quorate.server.audit.Journal;
 import io.quorate.server.config.AuthConfig;
 import io.quorate.server.config.UserRole;
 import io.quorate.server.http.HttpApi;
-import io.quorate.server.http.Response;
-import io.quorate.server.http.User;
+import io.quorate.server.web.HttpProblem;
+import io.quorate.server.web.Response;
+import io.quorate.server.web.User;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -29,7 +30,7 @@ final class Api {
     edits = new Edits(server, http);
   }
 
-  /** Returns the data of the response, or throws an {@link ApiException}. */
+  /** Returns the data of the response, or throws an {@link HttpProblem}. */
   Object call(String method, WebConsole.Request request, Budget budget) {
     User user = userOf(request);
     budget.checkTime(); // the request may have waited for a thread
@@ -38,8 +39,7 @@ final class Api {
       return new Me(server.id(), names, mayView(user), mayEdit(user));
     }
     if (!mayView(user)) {
-      throw new ApiException(
-          403, "Sign in with an identity that has the role viewer (auth.viewers).");
+      throw user.lacks(UserRole.VIEWER);
     }
     if (request.method().equals("POST")) {
       return post(method, request, user, budget);
@@ -68,22 +68,22 @@ final class Api {
       case "largest" -> new TreeBrowser(tree).largest(query);
       case "changes" -> new Changes(tree, journal).all(query);
       case "change" -> new Changes(tree, journal).at(query);
-      default -> throw new ApiException(404, "The console has no method " + method + ".");
+      default ->
+          throw HttpProblem.Code.NO_SUCH_ENDPOINT.because(
+              "The console has no method " + method + ".");
     };
   }
 
-  /** Passes a change on to the HTTP API, or throws an {@link ApiException}. Does not block. */
+  /** Passes a change on to the HTTP API, or throws an {@link HttpProblem}. Does not block. */
   CompletableFuture<Response> edit(String method, WebConsole.Request request) {
     User user = userOf(request);
     requireEditor(request, user);
     return edits.forward(method, request, user);
   }
 
-  private User userOf(WebConsole.Request request) {
-    if (User.isCrossSite(request.headers())) {
-      throw new ApiException(403, "The console does not answer the pages of other sites.");
-    }
-    return User.of(request.headers(), request.identities(), server.config(), "console");
+  private static User userOf(WebConsole.Request request) {
+    User.requireSameSite(request.headers());
+    return request.user();
   }
 
   private boolean mayView(User user) {
@@ -100,10 +100,10 @@ final class Api {
   private void requireEditor(WebConsole.Request request, User user) {
     // A cross-site request with JSON needs a CORS preflight, which we never allow.
     if (!request.headers().getOrDefault("content-type", "").startsWith("application/json")) {
-      throw new ApiException(415, "Expected the content type application/json.");
+      throw HttpProblem.Code.INVALID_REQUEST.because("Expected the content type application/json.");
     }
     if (!mayEdit(user)) {
-      throw new ApiException(403, "Editing needs the role operator (auth.operators).");
+      throw user.lacks(UserRole.OPERATOR);
     }
   }
 
@@ -113,9 +113,9 @@ final class Api {
       return edits.enable(user);
     }
     if (!method.equals("preview")) {
-      throw new ApiException(404, "The console has no method " + method + ".");
+      throw HttpProblem.Code.NO_SUCH_ENDPOINT.because("The console has no method " + method + ".");
     }
-    Edits.Edit edit = ConsoleJson.read(request.body(), Edits.Edit.class);
+    Edits.Edit edit = Edits.Edit.parse(request.body());
     try (ReadableTree tree = node.tree(user, budget)) {
       return edits.preview(edit, tree);
     }

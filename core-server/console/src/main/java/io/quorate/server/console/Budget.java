@@ -1,5 +1,6 @@
 package io.quorate.server.console;
 
+import io.quorate.server.web.HttpProblem;
 import java.time.Duration;
 
 /**
@@ -15,21 +16,23 @@ final class Budget {
   private final long endNanos = System.nanoTime() + TIME.toNanos();
   private long bytesLeft = BYTES;
 
-  /** Throws an {@link ApiException} if the time is over. */
+  /** Throws an {@link HttpProblem} if the time is over. */
   void checkTime() {
     if (System.nanoTime() - endNanos > 0) {
-      throw new ApiException("This view takes too long. Use a filter or a smaller subtree.");
+      throw HttpProblem.Code.LIMIT_REACHED.because(
+          "This view takes too long. Use a filter or a smaller subtree.");
     }
   }
 
   /**
-   * Counts names or data that the request keeps. Throws an {@link ApiException} if they are too
+   * Counts names or data that the request keeps. Throws an {@link HttpProblem} if they are too
    * many.
    */
   void spend(long bytes) {
     bytesLeft -= bytes;
     if (bytesLeft < 0) {
-      throw new ApiException("This view has too much data. Use a filter or a smaller subtree.");
+      throw HttpProblem.Code.LIMIT_REACHED.because(
+          "This view has too much data. Use a filter or a smaller subtree.");
     }
   }
 }

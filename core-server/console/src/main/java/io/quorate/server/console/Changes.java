@@ -8,6 +8,7 @@ import io.quorate.server.access.AclText;
 import io.quorate.server.audit.Actor;
 import io.quorate.server.audit.Journal;
 import io.quorate.server.audit.JournalEntry;
+import io.quorate.server.web.HttpProblem;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -134,7 +135,8 @@ record Changes(ReadableTree tree, Journal journal) {
             .filter(each -> each.zxid() == zxid && isVisible(tree, each))
             .iterator();
     if (!entries.hasNext()) {
-      throw new ApiException("The journal of this server does not have this change.");
+      throw HttpProblem.Code.NOT_FOUND.because(
+          "The journal of this server does not have this change.");
     }
     JournalEntry newest = entries.next();
     JournalEntry oldest = newest;

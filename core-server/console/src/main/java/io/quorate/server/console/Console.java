@@ -2,10 +2,11 @@ package io.quorate.server.console;
 
 import io.quorate.server.Frontends;
 import io.quorate.server.QuorateServer;
-import io.quorate.server.admin.Page;
 import io.quorate.server.admin.WebConsole;
 import io.quorate.server.http.HttpApi;
 import io.quorate.server.threads.Worker;
+import io.quorate.server.web.HttpProblem;
+import io.quorate.server.web.Response;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
@@ -14,20 +15,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Answers browsers and the consoles of other servers. Thread-safe. */
 public final class Console implements WebConsole {
-  private static final Logger LOG = LoggerFactory.getLogger(Console.class);
+
   private static final String API = "/console/api/";
   private static final int WAITING_MAX = 64;
 
   /** A browser waits this many times as long as its request took on a processor. */
   private static final int PAUSE_FACTOR = 50;
 
-  private final QuorateServer server;
   private final Worker browsers;
 
   /** A separate pool, or two consoles could each wait for the answer of the other. */
@@ -38,16 +35,14 @@ public final class Console implements WebConsole {
   private final Api api;
 
   /**
-   * The JSON of each response.
+   * The JSON of a successful response.
    *
-   * @param data null if there is a problem
    * @param pauseMillis the time before the browser may repeat the request
    */
-  record Response(
-      @Nullable Object data, @Nullable String problem, long nowMillis, long pauseMillis) {}
+  record Result(Object data, long nowMillis, long pauseMillis) {}
 
   private Console(QuorateServer server, HttpApi http) {
-    this.server = server;
+
     String name = "quorate-" + server.id() + "-console";
     browsers = new Worker(name, 2);
     peers = new Worker(name);
@@ -75,58 +70,29 @@ public final class Console implements WebConsole {
   }
 
   @Override
-  public CompletableFuture<Page> answer(Request request) {
+  public CompletableFuture<Response> answer(Request request) {
     try {
       if (!request.path().startsWith(API)) {
         return CompletableFuture.completedFuture(ConsoleFiles.page(request.path()));
       }
       String method = request.path().substring(API.length());
       if (request.method().equals("POST") && Edits.isEndpoint(method)) {
-        return api.edit(method, request)
-            .thenApply(answer -> new Page(answer.status(), answer.contentType(), answer.body()));
+        return api.edit(method, request);
       }
       Budget budget = new Budget();
       return submit(browsers, () -> call(method, request, budget));
-    } catch (ApiException e) {
-      return CompletableFuture.completedFuture(page(null, e, 0));
     } catch (RejectedExecutionException e) {
-      return CompletableFuture.completedFuture(
-          new Page(503, "text/plain", "The console of this server is busy. Try again."));
+      throw HttpProblem.Code.UNAVAILABLE.because("The console of this server is busy. Try again.");
     }
   }
 
-  private Page call(String method, Request request, Budget budget) {
+  private Response call(String method, Request request, Budget budget) {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     long startNanos = threads.getCurrentThreadCpuTime();
-    Object data = null;
-    ApiException problem = null;
-    try {
-      data = api.call(method, request, budget);
-    } catch (ApiException e) {
-      problem = e;
-    } catch (RuntimeException e) {
-      LOG.warn(
-          "The console failed to answer the request for {}. server={}",
-          request.path(),
-          server.id(),
-          e);
-      problem = new ApiException(500, "The console has failed. The log of the server says why.");
-    }
+    Object data = api.call(method, request, budget);
     long cpuMillis = TimeUnit.NANOSECONDS.toMillis(threads.getCurrentThreadCpuTime() - startNanos);
-    return page(data, problem, cpuMillis);
-  }
-
-  private static Page page(@Nullable Object data, @Nullable ApiException problem, long cpuMillis) {
-    Response response =
-        new Response(
-            data,
-            problem == null ? null : problem.getMessage(),
-            System.currentTimeMillis(),
-            cpuMillis * PAUSE_FACTOR);
-    return new Page(
-        problem == null ? 200 : problem.httpStatus(),
-        "application/json",
-        ConsoleJson.write(response));
+    return Response.ok(
+        ConsoleJson.write(new Result(data, System.currentTimeMillis(), cpuMillis * PAUSE_FACTOR)));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.quorate.server.console;
 
-import io.quorate.server.admin.Page;
+import io.quorate.server.web.HttpProblem;
+import io.quorate.server.web.Response;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -28,15 +29,16 @@ final class ConsoleFiles {
 
   private ConsoleFiles() {}
 
-  static Page page(String path) {
+  static Response page(String path) {
     String resource = resourceOf(path);
     try (InputStream in =
         resource == null ? null : ConsoleFiles.class.getResourceAsStream(resource)) {
       if (resource == null || in == null) {
-        return new Page(404, "text/plain", "The console has no such file. It begins at /.\n");
+        throw HttpProblem.Code.NO_SUCH_ENDPOINT.because(
+            "The console has no such file. It begins at /.");
       }
       String type = TYPES.get(resource.substring(resource.lastIndexOf('.') + 1));
-      return new Page(200, type + "; charset=utf-8", in.readAllBytes());
+      return new Response(200, type + "; charset=utf-8", in.readAllBytes());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -21,16 +21,12 @@ final class ConsoleJson {
     }
   }
 
+  /** Reads JSON that a server has written. */
   static <T> T read(byte[] json, Class<T> type) {
     try {
-      T value = MAPPER.readValue(json, type);
-      if (value != null) {
-        return value;
-      }
+      return MAPPER.readValue(json, type);
     } catch (IOException e) {
-      // The message of the parser could quote the data.
+      throw new UncheckedIOException(e);
     }
-    throw new ApiException(
-        400, "Expected JSON for " + type.getSimpleName() + ", found something else.");
   }
 }

@@ -11,10 +11,12 @@ import io.quorate.server.access.Access;
 import io.quorate.server.access.AclText;
 import io.quorate.server.admin.WebConsole;
 import io.quorate.server.http.HttpApi;
-import io.quorate.server.http.Response;
-import io.quorate.server.http.User;
 import io.quorate.server.http.ZnodeRevision;
 import io.quorate.server.tree.FoundZnode;
+import io.quorate.server.web.HttpProblem;
+import io.quorate.server.web.Response;
+import io.quorate.server.web.User;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -60,13 +62,25 @@ final class Edits {
    * @param data for {@code CREATE} and {@code SET}
    */
   record Edit(@Nullable Action action, @Nullable String path, byte @Nullable [] data) {
+    static Edit parse(byte[] json) {
+      try {
+        Edit edit = ConsoleJson.MAPPER.readValue(json, Edit.class);
+        if (edit != null) {
+          return edit;
+        }
+      } catch (IOException e) {
+        // The message of the parser could quote the data.
+      }
+      throw HttpProblem.Code.INVALID_REQUEST.because("Expected JSON with an action and a path.");
+    }
+
     String validPath() {
       return Query.valid(Objects.requireNonNullElse(path, ""));
     }
 
     Action validAction() {
       if (action == null) {
-        throw new ApiException(400, "Expected an action, found none.");
+        throw HttpProblem.Code.INVALID_REQUEST.because("Expected an action, found none.");
       }
       return action;
     }
@@ -145,7 +159,8 @@ final class Edits {
   CompletableFuture<Response> forward(String method, WebConsole.Request request, User user) {
     String permit = request.headers().getOrDefault("quorate-permit", "");
     if (!user.identities().equals(permits.getIfPresent(permit))) {
-      throw new ApiException(403, "Editing is not enabled, or its time is over. Enable it again.");
+      throw HttpProblem.Code.FORBIDDEN.because(
+          "Editing is not enabled, or its time is over. Enable it again.");
     }
     return http.post("/" + method, request.body(), user);
   }

@@ -1,9 +1,10 @@
 package io.quorate.server.console;
 
 import io.quorate.server.QuorateServer;
-import io.quorate.server.http.User;
 import io.quorate.server.request.ServerView;
 import io.quorate.server.statemachine.StateView;
+import io.quorate.server.web.HttpProblem;
+import io.quorate.server.web.User;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -39,7 +40,7 @@ final class LocalNode {
                   ServerView view = node.view();
                   try {
                     if (!view.hasState()) {
-                      throw new ApiException(
+                      throw HttpProblem.Code.UNAVAILABLE.because(
                           "This server is loading a snapshot. Wait, or use another server.");
                     }
                     T result = question.apply(view);
@@ -55,7 +56,8 @@ final class LocalNode {
     } catch (CompletionException e) {
       throw e.getCause() instanceof RuntimeException cause
           ? cause
-          : new ApiException("This server is too busy to answer. Wait, or use another server.");
+          : HttpProblem.Code.UNAVAILABLE.because(
+              "This server is too busy to answer. Wait, or use another server.");
     }
   }
 }

@@ -1,11 +1,12 @@
 package io.quorate.server.console;
 
 import io.quorate.data.ZnodePath;
+import io.quorate.server.web.HttpProblem;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The parameters of a request. An invalid one is an {@link ApiException}. */
+/** The parameters of a request. An invalid one is an {@link HttpProblem}. */
 record Query(Map<String, String> parameters) {
   /** A search takes time in proportion to this length times that of the searched text. */
   private static final int SEARCH_CHARS_MAX = 256;
@@ -21,7 +22,8 @@ record Query(Map<String, String> parameters) {
     try {
       return text.isEmpty() ? otherwise : Long.decode(text);
     } catch (NumberFormatException e) {
-      throw new ApiException("Expected a number for %s, found %s.".formatted(name, text));
+      throw HttpProblem.Code.INVALID_REQUEST.because(
+          "Expected a number for %s, found %s.".formatted(name, text));
     }
   }
 
@@ -35,7 +37,7 @@ record Query(Map<String, String> parameters) {
     try {
       return text("kind").isEmpty() ? null : RecipeKind.valueOf(text("kind"));
     } catch (IllegalArgumentException e) {
-      throw new ApiException(
+      throw HttpProblem.Code.INVALID_REQUEST.because(
           "Expected one of %s for kind, found %s."
               .formatted(List.of(RecipeKind.values()), text("kind")));
     }
@@ -44,7 +46,8 @@ record Query(Map<String, String> parameters) {
   static String valid(String path) {
     String problem = ZnodePath.problemWith(path);
     if (problem != null) {
-      throw new ApiException("%s is not a valid path: %s.".formatted(path, problem));
+      throw HttpProblem.Code.INVALID_REQUEST.because(
+          "%s is not a valid path: %s.".formatted(path, problem));
     }
     return path;
   }
@@ -53,7 +56,7 @@ record Query(Map<String, String> parameters) {
   boolean matches(String name, String text) {
     String wanted = lowerCase(text(name).strip());
     if (wanted.length() > SEARCH_CHARS_MAX) {
-      throw new ApiException(
+      throw HttpProblem.Code.INVALID_REQUEST.because(
           "Expected at most %d characters to search for, found %d."
               .formatted(SEARCH_CHARS_MAX, wanted.length()));
     }

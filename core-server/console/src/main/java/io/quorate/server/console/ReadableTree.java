@@ -6,11 +6,12 @@ import io.quorate.data.OpResult;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.ZnodeReader;
-import io.quorate.server.http.User;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.StateView;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.ZnodeCursor;
+import io.quorate.server.web.HttpProblem;
+import io.quorate.server.web.User;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -50,14 +51,14 @@ record ReadableTree(StateView state, User user, Budget budget, AtomicInteger ref
     return isReadable;
   }
 
-  /** Returns a znode, or throws an {@link ApiException} that says why the user cannot see it. */
+  /** Returns a znode, or throws an {@link HttpProblem} that says why the user cannot see it. */
   FoundZnode require(String path) {
     FoundZnode znode = at(path);
     if (znode == null) {
-      throw new ApiException(
-          state.tree().exists(path)
-              ? "The access control list of " + path + " does not let you read it."
-              : path + " does not exist.");
+      throw state.tree().exists(path)
+          ? HttpProblem.Code.FORBIDDEN.because(
+              "The access control list of %s does not let you read it.", path)
+          : HttpProblem.Code.NOT_FOUND.because("%s does not exist.", path);
     }
     return znode;
   }
@@ -143,7 +144,8 @@ record ReadableTree(StateView state, User user, Budget budget, AtomicInteger ref
   private void checkLimits() {
     budget.checkTime();
     if (state.pin().isRevoked()) {
-      throw new ApiException("The data has changed too much while this view was read. Try again.");
+      throw HttpProblem.Code.UNAVAILABLE.because(
+          "The data has changed too much while this view was read. Try again.");
     }
   }
 

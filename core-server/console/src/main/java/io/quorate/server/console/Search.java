@@ -4,6 +4,7 @@ import io.quorate.data.ZnodePath;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.lock.LockQueue;
 import io.quorate.server.session.SessionInfo;
+import io.quorate.server.web.HttpProblem;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -48,7 +49,8 @@ final class Search {
   /** Searches for the parameter {@code q}. A text with a slash is compared with whole paths. */
   static Result of(ReadableTree tree, Query query) {
     if (query.matches("q", "")) {
-      throw new ApiException("Type a part of a path, or of the name of a client or a service.");
+      throw HttpProblem.Code.INVALID_REQUEST.because(
+          "Type a part of a path, or of the name of a client or a service.");
     }
     Search search = new Search(tree, query);
     try {
@@ -56,7 +58,7 @@ final class Search {
       search.findClients();
       search.findRecipes();
       search.findZnodes();
-    } catch (ApiException e) {
+    } catch (HttpProblem e) {
       search.gaps.add("The search ended early, because the tree is too large or too busy.");
     }
     return new Result(

@@ -6,6 +6,7 @@ import io.quorate.data.Zxid;
 import io.quorate.recipes.discovery.ServiceZnodes;
 import io.quorate.recipes.lock.LockQueue;
 import io.quorate.server.session.SessionInfo;
+import io.quorate.server.web.HttpProblem;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -112,7 +113,8 @@ record Sessions(ReadableTree tree, LocalNode node, Reports reports) {
   Detail one(long id) {
     SessionInfo info = tree.session(id);
     if (info == null) {
-      throw new ApiException("Session " + Zxid.format(id) + " has ended, or never existed.");
+      throw HttpProblem.Code.NOT_FOUND.because(
+          "Session " + Zxid.format(id) + " has ended, or never existed.");
     }
     Reports.Watching watching = reports.ofSession(id);
     OpResult.Paths ephemerals =

@@ -5,6 +5,7 @@ import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.ServiceZnodes;
 import io.quorate.recipes.lock.LockQueue;
 import io.quorate.recipes.queue.QueueZnodes;
+import io.quorate.server.web.HttpProblem;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -63,7 +64,7 @@ final class Summary {
     }
     try {
       summary.gaps.addAll(new RecipeFinder(tree).find(path -> true, summary::check));
-    } catch (ApiException e) {
+    } catch (HttpProblem e) {
       summary.gaps.add("The check ended early, because the tree is too large or too busy.");
     }
     return new Result(summary.tallies, summary.findings, summary.gaps);

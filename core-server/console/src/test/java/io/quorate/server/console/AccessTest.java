@@ -69,24 +69,24 @@ class AccessTest extends ConsoleFixture {
     start(1);
     assertThat(request("znode", null).status()).isEqualTo(200);
     assertThat(send("POST /console/api/editing", "Content-Type: text/plain\r\n", "{}").status())
-        .isEqualTo(415);
+        .isEqualTo(400);
     assertThat(send("GET /console/api/znode", "Sec-Fetch-Site: cross-site\r\n", "").status())
         .isEqualTo(403);
 
     assertThat(send("GET /console/api/znode", "X-Forwarded-For: 10.0.0.7\r\n", "").status())
-        .isEqualTo(403);
+        .isEqualTo(401);
 
     headers = "Host: rebound.example\r\n";
-    assertThat(request("znode", null).status()).isEqualTo(403);
+    assertThat(request("znode", null).status()).isEqualTo(401);
   }
 
   @Test
   void requiredIdentity_isRequiredOnLoopbackToo() throws IOException {
     startWithUsers("auth.required", "on");
     assertThat(get("me").path("mayView").asBoolean()).isFalse();
-    assertThat(request("znode", null).status()).isEqualTo(403);
+    assertThat(request("znode", null).status()).isEqualTo(401);
     signIn("vera", "wrong");
-    assertThat(request("znode", null).status()).isEqualTo(403);
+    assertThat(request("znode", null).status()).isEqualTo(401);
     signIn("vera", "secret");
     assertThat(request("znode", null).status()).isEqualTo(200);
   }
@@ -211,7 +211,7 @@ class AccessTest extends ConsoleFixture {
     admin().create("/open", bytes("a"));
     admin().create("/fixed", bytes("a"), acl(CreateMode.PERSISTENT, "world:anyone:r"));
 
-    assertThat(request("editing", Map.of()).status()).isEqualTo(403);
+    assertThat(request("editing", Map.of()).status()).isEqualTo(401);
     signIn("vera", "secret");
     assertThat(request("editing", Map.of()).status()).isEqualTo(403);
     signIn("otto", "secret");

@@ -51,13 +51,13 @@ abstract class ConsoleFixture {
   /** Further header lines of each request. */
   String headers = "Host: localhost\r\n";
 
-  record Reply(int status, String body) {
+  record Reply(int status, String head, String body) {
     JsonNode json() {
       return ConsoleJson.read(body.getBytes(UTF_8), JsonNode.class);
     }
 
     String problem() {
-      return json().path("problem").asText(json().path("detail").asText(""));
+      return json().path("detail").asText("");
     }
   }
 
@@ -158,15 +158,18 @@ abstract class ConsoleFixture {
 
   /** Uses a socket, because HTTP clients do not let a test choose the host header. */
   Reply send(String line, String moreHeaders, String body) {
-    InetSocketAddress admin = Objects.requireNonNull(servers.get(0).adminAddress());
-    try (Socket socket = new Socket(admin.getAddress(), admin.getPort())) {
+    return send(Objects.requireNonNull(servers.get(0).adminAddress()), line, moreHeaders, body);
+  }
+
+  Reply send(InetSocketAddress port, String line, String moreHeaders, String body) {
+    try (Socket socket = new Socket(port.getAddress(), port.getPort())) {
       String length = "Content-Length: " + body.getBytes(UTF_8).length + "\r\n\r\n";
       socket
           .getOutputStream()
           .write((line + " HTTP/1.1\r\n" + headers + moreHeaders + length + body).getBytes(UTF_8));
       String[] parts =
           new String(socket.getInputStream().readAllBytes(), UTF_8).split("\r\n\r\n", 2);
-      return new Reply(Integer.parseInt(parts[0].split(" ", 3)[1]), parts[1]);
+      return new Reply(Integer.parseInt(parts[0].split(" ", 3)[1]), parts[0], parts[1]);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

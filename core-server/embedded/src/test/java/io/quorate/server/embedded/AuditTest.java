@@ -69,7 +69,7 @@ class AuditTest extends SecurityFixture {
         .isEqualTo(
             """
             {"time":"TIME","zxid":"0x%x","session":"0x%x","address":"127.0.0.1","identities":["x509:CN=app"],\
-            "operation":"create","path":"/a\\u0022b","acl":["auth::cdrwa"],"result":"ok"}\
+            "operation":"create","path":"/a\\"b","acl":["auth::cdrwa"],"result":"ok"}\
             """
                 .formatted(zxid, client.sessionId()));
     assertThat(Files.getPosixFilePermissions(file(1)))

@@ -192,7 +192,7 @@ class TlsTest extends SecurityFixture {
     InetSocketAddress admin = ensemble.server(1).running().adminAddress();
     String request = "GET /status HTTP/1.1\r\n\r\n";
     assertThat(exchange(new Socket(HOST, admin.getPort()), request))
-        .contains("this port requires TLS: use https://");
+        .contains("This port requires TLS. Use https://");
     assertThat(exchange(trustOnly(), admin, request)).startsWith("HTTP/1.1 200");
   }
 

@@ -1,5 +1,7 @@
 package io.quorate.server.http;
 
+import io.quorate.server.web.HttpProblem;
+import io.quorate.server.web.User;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -29,10 +31,10 @@ record ApiRequest(
   /** Fails if the client may have repeated this request elsewhere, and may have gone on since. */
   void requireCurrent() {
     if (left.isDone()) {
-      throw Problem.clientLeft();
+      throw HttpProblem.clientLeft();
     }
     if (paused.getAsBoolean()) {
-      throw Problem.Code.UNAVAILABLE.because(
+      throw HttpProblem.Code.UNAVAILABLE.because(
           "This server has been paused, so the request may be outdated. Repeat it.");
     }
   }

@@ -17,6 +17,7 @@ import io.quorate.recipes.config.ConfigZnodes;
 import io.quorate.recipes.config.Revision;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.server.web.HttpProblem;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +54,7 @@ final class Configs {
   }
 
   private static String pathIn(Parameters in) {
-    return RecipePaths.valid(in.text("path"), "a config");
+    return Parameters.validated(() -> RecipePaths.valid(in.text("path"), "a config"));
   }
 
   private static Config<byte[]> recipe(QuorateClient client, String path) {
@@ -114,7 +115,7 @@ final class Configs {
       return view.answer(request, in, path);
     }
     if (View.isFollowed(request, in)) {
-      throw Problem.Code.INVALID_REQUEST.because(
+      throw HttpProblem.Code.INVALID_REQUEST.because(
           "A version never changes, so it cannot be followed.");
     }
     return clients
@@ -130,7 +131,7 @@ final class Configs {
             failure ->
                 failedFuture(
                     Futures.unwrap(failure) instanceof InvalidValueException missing
-                        ? Problem.Code.NOT_FOUND.because(String.valueOf(missing.getMessage()))
+                        ? HttpProblem.Code.NOT_FOUND.because(String.valueOf(missing.getMessage()))
                         : failure));
   }
 
@@ -188,15 +189,17 @@ final class Configs {
       int kept,
       Write.Further further) {
     List<Op> also = further.ops(current == null ? null : current.stat());
-    return Futures.recover(
-        IllegalArgumentException.class, // the client refuses a transaction that is too large
-        ConfigZnodes.replace(client, path, current, data, kept, also),
-        () ->
-            failedFuture(
-                Problem.Code.TOO_LARGE.because(
-                    "The value of %d bytes is too large for the history, whose transaction can"
-                        + " contain it twice and the old value once. Send \"history\": 0.",
-                    data.length)));
+    return ConfigZnodes.replace(client, path, current, data, kept, also)
+        .exceptionallyCompose(
+            failure ->
+                failedFuture(
+                    ClientFailures.isTooLarge(failure)
+                        ? HttpProblem.Code.TOO_LARGE.because(
+                            "The value of %d bytes is too large for the history, whose transaction"
+                                + " can contain it twice and the old value once. Send \"history\":"
+                                + " 0.",
+                            data.length)
+                        : failure));
   }
 
   /** By default, a write does not shorten the history that another writer keeps. */

@@ -5,6 +5,7 @@ import io.quorate.client.Subscription;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.threads.Guard;
 import io.quorate.server.threads.Threads;
+import io.quorate.server.web.User;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;

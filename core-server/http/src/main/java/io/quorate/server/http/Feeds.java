@@ -2,6 +2,8 @@ package io.quorate.server.http;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.WatchScope;
+import io.quorate.server.web.HttpProblem;
+import io.quorate.server.web.User;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -50,7 +52,7 @@ final class Feeds<S> {
               revision -> {
                 // This also counts as a use, so only the limit for their number closes the client.
                 if (!clients.of(user).equals(watching)) {
-                  throw Problem.Code.LIMIT_REACHED.because("This server has too many clients.");
+                  throw HttpProblem.Code.LIMIT_REACHED.because("This server has too many clients.");
                 }
                 return clients.read(
                     user, client -> reader.read(client, path, revision).thenApply(state -> state));

@@ -14,6 +14,9 @@ import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.LeasedQueue;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.lock.LockQueue;
+import io.quorate.server.web.HttpProblem;
+import io.quorate.server.web.Response;
+import io.quorate.server.web.User;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -145,13 +148,16 @@ final class Grants {
             });
   }
 
+  private LeasedQueue queueIn(Parameters in) {
+    return Parameters.validated(() -> queues.apply(in.text("path")));
+  }
+
   CompletableFuture<Response> get(ApiRequest request, Parameters in) {
-    return view.answer(request, in, queues.apply(in.text("path")).path());
+    return view.answer(request, in, queueIn(in).path());
   }
 
   CompletableFuture<Grant> acquire(ApiRequest request, Parameters in) {
-    return new Waiter(
-            scheduler, clients, leases, orders, queues.apply(in.text("path")), request, in)
+    return new Waiter(scheduler, clients, leases, orders, queueIn(in), request, in)
         .begin()
         .thenApply(this::remember);
   }
@@ -170,7 +176,7 @@ final class Grants {
   }
 
   CompletableFuture<Grant> renew(ApiRequest request, Parameters in) {
-    LeasedQueue queue = queues.apply(in.text("path"));
+    LeasedQueue queue = queueIn(in);
     LeaseId lease = LeaseId.in(in);
     long token = in.fencingToken();
     // After the renewal, this server has applied every change from before the request.
@@ -202,15 +208,15 @@ final class Grants {
         : queue.holderNamed(clients.of(user), name);
   }
 
-  private static Problem lost(LeasedQueue queue, long token) {
-    return Problem.Code.GRANT_LOST.because(
+  private static HttpProblem lost(LeasedQueue queue, long token) {
+    return HttpProblem.Code.GRANT_LOST.because(
         "This lease does not have the %s with the token %d. It was released, or somebody has"
             + " deleted its znode. Stop the work.",
         queue, token);
   }
 
   CompletableFuture<Leases.Ended> release(ApiRequest request, Parameters in) {
-    LeasedQueue queue = queues.apply(in.text("path"));
+    LeasedQueue queue = queueIn(in);
     long token = in.fencingToken();
     return leases.end(
         request,

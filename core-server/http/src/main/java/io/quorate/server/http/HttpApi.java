@@ -30,6 +30,9 @@ import io.quorate.server.transport.client.Admission;
 import io.quorate.server.transport.client.ClientPort;
 import io.quorate.server.transport.client.HttpProtocol;
 import io.quorate.server.transport.client.PortMeters;
+import io.quorate.server.web.HttpProblem;
+import io.quorate.server.web.Response;
+import io.quorate.server.web.User;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -156,21 +159,21 @@ public final class HttpApi implements HttpProtocol {
   @Override
   public ChannelHandler connection(ClientPort port, Admission admission) {
     if (admission == Admission.UNENCRYPTED) {
-      return new Refusal(
-          port, Problem.Code.INVALID_REQUEST.because("This port requires TLS. Use https://."));
+      return new Refusal(port, HttpProblem.unencrypted());
     }
     if (!port.config().http()) {
       return new Refusal(
-          port, Problem.Code.FORBIDDEN.because("This server has client.http = off."));
+          port, HttpProblem.Code.FORBIDDEN.because("This server has client.http = off."));
     }
     if (closed) {
-      return new Refusal(port, Problem.Code.UNAVAILABLE.because("This server is shutting down."));
+      return new Refusal(
+          port, HttpProblem.Code.UNAVAILABLE.because("This server is shutting down."));
     }
     if (admission == Admission.SHED) {
       port.meters().closed(PortMeters.Cause.TOO_MANY);
       return new Refusal(
           port,
-          Problem.Code.LIMIT_REACHED.because(
+          HttpProblem.Code.LIMIT_REACHED.because(
               "This server accepts %d connections in all, and %d from one address. Use another"
                   + " server.",
               port.config().connectionsMax(), port.config().connectionsPerAddressMax()));
@@ -188,7 +191,7 @@ public final class HttpApi implements HttpProtocol {
     private final ClientPort port;
     private final Response response;
 
-    Refusal(ClientPort port, Problem problem) {
+    Refusal(ClientPort port, HttpProblem problem) {
       this.port = port;
       response = problem.response();
     }
@@ -197,7 +200,7 @@ public final class HttpApi implements HttpProtocol {
     public void handlerAdded(ChannelHandlerContext context) {
       Channel channel = context.channel();
       context.pipeline().addLast(new HttpResponseEncoder());
-      var unused = channel.write(HttpConnection.headOf(response, false));
+      var unused = channel.write(response.head(false));
       channel
           .writeAndFlush(new DefaultLastHttpContent(Unpooled.wrappedBuffer(response.body())))
           .addListener(sent -> Unwatched.closeOutput((DuplexChannel) channel));
@@ -232,7 +235,7 @@ public final class HttpApi implements HttpProtocol {
                 operation != null && operation.canWait()
                     ? call(operation, request)
                     : memory.admit(request.body(), () -> call(operation, request)))
-        .exceptionally(failure -> Problem.of(failure).response())
+        .exceptionally(failure -> ClientFailures.toProblem(failure).response())
         .thenApply(
             response -> {
               String id = operation == null ? "unknown" : operation.id();
@@ -255,14 +258,11 @@ public final class HttpApi implements HttpProtocol {
 
   /** A page in a browser must not use the address or the certificate of its visitor. */
   private void checkOrigin(ApiRequest request) {
-    if (User.isCrossSite(request.headers())) {
-      throw Problem.Code.FORBIDDEN.because("This API does not answer the pages of other sites.");
-    }
+    User.requireSameSite(request.headers());
     if (HostPort.isLoopback(server.config().client().bind())
         && request.user().verified().isEmpty()
-        && request.headers().containsKey("host")
         && !User.hasSafeHost(request.headers())) {
-      throw Problem.Code.FORBIDDEN.because(
+      throw HttpProblem.Code.FORBIDDEN.because(
           "This server listens only on loopback, so it expects localhost or an IP address in the"
               + " header Host, found '%s'. This prevents DNS rebinding. Change the header, or log"
               + " in.",
@@ -274,17 +274,17 @@ public final class HttpApi implements HttpProtocol {
       Description.@Nullable Operation operation, ApiRequest request) {
     String path = pathOf(request.uri());
     if (operation == null) {
-      throw Problem.Code.NO_SUCH_ENDPOINT.because(
+      throw HttpProblem.Code.NO_SUCH_ENDPOINT.because(
           "There is no endpoint %s. GET /v1/openapi.json lists all. The console, the metrics and"
               + " the probes are at the admin port.",
           path);
     }
     if (!operation.method().equals(request.method())) {
-      throw Problem.Code.METHOD_NOT_ALLOWED.because(
+      throw HttpProblem.Code.METHOD_NOT_ALLOWED.because(
           "Expected %s for %s, found %s.", operation.method(), path, request.method());
     }
     if (server.config().auth().lacksIdentity(request.user().identities())) {
-      throw Problem.Code.LOGIN_REQUIRED.because(
+      throw HttpProblem.Code.LOGIN_REQUIRED.because(
           "This server requires an identity. Send a token or a password in the header"
               + " Authorization, or use a client certificate.");
     }
@@ -304,14 +304,15 @@ public final class HttpApi implements HttpProtocol {
     if (operation.method().equals("POST") && query.isEmpty()) {
       return Parameters.ofBody(operation, request.body());
     }
-    throw Problem.Code.INVALID_REQUEST.because(
+    throw HttpProblem.Code.INVALID_REQUEST.because(
         "Expected the parameters of a GET in its query, and those of a POST in its body.");
   }
 
   private static Map<String, List<String>> queryOf(String uri) {
     // curl sends UTF-8 without escapes, and Netty has read each byte as one character.
     String text = new String(uri.getBytes(StandardCharsets.ISO_8859_1), UTF_8);
-    return QueryStringDecoder.builder().semicolonIsNormalChar(true).build(text).parameters();
+    return Parameters.validated(
+        () -> QueryStringDecoder.builder().semicolonIsNormalChar(true).build(text).parameters());
   }
 
   private static String pathOf(String uri) {

@@ -12,12 +12,9 @@ import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
-import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaderValues;
-import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
@@ -29,26 +26,26 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
 import io.quorate.data.Identity;
 import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.security.Remote;
 import io.quorate.server.threads.Threads;
 import io.quorate.server.transport.Unwatched;
 import io.quorate.server.transport.client.ClientPort;
 import io.quorate.server.transport.client.PortMeters;
+import io.quorate.server.web.HttpLogin;
+import io.quorate.server.web.HttpProblem;
+import io.quorate.server.web.Response;
+import io.quorate.server.web.User;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,9 +62,6 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
   /** Holds the largest value in Base64, or as text with many escapes. */
   private static final int BODY_BYTES_MAX = 3 << 20;
-
-  /** A proxy can use one connection for many users. It gets a new connection after so many. */
-  private static final int LOGINS_MAX = 64;
 
   /** The most that a request keeps of its body while it waits: a few copies of a long path. */
   private static final int KEPT_BYTES_MAX = 256 << 10;
@@ -87,11 +81,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
   private final InputBuffer input = new InputBuffer(this::applyBackpressure);
 
-  /**
-   * By the hash of the header Authorization, which can be long. The server closes the connection if
-   * one of them is revoked.
-   */
-  private final Map<String, Identity> logins = new HashMap<>();
+  private final HttpLogin login;
 
   /** The parts of requests that have arrived while another one is running. */
   private final Queue<Part> later = new ArrayDeque<>();
@@ -141,6 +131,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     this.port = port;
     this.channel = channel;
     ofConnection = Remote.identities(channel);
+    login = new HttpLogin(port.security(), channel, "http");
     userQueue = scheduler.of(new Source(ofConnection, true));
   }
 
@@ -169,7 +160,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     if (head != null && !finished) {
       refuse(
           PortMeters.Cause.SILENT,
-          Problem.Code.REQUEST_TIMEOUT.because("The body has not arrived in time."));
+          HttpProblem.Code.REQUEST_TIMEOUT.because("The body has not arrived in time."));
     } else {
       Unwatched.close(channel);
     }
@@ -247,14 +238,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
   private void take(HttpObject part) {
     Throwable wrong = part.decoderResult().cause();
-    if (wrong instanceof TooLongFrameException) {
+    if (wrong != null) {
       refuse(
-          PortMeters.Cause.TOO_LARGE,
-          Problem.Code.TOO_LARGE.because(String.valueOf(wrong.getMessage())));
-    } else if (wrong != null) {
-      refuse(
-          PortMeters.Cause.MALFORMED,
-          Problem.Code.INVALID_REQUEST.because("Expected a request in HTTP/1.1."));
+          wrong instanceof TooLongFrameException
+              ? PortMeters.Cause.TOO_LARGE
+              : PortMeters.Cause.MALFORMED,
+          HttpProblem.malformed(wrong));
     } else if (part instanceof HttpRequest request) {
       head = request;
       closeAfter(port.config().idleTimeout());
@@ -276,7 +265,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     if (bytes > BODY_BYTES_MAX) {
       refuse(
           PortMeters.Cause.TOO_LARGE,
-          Problem.Code.TOO_LARGE.because(
+          HttpProblem.Code.TOO_LARGE.because(
               "Expected a body of at most %d bytes, found %d.", BODY_BYTES_MAX, bytes));
     }
     return !finished;
@@ -302,29 +291,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
     Exchange next = new Exchange(request, Arrays.copyOf(body, bodyBytes));
     forgetInput();
-    closeAfter(null);
     exchange = next;
-    String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION);
-    String hash = authorization == null ? "" : RecipePaths.sha256(authorization);
-    if (authorization == null || logins.containsKey(hash)) {
-      next.run(logins.get(hash));
-      return;
-    }
-    closeAfter(port.config().idleTimeout());
-    port.security()
-        .logins()
-        .checkHeader(
-            channel,
-            authorization,
-            identity -> {
-              closeAfter(null);
-              logins.put(hash, identity);
-              next.run(identity);
-            },
-            reason ->
-                refuse(
-                    PortMeters.Cause.LOGIN,
-                    Problem.Code.LOGIN_REQUIRED.because("The login has failed: " + reason + ".")));
+    // The deadline of the request also limits its login.
+    login.check(request, next::run, problem -> refuse(PortMeters.Cause.LOGIN, problem));
   }
 
   private void forgetInput() {
@@ -372,13 +341,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   // ---- output ----------------------------------------------------------------------------------
 
   /** Answers with a problem and closes the connection. */
-  private void refuse(PortMeters.Cause cause, Problem problem) {
+  private void refuse(PortMeters.Cause cause, HttpProblem problem) {
     port.meters().closed(cause);
     forgetInput();
     accountInput();
     finished = true;
     Response response = problem.response();
-    Unwatched.write(channel, headOf(response, false));
+    Unwatched.write(channel, response.head(false));
     send(response.body(), true, this::finish);
   }
 
@@ -388,31 +357,6 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     applyBackpressure();
     closeAfter(port.config().lingerTimeout());
     Unwatched.closeOutput((DuplexChannel) channel);
-  }
-
-  static HttpResponse headOf(Response response, boolean keepsAlive) {
-    HttpResponse head = headOf(response.status(), response.contentType(), keepsAlive);
-    HttpUtil.setContentLength(head, response.body().length);
-    return head;
-  }
-
-  private static HttpResponse headOf(int status, String contentType, boolean keepsAlive) {
-    HttpResponse head =
-        new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status));
-    HttpHeaders headers =
-        head.headers()
-            .set(HttpHeaderNames.CONTENT_TYPE, contentType)
-            .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
-            .set("x-content-type-options", "nosniff")
-            .set(
-                HttpHeaderNames.CONNECTION,
-                keepsAlive ? HttpHeaderValues.KEEP_ALIVE : HttpHeaderValues.CLOSE);
-    if (head.status().equals(HttpResponseStatus.UNAUTHORIZED)) {
-      headers.set(HttpHeaderNames.WWW_AUTHENTICATE, List.of("Basic realm=\"quorate\"", "Bearer"));
-    } else if (head.status().equals(HttpResponseStatus.SERVICE_UNAVAILABLE)) {
-      headers.set(HttpHeaderNames.RETRY_AFTER, 1);
-    }
-    return head;
   }
 
   /** Sends bytes in slices, so that a client that does not read holds little direct memory. */
@@ -480,14 +424,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       this.content = content;
     }
 
-    void run(@Nullable Identity login) {
-      Map<String, String> headers = new HashMap<>();
-      request
-          .headers()
-          .forEach(it -> headers.put(it.getKey().toLowerCase(Locale.ROOT), it.getValue()));
-      List<Identity> identities =
-          Stream.concat(ofConnection.stream(), Stream.ofNullable(login)).toList();
-      User user = User.of(headers, identities, port.security().config(), "http");
+    void run(User user) {
+      closeAfter(null);
+      Map<String, String> headers = HttpLogin.headersOf(request);
       started = true;
       userQueue = scheduler.of(user);
       Futures.then(
@@ -524,8 +463,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             () -> HttpConnection.this.send(NOTHING, true, HttpConnection.this::finish));
         return;
       }
-      boolean keepsAlive = HttpUtil.isKeepAlive(request) && logins.size() < LOGINS_MAX;
-      HttpResponse start = headOf(response, keepsAlive);
+      boolean keepsAlive = HttpUtil.isKeepAlive(request) && !login.isFull();
+      HttpResponse start = response.head(keepsAlive);
       if (start.status().equals(HttpResponseStatus.METHOD_NOT_ALLOWED)) {
         start.headers().set(HttpHeaderNames.ALLOW, api.methodAt(request.uri()));
       }
@@ -540,7 +479,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     public void send(String text, byte[] data, Runnable sent) {
       if (!streams) {
         streams = true;
-        HttpResponse start = headOf(HttpResponseStatus.OK.code(), "text/event-stream", false);
+        HttpResponse start =
+            Response.headOf(HttpResponseStatus.OK.code(), "text/event-stream", false);
         // nginx asks with HTTP/1.0 by default, which has no chunks, and it buffers the answer.
         HttpUtil.setTransferEncodingChunked(
             start, request.protocolVersion().equals(HttpVersion.HTTP_1_1));

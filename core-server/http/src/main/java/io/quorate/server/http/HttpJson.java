@@ -10,6 +10,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorate.recipes.Codec;
+import io.quorate.recipes.CodecException;
+import io.quorate.server.web.HttpProblem;
 import java.util.Arrays;
 
 /** Reads and writes the JSON of the API. Thread-safe. */
@@ -51,8 +53,10 @@ final class HttpJson {
     try {
       return body.length == 0 ? JSON.createObjectNode() : JSON.readTree(Codec.TEXT.decode(body));
     } catch (JsonProcessingException e) {
-      throw Problem.Code.INVALID_REQUEST.because(
+      throw HttpProblem.Code.INVALID_REQUEST.because(
           "Expected a JSON object: " + e.getOriginalMessage());
+    } catch (CodecException e) {
+      throw HttpProblem.Code.INVALID_REQUEST.because("Expected a body in UTF-8.");
     }
   }
 }

@@ -2,6 +2,8 @@ package io.quorate.server.http;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.quorate.server.web.HttpProblem;
+import io.quorate.server.web.Response;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
@@ -99,8 +101,9 @@ final class HttpMemory {
     return bytes <= SMALL_BYTES_MAX || abandonedBytes <= bytesMax;
   }
 
-  static Problem tooManyLarge() {
-    return Problem.Code.LIMIT_REACHED.because("Too many large requests are running. Try again.");
+  static HttpProblem tooManyLarge() {
+    return HttpProblem.Code.LIMIT_REACHED.because(
+        "Too many large requests are running. Try again.");
   }
 
   /** Runs a request unless too many large ones are running. */

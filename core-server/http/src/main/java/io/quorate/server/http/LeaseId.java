@@ -1,6 +1,7 @@
 package io.quorate.server.http;
 
 import io.quorate.data.Zxid;
+import io.quorate.server.web.HttpProblem;
 import java.util.HexFormat;
 
 /** The id and the secret of a lease's session, as 48 hexadecimal digits. */
@@ -23,8 +24,8 @@ record LeaseId(String text) {
     return HexFormat.of().parseHex(text, ID_DIGITS, text.length());
   }
 
-  Problem ended() {
-    return Problem.Code.LEASE_ENDED.because(
+  HttpProblem ended() {
+    return HttpProblem.Code.LEASE_ENDED.because(
         "The %s has ended, and its locks and instances with it. Create a new lease.", this);
   }
 

@@ -14,6 +14,7 @@ import io.quorate.data.OpResult;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.Invariant;
+import io.quorate.server.web.User;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;

@@ -13,6 +13,8 @@ import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.LeasedQueue;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.request.Renewals;
+import io.quorate.server.web.HttpProblem;
+import io.quorate.server.web.User;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -109,7 +111,8 @@ final class Leases {
     return change(request, id, true, removal)
         .exceptionallyCompose(
             failure ->
-                Problem.is(Problem.Code.LEASE_ENDED, failure)
+                Futures.unwrap(failure) instanceof HttpProblem problem
+                        && problem.code() == HttpProblem.Code.LEASE_ENDED
                     ? completedFuture(false)
                     : failedFuture(failure))
         .thenApply(Ended::new);
@@ -206,7 +209,7 @@ final class Leases {
               }
               if (why.code() == ErrorCode.TOO_MANY_IN_FLIGHT) {
                 return failedFuture(
-                    Problem.Code.TOO_LARGE.because(
+                    HttpProblem.Code.TOO_LARGE.because(
                         "The path has too many missing parents: %s.", why.reason()));
               }
               boolean isUnknown = failure instanceof OutcomeUnknownException;
@@ -262,12 +265,12 @@ final class Leases {
     return "the ensemble has not answered within " + LocalClients.TIMEOUT.toMillis() + " ms";
   }
 
-  private Problem refusal(ServerMessage.Refused why) {
-    Problem.Code code =
+  private HttpProblem refusal(ServerMessage.Refused why) {
+    HttpProblem.Code code =
         switch (why.code()) {
-          case OVERLOADED, QUOTA_EXCEEDED, SHARE_EXCEEDED -> Problem.Code.LIMIT_REACHED;
-          case INSUFFICIENT_SPACE -> Problem.Code.INSUFFICIENT_SPACE;
-          default -> Problem.Code.UNAVAILABLE;
+          case OVERLOADED, QUOTA_EXCEEDED, SHARE_EXCEEDED -> HttpProblem.Code.LIMIT_REACHED;
+          case INSUFFICIENT_SPACE -> HttpProblem.Code.INSUFFICIENT_SPACE;
+          default -> HttpProblem.Code.UNAVAILABLE;
         };
     return code.because("Server %d cannot serve the lease: %s.", server.id(), why.reason());
   }

@@ -9,6 +9,7 @@ import io.quorate.client.connection.SessionRunner;
 import io.quorate.client.session.SessionConfig;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.threads.Threads;
+import io.quorate.server.web.User;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

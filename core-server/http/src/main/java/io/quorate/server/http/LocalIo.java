@@ -10,6 +10,7 @@ import io.quorate.protocol.message.ServerMessage.Events;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.request.ClientConnection;
 import io.quorate.server.request.RequestAdmission;
+import io.quorate.server.web.User;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;

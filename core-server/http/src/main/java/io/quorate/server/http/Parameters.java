@@ -7,12 +7,14 @@ import io.quorate.data.DataLimits;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.server.base.Invariant;
+import io.quorate.server.web.HttpProblem;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -95,6 +97,9 @@ final class Parameters {
     if (text.length() < min || text.length() > max) {
       return min + " to " + max + " characters";
     }
+    if (text.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE)) {
+      return "valid Unicode";
+    }
     String pattern = schema.path("pattern").asText("");
     if (!pattern.isEmpty()
         && !Invariant.present(patterns.get(pattern), "a pattern is not compiled")
@@ -122,8 +127,8 @@ final class Parameters {
     return text.length() > SHOWN_CHARS_MAX ? text.substring(0, SHOWN_CHARS_MAX) + "..." : text;
   }
 
-  private static Problem invalid(String format, Object first, Object... more) {
-    return Problem.Code.INVALID_REQUEST.because(format, first, more);
+  private static HttpProblem invalid(String format, Object first, Object... more) {
+    return HttpProblem.Code.INVALID_REQUEST.because(format, first, more);
   }
 
   /** Fails unless the value of a header would be valid for a parameter. */
@@ -170,7 +175,19 @@ final class Parameters {
 
   /** Returns a valid path of a znode. */
   String path(String name) {
-    return RecipePaths.validOrRoot(text(name), "a znode");
+    return validated(() -> RecipePaths.validOrRoot(text(name), "a znode"));
+  }
+
+  /**
+   * Runs a check of the caller's input, and answers its {@link IllegalArgumentException} with the
+   * status 400. The check must not depend on stored data.
+   */
+  static <T> T validated(Supplier<T> check) {
+    try {
+      return check.get();
+    } catch (IllegalArgumentException e) {
+      throw HttpProblem.Code.INVALID_REQUEST.because(String.valueOf(e.getMessage()));
+    }
   }
 
   long fencingToken() {
@@ -184,7 +201,7 @@ final class Parameters {
   /** Returns the data in {@code value} or {@code valueBase64}; null if both are missing. */
   byte @Nullable [] data() {
     if (has("value") && has("valueBase64")) {
-      throw Problem.Code.INVALID_REQUEST.because("Expected value or valueBase64, found both.");
+      throw HttpProblem.Code.INVALID_REQUEST.because("Expected value or valueBase64, found both.");
     }
     byte[] data = null;
     if (has("value")) {
@@ -197,7 +214,7 @@ final class Parameters {
       }
     }
     if (data != null && data.length > DataLimits.DATA_BYTES_MAX) {
-      throw Problem.Code.TOO_LARGE.because(
+      throw HttpProblem.Code.TOO_LARGE.because(
           "Expected a value of at most %d bytes, found %d.",
           DataLimits.DATA_BYTES_MAX, data.length);
     }
@@ -208,7 +225,8 @@ final class Parameters {
   byte[] requiredData() {
     byte[] data = data();
     if (data == null) {
-      throw Problem.Code.INVALID_REQUEST.because("Expected value or valueBase64, found neither.");
+      throw HttpProblem.Code.INVALID_REQUEST.because(
+          "Expected value or valueBase64, found neither.");
     }
     return data;
   }

@@ -2,6 +2,7 @@ package io.quorate.server.http;
 
 import io.quorate.client.ClientSpi;
 import io.quorate.client.QuorateClient;
+import io.quorate.server.web.HttpProblem;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -53,7 +54,7 @@ final class ReadLimiter {
       turn.complete(null);
     } else {
       turn.completeExceptionally(
-          Problem.Code.UNAVAILABLE.because(
+          HttpProblem.Code.UNAVAILABLE.because(
               "The request has waited more than %d ms for earlier reads of the same user. Try"
                   + " again, or use another server.",
               LocalClients.TIMEOUT.toMillis()));

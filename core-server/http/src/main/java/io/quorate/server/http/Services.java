@@ -23,10 +23,13 @@ import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.LeasedQueue;
 import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.server.web.HttpProblem;
+import io.quorate.server.web.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -91,7 +94,7 @@ final class Services {
   }
 
   private static String rootIn(Parameters in) {
-    return RecipePaths.valid(in.text("root"), "the services");
+    return Parameters.validated(() -> RecipePaths.valid(in.text("root"), "the services"));
   }
 
   private static String pathIn(Parameters in) {
@@ -104,10 +107,10 @@ final class Services {
 
   private static String listedName(String name, String what) {
     if (RecipePaths.isInternal(name)) {
-      throw Problem.Code.INVALID_REQUEST.because(
+      throw HttpProblem.Code.INVALID_REQUEST.because(
           "The %s is reserved for the znodes of recipes: '%s'.", what, name);
     }
-    return RecipePaths.validName(name, what);
+    return Parameters.validated(() -> RecipePaths.validName(name, what));
   }
 
   private static CompletableFuture<State> read(QuorateClient client, String path) {
@@ -207,20 +210,32 @@ final class Services {
   }
 
   CompletableFuture<Shown> register(ApiRequest request, Parameters in) {
-    Instance at = Instance.at(in.text("host"), in.number("port"));
-    Instance wanted =
-        new Instance(
-                in.has("id") ? in.text("id") : at.id(),
-                at.host(),
-                at.port(),
-                in.text("scheme"),
-                in.text("zone"),
-                in.number("weight"),
-                Health.valueOf(in.text("health")),
-                false,
-                in.texts("attributes"))
-            .path(in.text("basePath"));
+    Instance wanted = Parameters.validated(() -> instanceIn(in));
     return store(request, in, wanted.id(), was -> wanted.draining(was != null && was.draining()));
+  }
+
+  private static Instance instanceIn(Parameters in) {
+    Instance at = Instance.at(in.text("host"), in.number("port"));
+    return new Instance(
+            in.has("id") ? in.text("id") : at.id(),
+            at.host(),
+            at.port(),
+            in.text("scheme"),
+            in.text("zone"),
+            in.number("weight"),
+            Health.valueOf(in.text("health")),
+            false,
+            in.texts("attributes"))
+        .path(in.text("basePath"));
+  }
+
+  /** A damaged instance counts as missing, so that the next registration repairs it. */
+  private static Optional<Instance> registered(String id, Znode znode) {
+    try {
+      return Optional.of(parse(id, znode));
+    } catch (CodecException e) {
+      return Optional.empty();
+    }
   }
 
   CompletableFuture<Shown> drain(ApiRequest request, Parameters in) {
@@ -231,7 +246,7 @@ final class Services {
         id,
         was -> {
           if (was == null) {
-            throw Problem.Code.NOT_FOUND.because(
+            throw HttpProblem.Code.NOT_FOUND.because(
                 "The instance %s is not registered. Register it again.", pathIn(in, id));
           }
           return was.draining(in.flag("draining"));
@@ -256,10 +271,9 @@ final class Services {
                   found -> {
                     request.requireCurrent();
                     found.ifPresent(znode -> requireOwn(lease, path, znode.stat()));
-                    Instance next = change.apply(found.map(it -> parse(id, it)).orElse(null));
-                    byte[] data =
-                        ServiceZnodes.data(
-                            in.text("service"), next, Zxid.format(lease.sessionId()));
+                    Instance next =
+                        change.apply(found.flatMap(it -> registered(id, it)).orElse(null));
+                    byte[] data = dataOf(in.text("service"), next, lease);
                     List<Op> ops =
                         found.isEmpty()
                             ? List.of(Parents.child(path, data, CreateMode.EPHEMERAL))
@@ -272,9 +286,17 @@ final class Services {
         });
   }
 
+  private static byte[] dataOf(String service, Instance instance, LeaseId lease) {
+    try {
+      return ServiceZnodes.data(service, instance, Zxid.format(lease.sessionId()));
+    } catch (IllegalArgumentException e) {
+      throw HttpProblem.Code.TOO_LARGE.because(String.valueOf(e.getMessage()));
+    }
+  }
+
   private static void requireOwn(LeaseId lease, String path, ZnodeStat stat) {
     if (stat.ephemeralOwner() != lease.sessionId()) {
-      throw Problem.Code.ALREADY_EXISTS.because(
+      throw HttpProblem.Code.ALREADY_EXISTS.because(
           "The instance %s belongs to the session %s. If that is an earlier run of this process,"
               + " try again until its lease has ended. Otherwise use another id.",
           path, Zxid.format(stat.ephemeralOwner()));

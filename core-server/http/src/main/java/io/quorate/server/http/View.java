@@ -6,6 +6,8 @@ import io.quorate.client.Subscription;
 import io.quorate.client.WatchScope;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.server.web.HttpProblem;
+import io.quorate.server.web.Response;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -58,7 +60,7 @@ final class View {
 
   CompletableFuture<Response> answer(ApiRequest request, Parameters in, String path) {
     if (in.has("waitMillis") && !in.has("after")) {
-      throw Problem.Code.INVALID_REQUEST.because(
+      throw HttpProblem.Code.INVALID_REQUEST.because(
           "Expected after with waitMillis. Send the revision of the last answer in it.");
     }
     String lastEvent = request.headers().get("last-event-id");
@@ -79,7 +81,7 @@ final class View {
         .thenApply(
             state -> {
               if (state.revision().equals(ZnodeRevision.MISSING)) {
-                throw Problem.Code.NOT_FOUND.because("The znode %s does not exist.", path);
+                throw HttpProblem.Code.NOT_FOUND.because("The znode %s does not exist.", path);
               }
               return Response.ok(state.json());
             });
@@ -116,7 +118,7 @@ final class View {
       Futures.then(
           request.left(),
           userQueue,
-          left -> result.completeExceptionally(Problem.clientLeft()),
+          left -> result.completeExceptionally(HttpProblem.clientLeft()),
           result::completeExceptionally);
       return result.whenComplete(
           (response, failure) -> {

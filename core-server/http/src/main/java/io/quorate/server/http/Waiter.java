@@ -10,6 +10,7 @@ import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.Ephemeral;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.LeasedQueue;
+import io.quorate.server.web.HttpProblem;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,7 +124,7 @@ final class Waiter {
   /** Other codes would promise that the request has left nothing in the queue. */
   private LeasedQueue.Order stillQueued(Throwable failure) {
     if (Futures.unwrap(failure) instanceof ResultTooLargeException tooLarge) {
-      throw Problem.Code.UNAVAILABLE.because(
+      throw HttpProblem.Code.UNAVAILABLE.because(
           "The request for the %s is queued, but this server cannot read the queue. Repeat the"
               + " request, or revoke the lease. %s",
           queue, String.valueOf(tooLarge.getMessage()));
@@ -218,7 +219,8 @@ final class Waiter {
             .thenCompose(removed -> leases.keepAlive(request, lease, 0)),
         open -> {
           if (!timeIsOver) {
-            throw Problem.Code.UNAVAILABLE.because(reason + " Repeat the request to queue again.");
+            throw HttpProblem.Code.UNAVAILABLE.because(
+                reason + " Repeat the request to queue again.");
           }
           refuse(reason);
         });
@@ -241,7 +243,7 @@ final class Waiter {
 
   private void refuse(String reason) {
     result.completeExceptionally(
-        Problem.Code.NOT_GRANTED.because(
+        HttpProblem.Code.NOT_GRANTED.because(
             "The %s was not granted to '%s' within %d ms. %s",
             queue, owner, wait.toMillis(), reason));
   }

@@ -6,6 +6,8 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.quorate.client.Consistency;
 import io.quorate.client.CreateOptions;
+import io.quorate.client.NoAuthException;
+import io.quorate.client.NoChildrenForEphemeralsException;
 import io.quorate.client.Op;
 import io.quorate.client.OperationException;
 import io.quorate.client.QuorateClient;
@@ -17,6 +19,7 @@ import io.quorate.recipes.internal.Attempts;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.QueueView;
 import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.server.web.HttpProblem;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +74,7 @@ final class Write {
     this.path = path;
     key = request.headers().get("idempotency-key");
     if (key != null && (key.isEmpty() || key.length() > KEY_CHARS_MAX)) {
-      throw Problem.Code.INVALID_REQUEST.because(
+      throw HttpProblem.Code.INVALID_REQUEST.because(
           "Expected an Idempotency-Key of 1 to %d characters, found %d.",
           KEY_CHARS_MAX, key.length());
     }
@@ -88,7 +91,7 @@ final class Write {
   void checkRevision(@Nullable ZnodeStat found) {
     String revision = ZnodeRevision.textOf(found);
     if (in.has("ifRevision") && !in.text("ifRevision").equals(revision)) {
-      throw Problem.Code.REVISION_MISMATCH.because(
+      throw HttpProblem.Code.REVISION_MISMATCH.because(
           "Expected the revision %s of %s, found %s. Read it again.",
           in.text("ifRevision"), path, revision);
     }
@@ -147,7 +150,7 @@ final class Write {
         .thenApply(
             all -> {
               if (!all.contains(true)) {
-                throw Problem.Code.FORBIDDEN.because(
+                throw HttpProblem.Code.FORBIDDEN.because(
                     "An Idempotency-Key needs the permissions to read and to create in an ancestor"
                         + " of %s. Use ifRevision instead.",
                     path);
@@ -160,18 +163,33 @@ final class Write {
   private CompletableFuture<Written> firstAnswerOr(
       QuorateClient client, String at, Throwable wrapped) {
     Throwable failure = Futures.unwrap(wrapped);
-    if (!(failure instanceof OperationException || failure instanceof Problem)) {
+    if (!(failure instanceof OperationException || failure instanceof HttpProblem)) {
       return failedFuture(failure);
     }
     return Znodes.find(client, at, Consistency.LINEARIZABLE)
-        .thenCompose(found -> found.isEmpty() ? failedFuture(failure) : firstAnswer(found.get()));
+        .thenCompose(
+            found ->
+                found.isEmpty() ? failedFuture(explain(failure, at)) : firstAnswer(found.get()));
+  }
+
+  /** Another client can block the folder of the receipts. The request itself is valid then. */
+  private static Throwable explain(Throwable failure, String receipt) {
+    boolean isBlocked =
+        failure instanceof NoChildrenForEphemeralsException || failure instanceof NoAuthException;
+    if (isBlocked && ((OperationException) failure).path().equals(receipt)) {
+      return HttpProblem.Code.UNAVAILABLE.because(
+          "The server cannot store the receipt for the Idempotency-Key, because %s is ephemeral or"
+              + " protected. Ask an operator to delete that znode, or use ifRevision.",
+          ZnodePath.parent(receipt));
+    }
+    return failure;
   }
 
   private CompletableFuture<Written> firstAnswer(Znode found) {
     String text = found.data() == null ? "" : new String(found.data(), UTF_8);
     String fingerprint = fingerprint();
     if (!text.startsWith(fingerprint)) {
-      throw Problem.Code.KEY_REUSED.because(
+      throw HttpProblem.Code.KEY_REUSED.because(
           "Another request has used this Idempotency-Key. Use a new key for each change.");
     }
     ZnodeRevision replaced = ZnodeRevision.parse(text.substring(fingerprint.length()));
@@ -203,7 +221,7 @@ final class Write {
 
   private CompletableFuture<String> search(QuorateClient client, long czxid, List<String> paths) {
     if (paths.isEmpty()) {
-      throw Problem.Code.NOT_FOUND.because(
+      throw HttpProblem.Code.NOT_FOUND.because(
           "An earlier request with this Idempotency-Key has created its znode at %s, which has been"
               + " deleted since.",
           path);

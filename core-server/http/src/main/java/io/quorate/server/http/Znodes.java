@@ -16,6 +16,8 @@ import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.queue.QueueZnodes;
 import io.quorate.recipes.queue.WorkQueue;
+import io.quorate.server.web.HttpProblem;
+import io.quorate.server.web.Response;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -121,7 +123,9 @@ final class Znodes {
             ? (isSequential ? CreateMode.EPHEMERAL_SEQUENTIAL : CreateMode.EPHEMERAL)
             : (isSequential ? CreateMode.PERSISTENT_SEQUENTIAL : CreateMode.PERSISTENT);
     CreateOptions options = CreateOptions.of(mode);
-    Op create = Op.create(path, in.data(), in.flag("parents") ? options.withParents() : options);
+    Op create =
+        Parameters.validated(
+            () -> Op.create(path, in.data(), in.flag("parents") ? options.withParents() : options));
     Write write = new Write(clients, request, in, path);
     Write.Attempt attempt =
         (client, further) ->
@@ -173,7 +177,8 @@ final class Znodes {
                       ZnodeStat stat = found.orElse(null);
                       write.checkRevision(stat);
                       if (stat == null) {
-                        throw Problem.Code.NOT_FOUND.because("The znode %s does not exist.", path);
+                        throw HttpProblem.Code.NOT_FOUND.because(
+                            "The znode %s does not exist.", path);
                       }
                       List<Op> ops =
                           List.of(Op.checkCzxid(path, stat.czxid()), change.apply(stat.version()));
@@ -198,7 +203,7 @@ final class Znodes {
     String path = in.path("path");
     String queue = QueueZnodes.queueOfDeadLetter(path);
     if (queue == null) {
-      throw Problem.Code.INVALID_REQUEST.because(
+      throw HttpProblem.Code.INVALID_REQUEST.because(
           "Expected the path of a dead letter, found %s.", path);
     }
     return clients

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.server.web.HttpProblem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +28,7 @@ class HttpPageTest extends HttpFixture {
         .allSatisfy(
             path -> assertThat(page).contains(path.getKey().substring("/v1/".length()) + "`"));
     List<String> codes =
-        Stream.of(Problem.Code.values())
+        Stream.of(HttpProblem.Code.values())
             .map(code -> code.because("").response())
             .map(it -> HttpJson.read(it.body()).path("code").asText())
             .toList();

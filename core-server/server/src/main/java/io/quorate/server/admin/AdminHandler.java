@@ -7,32 +7,29 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.CodecException;
-import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaderValues;
-import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.quorate.data.Identity;
 import io.quorate.server.config.Need;
 import io.quorate.server.config.UserRole;
-import io.quorate.server.security.Remote;
 import io.quorate.server.security.Security;
 import io.quorate.server.transport.Unwatched;
+import io.quorate.server.web.HttpLogin;
+import io.quorate.server.web.HttpProblem;
+import io.quorate.server.web.Response;
+import io.quorate.server.web.User;
 import io.quorate.tls.TlsHandshake;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +47,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private final @Nullable WebConsole console;
   private final Security security;
   private boolean answered;
+  private boolean isForConsole;
 
   /** The requested page, if it belongs to another system. */
   private @Nullable MonitorPage monitorPage;
@@ -68,198 +66,164 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       return; // only the first request is answered
     }
     answered = true;
+    Channel channel = context.channel();
     Throwable wrong = request.decoderResult().cause();
     if (wrong != null) {
-      int code = wrong instanceof TooLongFrameException ? 431 : 400;
-      answer(context, new Page(code, AdminPages.TEXT, "expected an HTTP request\n"));
-      return;
+      throw HttpProblem.malformed(wrong);
     }
     String path = request.uri().split("\\?", 2)[0];
     monitorPage = pages.monitorPage(path);
     boolean acceptsPlainText = monitorPage != null && monitorPage.acceptsPlainText();
     if (security.adminTls().mode() == Need.REQUIRED
         && !acceptsPlainText
-        && !TlsHandshake.isUsedBy(context.channel())) {
-      answer(context, new Page(400, AdminPages.TEXT, "this port requires TLS: use https://\n"));
-      return;
+        && !TlsHandshake.isUsedBy(channel)) {
+      throw HttpProblem.unencrypted();
     }
-
-    String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION);
-    HttpMethod method = request.method();
     if (monitorPage == null
         && console != null
         && (path.equals("/") || path.startsWith("/console/"))) {
-      askConsole(context, console, request, authorization);
-    } else if (path.equals(BackupPage.SAVED_PATH)
-        ? method.equals(HttpMethod.POST)
-        : method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD)) {
-      authorize(context, path, authorization);
-    } else {
+      askConsole(channel, console, request);
+      return;
+    }
+    List<String> methods =
+        path.equals(BackupPage.SAVED_PATH) ? List.of("POST") : List.of("GET", "HEAD");
+    if (!methods.contains(request.method().name())) {
+      HttpProblem problem =
+          HttpProblem.Code.METHOD_NOT_ALLOWED.because(
+              "Expected %s for %s, found %s.",
+              String.join(" or ", methods), path, request.method());
       answer(
-          context,
-          new Page(405, AdminPages.TEXT, "expected GET or HEAD, or POST for /backup/saved\n"));
+          channel,
+          problem.response(),
+          headers -> headers.set(HttpHeaderNames.ALLOW, String.join(", ", methods)));
+    } else if (ignoresLogin(path)) {
+      serve(channel, path, List.of());
+    } else {
+      if (AdminPages.roleFor(path) == UserRole.OPERATOR) {
+        User.requireSameSite(HttpLogin.headersOf(request));
+      }
+      logIn(channel, request, user -> authorize(channel, path, user));
     }
   }
 
-  private void askConsole(
-      ChannelHandlerContext context,
-      WebConsole target,
-      FullHttpRequest request,
-      @Nullable String authorization) {
+  /** A probe must not wait for a login. ZooKeeper ignores the credentials of its open commands. */
+  private boolean ignoresLogin(String path) {
+    return monitorPage == null
+        ? AdminPages.roleFor(path) == UserRole.NONE
+        : monitorPage.admits(List.of());
+  }
+
+  private void logIn(Channel channel, HttpRequest request, Consumer<User> accepted) {
+    new HttpLogin(security, channel, "console")
+        .check(
+            request,
+            user -> {
+              try {
+                accepted.accept(user);
+              } catch (RuntimeException e) { // after a login, this runs outside the pipeline
+                fail(channel, e);
+              }
+            },
+            problem -> fail(channel, problem));
+  }
+
+  private void askConsole(Channel channel, WebConsole target, FullHttpRequest request) {
+    isForConsole = true;
     QueryStringDecoder uri = new QueryStringDecoder(request.uri());
     Map<String, String> parameters = new HashMap<>();
     try {
       uri.parameters().forEach((name, values) -> parameters.put(name, values.get(0)));
     } catch (IllegalArgumentException e) {
-      answer(context, new Page(400, AdminPages.TEXT, "expected a query in URL encoding\n"));
-      return;
+      throw HttpProblem.Code.INVALID_REQUEST.because("Expected a query in URL encoding.");
     }
-    Map<String, String> headers = new HashMap<>();
-    request
-        .headers()
-        .forEach(
-            header -> headers.put(header.getKey().toLowerCase(Locale.ROOT), header.getValue()));
+    Map<String, String> headers = HttpLogin.headersOf(request);
     String method = request.method().name();
     byte[] body = ByteBufUtil.getBytes(request.content());
-    Consumer<List<Identity>> ask =
-        identities -> {
+    logIn(
+        channel,
+        request,
+        user -> {
           var unused =
               target
                   .answer(
                       new WebConsole.Request(
-                          method, uri.rawPath(), parameters, headers, body, identities))
-                  .exceptionally(failure -> failed(context, failure))
-                  .thenAccept(page -> answer(context, page));
-        };
-    if (authorization == null) {
-      ask.accept(Remote.identities(context.channel()));
-    } else {
-      // Not 401, for which the browser would open a dialog of its own.
-      logIn(context, authorization, ask, reason -> new Page(403, AdminPages.TEXT, reason));
-    }
+                          method, uri.rawPath(), parameters, headers, body, user))
+                  .whenComplete(
+                      (response, failure) -> {
+                        if (failure == null) {
+                          answer(channel, response);
+                        } else {
+                          fail(channel, failure);
+                        }
+                      });
+        });
   }
 
-  /**
-   * Answers with a page if the client has its role. The address comes from the connection, never
-   * from a header (CVE-2024-51504).
-   */
-  private void authorize(
-      ChannelHandlerContext context, String path, @Nullable String authorization) {
-    List<Identity> identities = Remote.identities(context.channel());
-    boolean certified = !Remote.certified(context.channel()).isEmpty();
-    if (admits(path, identities) || (authorization == null && certified)) {
-      serve(context, path, identities);
-      return;
-    }
-    if (authorization == null) {
-      answer(context, unauthorized("expected a token, a password or a certificate"));
-      return;
-    }
-    logIn(context, authorization, all -> serve(context, path, all), AdminHandler::unauthorized);
-  }
-
-  /**
-   * @param accepted gets the identities of the connection and of the login
-   * @param refusal makes the answer from the reason
-   */
-  private void logIn(
-      ChannelHandlerContext context,
-      String authorization,
-      Consumer<List<Identity>> accepted,
-      Function<String, Page> refusal) {
-    List<Identity> identities = Remote.identities(context.channel());
-    security
-        .logins()
-        .checkHeader(
-            context.channel(),
-            authorization,
-            user -> accepted.accept(Stream.concat(identities.stream(), Stream.of(user)).toList()),
-            reason -> answer(context, refusal.apply(reason)));
-  }
-
-  private void serve(ChannelHandlerContext context, String path, List<Identity> identities) {
+  private void authorize(Channel channel, String path, User user) {
     UserRole role = monitorPage == null ? AdminPages.roleFor(path) : monitorPage.role();
-    boolean isBackup = path.equals(BackupPage.PATH);
-    if (!admits(path, identities)) {
-      if (isBackup) {
-        backups.denied(identities);
+    boolean admits =
+        monitorPage != null
+            ? monitorPage.admits(user.identities())
+            : user.role().includes(role)
+                || (role == UserRole.VIEWER && security.config().opensMetrics());
+    if (!admits) {
+      if (path.equals(BackupPage.PATH) && !user.verified().isEmpty()) {
+        backups.denied(user.identities());
       }
-      answer(context, forbidden(role, identities));
-    } else if (monitorPage != null) {
-      monitorPage.send(context.channel());
-    } else if (isBackup) {
-      backups.send(context.channel(), identities);
-    } else if (path.equals(BackupPage.SAVED_PATH)) {
-      backups.saved(context.channel());
-    } else {
-      answer(context, pages.page(path));
+      throw user.lacks(role);
     }
+    serve(channel, path, user.identities());
   }
 
-  private boolean admits(String path, List<Identity> identities) {
+  private void serve(Channel channel, String path, List<Identity> identities) {
     if (monitorPage != null) {
-      return monitorPage.admits(identities);
+      monitorPage.send(channel);
+    } else if (path.equals(BackupPage.PATH)) {
+      backups.send(channel, identities);
+    } else if (path.equals(BackupPage.SAVED_PATH)) {
+      backups.saved(channel);
+    } else {
+      answer(channel, pages.page(path));
     }
-    UserRole role = AdminPages.roleFor(path);
-    return (role == UserRole.VIEWER && security.config().opensMetrics())
-        || security.config().auth().roleOf(identities).includes(role);
   }
 
-  private static Page failed(ChannelHandlerContext context, Throwable cause) {
-    LOG.warn(
-        "The admin port failed to answer a request from {}.",
-        context.channel().remoteAddress(),
-        cause);
-    return new Page(
-        500, AdminPages.TEXT, "This request has failed. The log of the server says why.\n");
+  private void fail(Channel channel, Throwable failure) {
+    answer(
+        channel,
+        HttpProblem.of(failure).response(),
+        headers -> {
+          // For the scheme Basic, a browser would open its own dialog in front of the console's
+          // form.
+          if (isForConsole && headers.contains(HttpHeaderNames.WWW_AUTHENTICATE)) {
+            headers.set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer");
+          }
+        });
   }
 
-  private static Page unauthorized(String reason) {
-    return new Page(401, AdminPages.TEXT, reason + "\n");
+  /** Returns the status line and the headers that all responses of this port have. */
+  static HttpResponse headOf(int status, String contentType) {
+    HttpResponse head = Response.headOf(status, contentType, false);
+    head.headers().set(HttpHeaderNames.CONTENT_SECURITY_POLICY, CONTENT_SECURITY_POLICY);
+    return head;
   }
 
-  private static Page forbidden(UserRole role, List<Identity> identities) {
-    String name = role.name().toLowerCase(Locale.ROOT);
-    return new Page(
-        403,
-        AdminPages.TEXT,
-        "this page needs the role %s (auth.%ss), but the client is %s\n"
-            .formatted(name, name, identities));
+  /** Sends a response and closes the connection. Any thread. */
+  static void answer(Channel channel, Response response) {
+    answer(channel, response, headers -> {});
   }
 
-  private static void answer(ChannelHandlerContext context, Page page) {
-    answer(context.channel(), page);
-  }
-
-  static void setHeaders(HttpResponse response, String contentType) {
-    response
-        .headers()
-        .set(HttpHeaderNames.CONTENT_TYPE, contentType)
-        .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
-        .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, CONTENT_SECURITY_POLICY)
-        .set("x-content-type-options", "nosniff")
-        .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
-  }
-
-  /** Sends a page and closes the connection. Any thread. */
-  static void answer(Channel channel, Page page) {
-    byte[] body = page.body();
-    FullHttpResponse response =
-        new DefaultFullHttpResponse(
-            HttpVersion.HTTP_1_1,
-            HttpResponseStatus.valueOf(page.httpStatus()),
-            Unpooled.wrappedBuffer(body));
-    setHeaders(response, page.contentType());
-    response.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, body.length);
-    if (page.httpStatus() == HttpResponseStatus.METHOD_NOT_ALLOWED.code()) {
-      response.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD");
-    }
-    if (page.httpStatus() == HttpResponseStatus.UNAUTHORIZED.code()) {
-      response
-          .headers()
-          .set(HttpHeaderNames.WWW_AUTHENTICATE, List.of("Basic realm=\"quorate\"", "Bearer"));
-    }
-    channel.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+  private static void answer(Channel channel, Response response, Consumer<HttpHeaders> edit) {
+    HttpResponse head = headOf(response.status(), response.contentType());
+    edit.accept(head.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, response.body().length));
+    channel
+        .writeAndFlush(
+            new DefaultFullHttpResponse(
+                head.protocolVersion(),
+                head.status(),
+                Unpooled.wrappedBuffer(response.body()),
+                head.headers(),
+                EmptyHttpHeaders.INSTANCE))
+        .addListener(ChannelFutureListener.CLOSE);
   }
 
   @Override
@@ -268,7 +232,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       LOG.debug("admin port: closed {}: {}", context.channel().remoteAddress(), cause.toString());
       Unwatched.close(context.channel());
     } else {
-      answer(context, failed(context, cause));
+      fail(context.channel(), cause);
     }
   }
 }

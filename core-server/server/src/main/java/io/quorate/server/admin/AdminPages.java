@@ -2,7 +2,10 @@ package io.quorate.server.admin;
 
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.UserRole;
+import io.quorate.server.json.Json;
 import io.quorate.server.status.NodeStatus;
+import io.quorate.server.web.HttpProblem;
+import io.quorate.server.web.Response;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -17,7 +20,7 @@ public final class AdminPages {
   public static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
 
   private static final int OK = 200;
-  private static final int NOT_FOUND = 404;
+
   private static final int UNAVAILABLE = 503;
 
   private final Supplier<NodeStatus> status;
@@ -59,7 +62,7 @@ public final class AdminPages {
     };
   }
 
-  Page page(String path) {
+  Response page(String path) {
     Supplier<String> scrape = metrics;
     switch (path) {
       case "/live":
@@ -67,16 +70,16 @@ public final class AdminPages {
       case "/ready":
         return verdict(probes().ready());
       case "/status":
-        // The field xid has no meaning here, but the page has always begun with it.
-        String fields = RecordJson.of(status.get().toServerStatus(clock)).substring(1);
-        return new Page(OK, JSON, "{\"xid\":0," + fields + "\n");
+        return new Response(OK, JSON, Json.of(status.get().toServerStatus(clock)) + "\n");
       case "/metrics":
-        return scrape == null
-            ? new Page(NOT_FOUND, TEXT, "this server has no registry for Prometheus\n")
-            : new Page(OK, PROMETHEUS, scrape.get());
+        if (scrape == null) {
+          throw HttpProblem.Code.NO_SUCH_ENDPOINT.because(
+              "This server has no registry for Prometheus.");
+        }
+        return new Response(OK, PROMETHEUS, scrape.get());
       default:
-        return new Page(
-            NOT_FOUND, TEXT, "there are /live, /ready, /metrics, /status and /backup\n");
+        throw HttpProblem.Code.NO_SUCH_ENDPOINT.because(
+            "This port has /live, /ready, /metrics, /status and /backup.");
     }
   }
 
@@ -90,7 +93,7 @@ public final class AdminPages {
     return new Probes(status.get(), logBusyNanos.getAsLong(), clock);
   }
 
-  private static Page verdict(Probes.Verdict verdict) {
-    return new Page(verdict.ok() ? OK : UNAVAILABLE, TEXT, verdict.reason() + "\n");
+  private static Response verdict(Probes.Verdict verdict) {
+    return new Response(verdict.ok() ? OK : UNAVAILABLE, TEXT, verdict.reason() + "\n");
   }
 }

@@ -2,10 +2,18 @@ package io.quorate.server.admin;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.codec.DecoderResult;
+import io.netty.handler.codec.TooLongFrameException;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpMessage;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpUtil;
 import io.quorate.protocol.LogLimit;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.config.Need;
@@ -159,8 +167,34 @@ public final class AdminServer implements AutoCloseable {
                 new HttpDecoderConfig()
                     .setMaxInitialLineLength(LINE_BYTES_MAX)
                     .setMaxHeaderSize(HEADER_BYTES_MAX)))
-        .addLast(new HttpObjectAggregator(BODY_BYTES_MAX, true))
+        .addLast(new Aggregator())
         .addLast(present.get());
+  }
+
+  /** Passes a request that is too large on as malformed, because Netty's own answer has no body. */
+  private static final class Aggregator extends HttpObjectAggregator {
+    Aggregator() {
+      super(BODY_BYTES_MAX);
+    }
+
+    @Override
+    protected @Nullable Object newContinueResponse(
+        HttpMessage start, int bytesMax, ChannelPipeline pipeline) {
+      return HttpUtil.is100ContinueExpected(start) && !isContentLengthInvalid(start, bytesMax)
+          ? super.newContinueResponse(start, bytesMax, pipeline)
+          : null;
+    }
+
+    @Override
+    protected void handleOversizedMessage(ChannelHandlerContext context, HttpMessage oversized) {
+      HttpMessage failed =
+          new DefaultFullHttpRequest(oversized.protocolVersion(), HttpMethod.POST, "/");
+      failed.setDecoderResult(
+          DecoderResult.failure(
+              new TooLongFrameException(
+                  "Expected a body of at most " + BODY_BYTES_MAX + " bytes.")));
+      context.fireChannelRead(failed);
+    }
   }
 
   /** Closes the port, every connection and the thread. */

@@ -5,17 +5,16 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.handler.codec.http.DefaultHttpContent;
-import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpResponse;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.quorate.data.Identity;
 import io.quorate.server.threads.Threads;
 import io.quorate.server.transport.PendingConnections;
 import io.quorate.server.transport.Unwatched;
+import io.quorate.server.web.HttpProblem;
+import io.quorate.server.web.Response;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -63,10 +62,13 @@ final class BackupPage {
             Thread.currentThread().getName() + "-backup",
             () -> {
               try {
-                source.saved();
-                AdminHandler.answer(channel, new Page(200, AdminPages.TEXT, "recorded\n"));
-              } catch (IOException e) {
-                AdminHandler.answer(channel, new Page(409, AdminPages.TEXT, e.getMessage() + "\n"));
+                if (!source.saved()) {
+                  throw HttpProblem.Code.CONFLICT.because(
+                      "This server has sent no backup since its start.");
+                }
+                AdminHandler.answer(channel, new Response(200, AdminPages.TEXT, "recorded\n"));
+              } catch (IOException | RuntimeException e) {
+                AdminHandler.answer(channel, HttpProblem.of(e).response());
               }
             });
   }
@@ -74,8 +76,7 @@ final class BackupPage {
   /** Begins the transfer. Called on the event loop of the channel. */
   void send(Channel channel, List<Identity> client) {
     if (!busy.compareAndSet(false, true)) {
-      refuse(channel, "it is sending another backup");
-      return;
+      throw unavailable("it is sending another backup");
     }
     limited.remove(channel);
     var unused =
@@ -85,12 +86,14 @@ final class BackupPage {
 
   private void transfer(Channel channel, List<Identity> client) {
     Body body = new Body(channel);
-    String failure = null;
+    HttpProblem failure = null;
     try {
       source.write(client, body);
-    } catch (IOException | RuntimeException e) {
-      failure = e instanceof IOException ? e.getMessage() : e.toString();
-      LOG.warn("A backup for {} failed: {}", channel.remoteAddress(), failure);
+    } catch (IOException e) {
+      LOG.warn("A backup for {} failed: {}", channel.remoteAddress(), e.getMessage());
+      failure = unavailable(String.valueOf(e.getMessage()));
+    } catch (RuntimeException e) {
+      failure = HttpProblem.of(e);
     } finally {
       busy.set(false);
     }
@@ -104,14 +107,12 @@ final class BackupPage {
     } else if (body.begun) {
       Unwatched.close(channel); // without the last chunk, so that the client notices the failure
     } else {
-      refuse(channel, failure);
+      AdminHandler.answer(channel, failure.response());
     }
   }
 
-  private static void refuse(Channel channel, String reason) {
-    AdminHandler.answer(
-        channel,
-        new Page(503, AdminPages.TEXT, "this server cannot make a backup: " + reason + "\n"));
+  private static HttpProblem unavailable(String reason) {
+    return HttpProblem.Code.UNAVAILABLE.because("This server cannot make a backup: %s.", reason);
   }
 
   /** Sends the head of the response before its first byte. Each write waits for the socket. */
@@ -132,12 +133,8 @@ final class BackupPage {
     public void write(byte[] bytes, int offset, int length) throws IOException {
       if (!begun) {
         begun = true;
-        HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
-        head.headers()
-            .set(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_OCTET_STREAM)
-            .set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED)
-            .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
-            .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+        HttpResponse head = AdminHandler.headOf(200, "application/octet-stream");
+        head.headers().set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
         send(head);
       }
       send(new DefaultHttpContent(Unpooled.wrappedBuffer(bytes, offset, length)));

@@ -17,9 +17,10 @@ public interface BackupSource {
   /**
    * Records that the client has stored the last backup. Blocks.
    *
-   * @throws IOException if no backup was sent, or the record cannot be written
+   * @return false if this server has sent no backup
+   * @throws IOException if the record cannot be written
    */
-  void saved() throws IOException;
+  boolean saved() throws IOException;
 
   /** A client without the role has asked for a backup. Must not block. */
   void denied(List<Identity> client);

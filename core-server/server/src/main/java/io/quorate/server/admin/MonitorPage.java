@@ -3,6 +3,7 @@ package io.quorate.server.admin;
 import io.netty.channel.Channel;
 import io.quorate.data.Identity;
 import io.quorate.server.config.UserRole;
+import io.quorate.server.web.Response;
 import java.util.List;
 
 /** A page for the monitors of another system, such as a command of ZooKeeper's AdminServer. */
@@ -24,7 +25,7 @@ public interface MonitorPage {
   void send(Channel channel);
 
   /** Returns a page with a fixed content, which all clients may read. */
-  static MonitorPage of(Page page) {
+  static MonitorPage of(Response page) {
     return new MonitorPage() {
       @Override
       public boolean admits(List<Identity> client) {

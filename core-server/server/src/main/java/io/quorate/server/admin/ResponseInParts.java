@@ -5,12 +5,9 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http.DefaultHttpContent;
-import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponse;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpVersion;
 import io.quorate.server.transport.Unwatched;
 
 /**
@@ -32,8 +29,7 @@ public final class ResponseInParts {
     ByteBuf part = ByteBufUtil.writeUtf8(channel.alloc(), text);
     if (!begun) {
       begun = true;
-      HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
-      AdminHandler.setHeaders(head, contentType);
+      HttpResponse head = AdminHandler.headOf(200, contentType);
       if (last) {
         head.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, part.readableBytes());
       }

@@ -1,7 +1,8 @@
 package io.quorate.server.admin;
 
-import io.quorate.data.Identity;
-import java.util.List;
+import io.quorate.server.web.HttpProblem;
+import io.quorate.server.web.Response;
+import io.quorate.server.web.User;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -15,7 +16,6 @@ public interface WebConsole extends AutoCloseable {
    *
    * @param parameters of the query, decoded
    * @param headers by their names in lower case
-   * @param identities the address of the client, and what its certificate and its login prove
    */
   record Request(
       String method,
@@ -23,10 +23,13 @@ public interface WebConsole extends AutoCloseable {
       Map<String, String> parameters,
       Map<String, String> headers,
       byte[] body,
-      List<Identity> identities) {}
+      User user) {}
 
-  /** Answers a browser. The console checks roles and permissions itself. */
-  CompletableFuture<Page> answer(Request request);
+  /**
+   * Answers a browser. The console checks roles and permissions itself. It refuses a request with
+   * an {@link HttpProblem}, at once or through the future.
+   */
+  CompletableFuture<Response> answer(Request request);
 
   /** Answers a question from the console of another server. */
   CompletableFuture<byte[]> answerPeer(byte[] question);

@@ -6,7 +6,7 @@
  * hangs.
  *
  * <p>Starting points: {@link io.quorate.server.admin.AdminServer}, {@link
- * io.quorate.server.admin.Health}.
+ * io.quorate.server.admin.AdminPages}.
  */
 @NullMarked
 package io.quorate.server.admin;

@@ -2,13 +2,14 @@ package io.quorate.server.audit;
 
 import io.quorate.data.Zxid;
 import io.quorate.server.access.AclText;
-import io.quorate.server.base.JsonText;
+import io.quorate.server.json.FlatJson;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON of an entry in the audit log. It never contains the data of a znode. */
@@ -45,30 +46,18 @@ final class AuditLine {
   /** Returns the line with its line end. Empty fields are left out. */
   static String of(JournalEntry entry) {
     Actor actor = entry.actor();
-    StringBuilder json = new StringBuilder("{\"time\":\"");
-    json.append(Instant.ofEpochMilli(entry.timeMillis())).append('"');
-    add(json, "zxid", Zxid.format(entry.zxid()));
-    add(json, "session", actor.sessionId() == 0 ? "" : Zxid.format(actor.sessionId()));
-    add(json, "address", actor.address());
-    add(json, "identities", actor.identities());
-    add(json, "operation", entry.operation());
-    add(json, "path", entry.path());
-    add(json, "acl", entry.acl().stream().map(AclText::of).toList());
-    add(json, "result", entry.result());
-    add(json, "detail", entry.detail());
-    return json.append("}\n").toString();
-  }
-
-  private static void add(StringBuilder json, String name, String value) {
-    if (!value.isEmpty()) {
-      json.append(",\"").append(name).append("\":").append(JsonText.quote(value));
-    }
-  }
-
-  private static void add(StringBuilder json, String name, List<String> values) {
-    if (!values.isEmpty()) {
-      json.append(",\"").append(name).append("\":");
-      json.append(values.stream().map(JsonText::quote).collect(Collectors.joining(",", "[", "]")));
-    }
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("time", Instant.ofEpochMilli(entry.timeMillis()).toString());
+    json.put("zxid", Zxid.format(entry.zxid()));
+    json.put("session", actor.sessionId() == 0 ? "" : Zxid.format(actor.sessionId()));
+    json.put("address", actor.address());
+    json.put("identities", actor.identities());
+    json.put("operation", entry.operation());
+    json.put("path", entry.path());
+    json.put("acl", entry.acl().stream().map(AclText::of).toList());
+    json.put("result", entry.result());
+    json.put("detail", entry.detail());
+    json.values().removeIf(value -> value.equals("") || value.equals(List.of()));
+    return FlatJson.of(json) + "\n";
   }
 }

@@ -34,14 +34,15 @@ public final class LastBackup {
     sent = at;
   }
 
-  synchronized void saved() throws IOException {
+  synchronized boolean saved() throws IOException {
     Instant at = sent;
     if (at == null) {
-      throw new IOException("this server has sent no backup since its start");
+      return false;
     }
     Path temporary = Files.writeString(file.resolveSibling("last-backup.new"), at + "\n");
     Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
     saved = at;
+    return true;
   }
 
   /** Returns the age in seconds; infinity if there is no backup. */

@@ -76,8 +76,8 @@ public final class LiveBackups implements BackupSource {
   }
 
   @Override
-  public void saved() throws IOException {
-    last.saved();
+  public boolean saved() throws IOException {
+    return last.saved();
   }
 
   /** The copy must not bring the disk near its reserve, where the server would refuse writes. */

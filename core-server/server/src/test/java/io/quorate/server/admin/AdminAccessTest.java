@@ -19,6 +19,7 @@ import io.quorate.server.node.RealClock;
 import io.quorate.server.security.Security;
 import io.quorate.server.security.Users;
 import io.quorate.server.transport.PendingConnections;
+import io.quorate.server.web.Response;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -57,7 +58,7 @@ class AdminAccessTest {
 
       @Override
       public void send(Channel channel) {
-        AdminHandler.answer(channel, new Page(200, AdminPages.TEXT, ""));
+        AdminHandler.answer(channel, new Response(200, AdminPages.TEXT, ""));
       }
     };
   }

@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.quorate.data.Identity;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.ServerConfig;
@@ -11,6 +14,8 @@ import io.quorate.server.node.RealClock;
 import io.quorate.server.security.Security;
 import io.quorate.server.security.Users;
 import io.quorate.server.status.NodeStatus;
+import io.quorate.server.web.HttpProblem;
+import io.quorate.server.web.Response;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -35,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 /**
  * Goal: the admin port answers every request, whatever it contains and whatever state the node is
@@ -92,7 +98,7 @@ class AdminServerTest {
   }
 
   private static String get(InetSocketAddress address, String path) throws IOException {
-    return exchange(address, "GET " + path + " HTTP/1.1\r\nHost: x\r\n\r\n");
+    return exchange(address, "GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n");
   }
 
   @ParameterizedTest
@@ -101,35 +107,50 @@ class AdminServerTest {
     "GET, /ready, 200, ready",
     "GET, /metrics, 200, a_total 1.0",
     "GET, /live?verbose, 200, live",
-    "GET, /, 404, 'there are /live, /ready, /metrics, /status and /backup'",
-    "GET, /liveness, 404, there are",
-    "POST, /live, 405, expected GET or HEAD",
-    "DELETE, /nowhere, 405, expected GET or HEAD",
+    "GET, /, 404, 'This port has /live, /ready, /metrics, /status and /backup'",
+    "GET, /liveness, 404, This port has",
+    "POST, /live, 405, Expected GET or HEAD",
+    "DELETE, /nowhere, 405, Expected GET or HEAD",
   })
   @Tag("smoke")
   void request_isAnswered(String method, String path, int code, String body) throws IOException {
-    String answer = exchange(start(), method + " " + path + " HTTP/1.1\r\nHost: x\r\n\r\n");
+    String answer = exchange(start(), method + " " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n");
     assertThat(answer).startsWith("HTTP/1.1 " + code + " ");
-    assertThat(answer.substring(answer.indexOf("\r\n\r\n") + 4)).startsWith(body);
+    assertThat(answer.substring(answer.indexOf("\r\n\r\n") + 4)).contains(body);
+    assertThat(answer.contains("application/problem+json")).isEqualTo(code >= 400);
     assertThat(answer).containsIgnoringCase("connection: close");
     assertThat(answer.contains("allow: GET, HEAD")).isEqualTo(code == 405);
   }
 
   @Test
-  void pageThatFails_isAnsweredWithAnError() throws IOException {
+  void faultOfTheServer_isALogged500(@TempDir Path directory) throws IOException {
+    addOperator(directory);
+    backups =
+        new FixedBackups() {
+          @Override
+          public void write(List<Identity> client, OutputStream out) {
+            throw new IllegalArgumentException("broken backup");
+          }
+
+          @Override
+          public boolean saved() {
+            throw new IllegalArgumentException("broken record");
+          }
+        };
     InetSocketAddress address =
         start(
             AdminServer.Options.of(LOOPBACK, 0),
             () -> {
-              throw new IllegalStateException("broken meters");
+              throw new IllegalArgumentException("broken meters");
             });
     servers
         .get(0)
         .serve(
             new WebConsole() {
               @Override
-              public CompletableFuture<Page> answer(Request request) {
-                return CompletableFuture.failedFuture(new IllegalStateException("broken console"));
+              public CompletableFuture<Response> answer(Request request) {
+                return CompletableFuture.failedFuture(
+                    new IllegalArgumentException("broken console"));
               }
 
               @Override
@@ -141,13 +162,29 @@ class AdminServerTest {
               public void close() {}
             });
 
-    assertThat(get(address, "/console/api/overview")).startsWith("HTTP/1.1 500 ");
-    assertThat(get(address, "/metrics")).startsWith("HTTP/1.1 500 ");
+    Logger logger = (Logger) LoggerFactory.getLogger(HttpProblem.class);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    logger.addAppender(log);
+    try {
+      assertThat(get(address, "/metrics")).startsWith("HTTP/1.1 500 ");
+      for (String line :
+          List.of(
+              "GET /console/api/overview", "GET /metrics", "GET /backup", "POST /backup/saved")) {
+        assertThat(exchange(address, line + " HTTP/1.1\r\nAuthorization: Bearer ops\r\n\r\n"))
+            .startsWith("HTTP/1.1 500 ")
+            .contains("internal-error")
+            .doesNotContain("broken");
+      }
+      assertThat(log.list).hasSize(5);
+    } finally {
+      logger.detachAppender(log);
+    }
   }
 
   @Test
   void head_getsTheHeadersOnly() throws IOException {
-    String answer = exchange(start(), "HEAD /live HTTP/1.1\r\nHost: x\r\n\r\n");
+    String answer = exchange(start(), "HEAD /live HTTP/1.1\r\nHost: localhost\r\n\r\n");
     assertThat(answer).startsWith("HTTP/1.1 200 ").contains("content-length: 5");
     assertThat(answer).endsWith("\r\n\r\n");
   }
@@ -156,7 +193,7 @@ class AdminServerTest {
   void status_isTheSamePictureAsJson() throws IOException {
     assertThat(get(start(), "/status"))
         .contains("content-type: application/json")
-        .contains("{\"xid\":0,\"serverId\":1,\"role\":\"follower\",\"leaderId\":3,\"epoch\":5")
+        .contains("{\"serverId\":1,\"role\":\"follower\",\"leaderId\":3,\"epoch\":5")
         .contains("\"appliedZxid\":\"0x500000064\"")
         .contains("\"digest\":\"fffffffffffffffe\"")
         .contains("\"reason\":\"\",\"alarm\":\"\"")
@@ -181,16 +218,18 @@ class AdminServerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"line, 431", "header, 431", "body, 413", "garbage, 400"})
+  @CsvSource({"line, 413", "header, 413", "body, 413", "garbage, 400"})
   void largeOrBrokenRequest_isRefused(String what, int code) throws IOException {
     String request =
         switch (what) {
-          case "line" -> "GET /" + "x".repeat(10_000) + " HTTP/1.1\r\nHost: x\r\n\r\n";
+          case "line" -> "GET /" + "x".repeat(10_000) + " HTTP/1.1\r\nHost: localhost\r\n\r\n";
           case "header" -> "GET /live HTTP/1.1\r\nX: " + "x".repeat(10_000) + "\r\n\r\n";
           case "body" -> "GET /live HTTP/1.1\r\nContent-Length: 500000\r\n\r\n";
           default -> "\u0000\u0001 garbage\r\n\r\n";
         };
-    assertThat(exchange(start(), request)).startsWith("HTTP/1.1 " + code + " ");
+    assertThat(exchange(start(), request))
+        .startsWith("HTTP/1.1 " + code + " ")
+        .contains("urn:quorate:problem:");
   }
 
   @Test

@@ -15,7 +15,9 @@ class FixedBackups implements BackupSource {
   }
 
   @Override
-  public void saved() {}
+  public boolean saved() {
+    return true;
+  }
 
   @Override
   public void denied(List<Identity> client) {}

@@ -1,7 +1,6 @@
 package io.quorate.server.cli.backup;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.server.base.Progress;
 import io.quorate.server.cli.command.ClientOptions;
 import io.quorate.server.cli.io.CommandFailure;
@@ -21,7 +20,7 @@ import java.util.List;
  * @param url of that server
  */
 record BackupDownload(String url, InputStream body) {
-  private static final int REASON_BYTES_MAX = 1_000;
+  private static final int REASON_BYTES_MAX = 16 << 10;
 
   static boolean isUrl(String text) {
     return text.startsWith("http://") || text.startsWith("https://");
@@ -83,17 +82,17 @@ record BackupDownload(String url, InputStream body) {
         || status == HttpURLConnection.HTTP_FORBIDDEN) {
       throw new CommandFailure(
           ExitCodes.FAILED,
-          "%s: %s. Log in as an operator with --token-file, --auth or --tls."
-              .formatted(url, reason));
+          "%s: %s Use --token-file, --auth or --tls to log in.".formatted(url, reason));
     }
     throw new IOException(reason);
   }
 
+  /** Returns the detail of the server's problem, or the status if the answer comes from a proxy. */
   private static String reason(HttpURLConnection connection) throws IOException {
     try (InputStream body = connection.getErrorStream()) {
-      return body == null
-          ? "expected a backup, found HTTP status " + connection.getResponseCode()
-          : new String(body.readNBytes(REASON_BYTES_MAX), UTF_8).strip();
+      return body != null && "application/problem+json".equals(connection.getContentType())
+          ? new ObjectMapper().readTree(body.readNBytes(REASON_BYTES_MAX)).path("detail").asText()
+          : "Expected the HTTP status 200, found " + connection.getResponseCode() + ".";
     }
   }
 }

@@ -2,10 +2,10 @@ package io.quorate.server.cli.members;
 
 import io.quorate.data.ServerStatus;
 import io.quorate.data.Zxid;
-import io.quorate.server.admin.RecordJson;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.json.Json;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -60,7 +60,7 @@ public final class StatusCommand implements Callable<Integer> {
     List<ServerStatus> answers = survey.statuses();
     List<String> alarms = survey.alarms();
     if (json) {
-      quorate.print(RecordJson.of(new JsonOutput(answers, alarms)));
+      quorate.print(Json.of(new JsonOutput(answers, alarms)));
     } else {
       survey.table(HEADINGS, StatusCommand::row).forEach(quorate::print);
       for (ServerStatus status : answers) {

@@ -61,6 +61,17 @@ function setOffline(offline) {
   if (offline !== shared.offline) update({ offline, revision: shared.revision + (offline ? 0 : 1) });
 }
 
+async function problemOf(response, isProbe) {
+  const transient = response.status >= 500;
+  if (response.headers.get('Content-Type') !== 'application/problem+json') {
+    return { problem: `A proxy answered with the status ${response.status}.`, transient };
+  }
+  const { code, detail } = await response.json();
+  if (isProbe) setOffline(false);
+  // A view that has reached a limit is expensive, so it must not be repeated soon.
+  return { problem: detail, transient, pauseMillis: code === 'limit-reached' ? PAUSE_MILLIS_MAX : 0 };
+}
+
 /** Resolves to { data, problem, pauseMillis, transient }. Never rejects. */
 export async function call(method, body, authorization = shared.authorization) {
   const headers = {
@@ -74,19 +85,12 @@ export async function call(method, body, authorization = shared.authorization) {
   const isProbe = method === 'me' || method === 'overview';
   try {
     const response = await fetch('console/api/' + method, { ...options, signal: AbortSignal.timeout(TIMEOUT_MILLIS) });
-    const type = response.headers.get('Content-Type');
-    const transient = response.status >= 500;
-    if (type === 'application/problem+json') return { problem: (await response.json()).detail };
-    if (type !== 'application/json') {
-      // A busy console answers like this, and so does a proxy in front of a dead server.
-      const text = type?.startsWith('text/plain') && (await response.text());
-      return { problem: text || `The server answered with ${response.status}.`, transient };
-    }
+    if (!response.ok) return await problemOf(response, isProbe);
     const result = await response.json();
     if (method.startsWith('v1/')) return { data: result };
     serverMillis = result.nowMillis;
     if (isProbe) setOffline(false);
-    return { ...result, transient };
+    return result;
   } catch {
     if (isProbe) setOffline(true);
     const unknown = method.startsWith('v1/') ? ' It may have made the change.' : '';

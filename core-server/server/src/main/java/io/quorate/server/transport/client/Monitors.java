@@ -1,8 +1,7 @@
 package io.quorate.server.transport.client;
 
-import io.quorate.server.admin.AdminPages;
 import io.quorate.server.admin.MonitorPage;
-import io.quorate.server.admin.Page;
+import io.quorate.server.web.HttpProblem;
 import org.jspecify.annotations.Nullable;
 
 /** The HTTP pages for the monitors of another system. Thread-safe. */
@@ -17,6 +16,7 @@ public interface Monitors {
 
   /** Returns the page for any path at the port for metrics. */
   default MonitorPage atMetricsPort(String path) {
-    return MonitorPage.of(new Page(404, AdminPages.TEXT, "this port serves only /metrics\n"));
+    return MonitorPage.of(
+        HttpProblem.Code.NO_SUCH_ENDPOINT.because("This port serves only /metrics.").response());
   }
 }

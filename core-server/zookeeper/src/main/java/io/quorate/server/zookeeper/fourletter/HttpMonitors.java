@@ -6,7 +6,6 @@ import io.netty.channel.EventLoop;
 import io.quorate.data.Identity;
 import io.quorate.server.admin.AdminPages;
 import io.quorate.server.admin.MonitorPage;
-import io.quorate.server.admin.Page;
 import io.quorate.server.admin.ResponseInParts;
 import io.quorate.server.config.FourLetterWord;
 import io.quorate.server.config.ServerConfig;
@@ -15,6 +14,7 @@ import io.quorate.server.request.ServerView;
 import io.quorate.server.transport.client.ClientPort;
 import io.quorate.server.transport.client.Monitors;
 import io.quorate.server.transport.client.ServerInfo;
+import io.quorate.server.web.Response;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -70,8 +70,8 @@ public final class HttpMonitors implements Monitors {
         command.isSlow() ? writer -> writer.sendSlow(answer) : writer -> writer.send(answer.get()));
   }
 
-  private static Page index(String root) {
-    return new Page(
+  private static Response index(String root) {
+    return new Response(
         200,
         "text/html; charset=utf-8",
         Stream.of(AdminCommand.values())
@@ -80,15 +80,16 @@ public final class HttpMonitors implements Monitors {
   }
 
   /** ZooKeeper answers 200 for an unknown command. A script must not take that for a snapshot. */
-  private static Page refusal(String name) {
+  private static Response refusal(String name) {
     String primary = UNSUPPORTED.getOrDefault(name, name);
     if (!UNSUPPORTED.containsValue(primary)) {
-      return new Page(200, AdminPages.JSON, CommandAnswer.error(name, "Unknown command: " + name));
+      return new Response(
+          200, AdminPages.JSON, CommandAnswer.error(name, "Unknown command: " + name));
     }
     String error =
         "This server has only the commands that read. Use quorate backup and quorate restore, or"
             + " the four-letter words crst, srst and stmk.";
-    return new Page(501, AdminPages.JSON, CommandAnswer.error(primary, error));
+    return new Response(501, AdminPages.JSON, CommandAnswer.error(primary, error));
   }
 
   /** A zoo.cfg sets {@code insecure}, and its scrapers use plain text despite admin.forceHttps. */

@@ -1,6 +1,6 @@
 package io.quorate.server.zookeeper.fourletter;
 
-import io.quorate.server.base.JsonText;
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
@@ -100,13 +100,13 @@ final class PagedJson {
 
   private PagedJson key(Object key) {
     separate();
-    out.append(JsonText.quote(key.toString())).append(" : ");
+    out.append(quote(key.toString())).append(" : ");
     return this;
   }
 
   private PagedJson scalar(@Nullable Object value) {
     boolean plain = value == null || value instanceof Number || value instanceof Boolean;
-    out.append(plain ? String.valueOf(value) : JsonText.quote(String.valueOf(value)));
+    out.append(plain ? String.valueOf(value) : quote(String.valueOf(value)));
     return this;
   }
 
@@ -119,5 +119,9 @@ final class PagedJson {
 
   private String newLine() {
     return "\n" + "  ".repeat(Collections.frequency(open, '}'));
+  }
+
+  private static String quote(String text) {
+    return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
   }
 }

@@ -1,4 +1,4 @@
-package io.quorate.server.http;
+package io.quorate.server.web;
 
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
@@ -9,6 +9,7 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UserRole;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -40,7 +41,7 @@ public record User(List<Identity> identities, UserRole role, String via) {
    * @param headers by their names in lower case
    * @param claimed the identities of the connection and of the login
    */
-  public static User of(
+  static User of(
       Map<String, String> headers, List<Identity> claimed, ServerConfig config, String via) {
     boolean trustsLoopback =
         hasSafeHost(headers)
@@ -53,12 +54,23 @@ public record User(List<Identity> identities, UserRole role, String via) {
     return new User(identities, config.auth().roleOf(identities), via);
   }
 
-  static boolean hasSafeHost(Map<String, String> headers) {
-    return SAFE_HOST.matcher(headers.getOrDefault("host", "")).matches();
+  /** Returns false if the request may result from DNS rebinding. Browsers always send a host. */
+  public static boolean hasSafeHost(Map<String, String> headers) {
+    return SAFE_HOST.matcher(headers.getOrDefault("host", "localhost")).matches();
   }
 
-  /** Whether a browser has sent the request for a page of another site. */
-  public static boolean isCrossSite(Map<String, String> headers) {
+  /**
+   * Refuses a page of another site, which must not use the address or the certificate of its
+   * visitor.
+   */
+  public static void requireSameSite(Map<String, String> headers) {
+    if (isCrossSite(headers)) {
+      throw HttpProblem.Code.FORBIDDEN.because(
+          "This server does not answer the pages of other sites.");
+    }
+  }
+
+  private static boolean isCrossSite(Map<String, String> headers) {
     String site = headers.get("sec-fetch-site");
     if (site != null) {
       return site.endsWith("-site");
@@ -69,7 +81,7 @@ public record User(List<Identity> identities, UserRole role, String via) {
   }
 
   /** Returns the IP address; empty if {@link #identities} omits it. */
-  String address() {
+  public String address() {
     return identities.stream()
         .filter(each -> each.scheme().equals(Identity.IP))
         .map(Identity::id)
@@ -87,5 +99,17 @@ public record User(List<Identity> identities, UserRole role, String via) {
   /** Whether an access control list gives this user a permission of {@link Acl}. */
   public boolean may(int permission, List<Acl> acl) {
     return role == UserRole.ADMIN || Access.allows(acl, permission, identities);
+  }
+
+  /**
+   * Returns the answer to a request that needs a higher role: 401 before a login, and 403 after it.
+   */
+  public HttpProblem lacks(UserRole needed) {
+    String name = needed.name().toLowerCase(Locale.ROOT);
+    String rule = "This request needs the role %s (auth.%ss)".formatted(name, name);
+    return verified().isEmpty()
+        ? HttpProblem.Code.LOGIN_REQUIRED.because(
+            "%s. Log in with a token, a password or a certificate.", rule)
+        : HttpProblem.Code.FORBIDDEN.because("%s, but the client is %s.", rule, identities);
   }
 }

@@ -1,0 +1,125 @@
+package io.quorate.server.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.recipes.CodecException;
+import io.quorate.server.web.Response;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Only bad input gets the status 400, and bad input never gets 500. */
+class ErrorsTest extends HttpFixture {
+  @Test
+  void unexpectedException_isAFaultOfTheServer() {
+    for (Throwable fault :
+        List.of(
+            new IllegalArgumentException("secret"),
+            new CodecException("secret", new IOException()))) {
+      Response response = ClientFailures.toProblem(new CompletionException(fault)).response();
+      assertThat(response.status()).isEqualTo(500);
+      assertThat(response.body()).asString().doesNotContain("secret");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void damagedInstance_isRepairedByItsNextRegistration() throws InterruptedException {
+    Caller http = start(1);
+    String lease = http.lease();
+    Object[] instance = {"service", "s", "id", "i", "lease", lease, "host", "h", "port", 1};
+    http.post("services/register", instance).ok();
+    java("other").client().set("/services/s/i", bytes("{oops"));
+
+    assertThat(http.post("services/drain", "service", "s", "id", "i", "lease", lease).detail())
+        .contains("Register it again");
+    http.post("services/register", instance).ok();
+    assertThat(http.get("services/instances?service=s").ok().path("instances")).hasSize(1);
+  }
+
+  @Test
+  @Tag("slow")
+  void blockedFolderOfReceipts_isNamed_andIsNoMistakeOfTheCaller() throws IOException {
+    Caller http = start(1);
+    http.post("znodes/create", "path", "/.receipt-http", "lease", http.lease()).ok();
+    http.post("znodes/create", "path", "/a").ok();
+    RawConnection connection = closing(new RawConnection(http.port));
+
+    assertThat(Operation.all())
+        .filteredOn(operation -> operation.headers().containsKey(Operation.KEY))
+        .isNotEmpty()
+        .allSatisfy(
+            operation -> {
+              String path = operation.id().equals("createZnode") ? "/b" : "/a";
+              Call call =
+                  operation.with(Map.of("path", path, "value", "x")).header(Operation.KEY, "k");
+              RawConnection.Answer answer = connection.ask(call);
+              assertThat(answer.code()).isEqualTo("unavailable");
+              assertThat(answer.body()).contains("/.receipt-http");
+            });
+  }
+
+  /** The schema allows most of these values, so the endpoints must check them. */
+  @Test
+  @Tag("slow")
+  void extremeValues_areNoFaultOfTheServer() throws IOException {
+    Caller http = start(1);
+    int pathMax = Contract.document().at("/components/schemas/Path/maxLength").asInt();
+    List<String> values =
+        List.of(
+            "",
+            " ",
+            "..",
+            "\0",
+            "\ud800",
+            "%",
+            "n".repeat(255),
+            "/",
+            "/a/",
+            "/zookeeper",
+            "/ephemeral/a",
+            "/q/dead/" + "n".repeat(300),
+            "/" + "a".repeat(pathMax - 1),
+            "/" + "€".repeat(pathMax - 1),
+            "/" + "q".repeat(pathMax - 8) + "/dead/a",
+            "v".repeat(1 << 20));
+    http.post("znodes/create", "path", "/ephemeral", "lease", http.lease()).ok();
+
+    for (Operation operation : Operation.all()) {
+      String lease = http.lease();
+      for (var field : operation.schema().path("properties").properties()) {
+        for (String value : values) {
+          Map<String, Object> fields =
+              new HashMap<>(
+                  Map.of(
+                      "path",
+                      "/a",
+                      "service",
+                      "s".repeat(255),
+                      "id",
+                      "i".repeat(255),
+                      "owner",
+                      "o",
+                      "host",
+                      "h",
+                      "port",
+                      1));
+          fields.putAll(Map.of("lease", lease, "fencingToken", "1", "value", value));
+          fields.put(field.getKey(), value);
+          if (operation.method().equals("POST") || value.length() < 1_000) {
+            try (RawConnection connection = new RawConnection(http.port)) {
+              assertThat(connection.ask(operation.with(fields)).status())
+                  .as("%s with %s=%.40s", operation, field.getKey(), value)
+                  .isLessThan(500);
+            }
+          }
+        }
+      }
+      http.post("leases/revoke", "lease", lease).ok();
+    }
+  }
+}
