@@ -1,96 +1,29 @@
 package io.quorate.server.cli;
 
-import io.quorate.server.cli.backup.BackupCommand;
-import io.quorate.server.cli.backup.CheckCommand;
-import io.quorate.server.cli.backup.DiffCommand;
-import io.quorate.server.cli.backup.RecoverCommand;
-import io.quorate.server.cli.backup.RestoreCommand;
+import io.quorate.server.cli.command.ClientOptions;
 import io.quorate.server.cli.command.PathArguments;
 import io.quorate.server.cli.command.QuorateCommand;
-import io.quorate.server.cli.demo.DemoCommand;
-import io.quorate.server.cli.demo.EnsembleCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.Failures;
-import io.quorate.server.cli.members.MemberCommand;
-import io.quorate.server.cli.members.StatusCommand;
-import io.quorate.server.cli.members.TopCommand;
-import io.quorate.server.cli.recipe.ConfigCommand;
-import io.quorate.server.cli.recipe.ElectCommand;
-import io.quorate.server.cli.recipe.LeaderCommand;
-import io.quorate.server.cli.recipe.LockCommand;
-import io.quorate.server.cli.recipe.LocksCommand;
-import io.quorate.server.cli.recipe.QueueCommand;
-import io.quorate.server.cli.recipe.RecallCommand;
-import io.quorate.server.cli.recipe.RegisterCommand;
-import io.quorate.server.cli.recipe.ServiceCommand;
-import io.quorate.server.cli.recipe.WhoCommand;
-import io.quorate.server.cli.security.CertificateCommand;
-import io.quorate.server.cli.security.InitCommand;
-import io.quorate.server.cli.security.QuotaCommand;
-import io.quorate.server.cli.security.TenantCommand;
-import io.quorate.server.cli.security.UserCommand;
-import io.quorate.server.cli.security.WhoamiCommand;
-import io.quorate.server.cli.server.ServerCommand;
+import io.quorate.server.cli.io.TextTable;
 import io.quorate.server.cli.server.ServerOutput;
-import io.quorate.server.cli.shell.Shell;
-import io.quorate.server.cli.transfer.ExportCommand;
-import io.quorate.server.cli.transfer.ImportCommand;
-import io.quorate.server.cli.znode.CountCommand;
-import io.quorate.server.cli.znode.CreateCommand;
-import io.quorate.server.cli.znode.GetAclCommand;
-import io.quorate.server.cli.znode.GetCommand;
-import io.quorate.server.cli.znode.LsCommand;
-import io.quorate.server.cli.znode.RmCommand;
-import io.quorate.server.cli.znode.SetAclCommand;
-import io.quorate.server.cli.znode.SetCommand;
-import io.quorate.server.cli.znode.StatCommand;
-import io.quorate.server.cli.znode.SyncCommand;
-import io.quorate.server.cli.znode.WatchCommand;
 import io.quorate.server.config.ConfigException;
-import io.quorate.server.config.Quantity;
 import java.io.PrintWriter;
-import java.lang.reflect.AnnotatedElement;
-import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Parses a command line, runs the command and reports its errors. */
 final class Cli {
-  /** The commands that talk to no server. */
-  static final List<String> LOCAL =
-      List.of(
-          "certificate",
-          "check",
-          "completion",
-          "demo",
-          "ensemble",
-          "init",
-          "recover",
-          "restore",
-          "server",
-          "user");
-
-  /** Commands that talk to servers, but cannot use the session of a shell. */
-  private static final List<String> OWN_CONNECTION =
-      List.of("backup", "diff", "elect", "lock", "register", "shell");
-
-  /** The options that choose the servers and the credentials. */
-  static final List<String> CONNECTION_OPTIONS =
-      List.of("--connect", "--auth", "--auth-file", "--token-file", "--tls");
 
   private final QuorateCommand quorate;
   private final HelpText help;
@@ -103,9 +36,8 @@ final class Cli {
     this.context = quorate.context();
     this.help = new HelpText(quorate.client.isInShell());
     this.args = withHelpAsOption(args);
-    this.line = parser(quorate, this.args);
+    this.line = Commands.parser(quorate, this.args);
     help.applyTo(line);
-    line.setExecutionStrategy(this::execute);
 
     line.setOut(new PrintWriter(context.out(), true, StandardCharsets.UTF_8));
     line.setErr(new PrintWriter(context.err(), true, StandardCharsets.UTF_8));
@@ -123,8 +55,13 @@ final class Cli {
     return Stream.concat(Stream.of(args).skip(1), Stream.of("--help")).toArray(String[]::new);
   }
 
-  /** Runs the command and returns its exit code. Never throws. */
-  int run() {
+  /**
+   * Runs the command and returns its exit code. Never throws.
+   *
+   * @param prepare gets the traits of the command before it runs
+   */
+  int run(Consumer<Traits> prepare) {
+    line.setExecutionStrategy(parsed -> execute(parsed, prepare));
     String damaged = damaged();
     if (damaged != null) {
       context
@@ -141,84 +78,6 @@ final class Cli {
     }
   }
 
-  /**
-   * Creates the parser. If the first argument names a command, the parser knows only that command,
-   * because building all of them doubles the time of a tool.
-   */
-  static CommandLine parser(QuorateCommand quorate, String... args) {
-    CliContext context = quorate.context();
-    List<Object> commands = new ArrayList<>();
-    commands.addAll(
-        List.of(
-            new CreateCommand(quorate),
-            new SetAclCommand(quorate),
-            new CompletionCommand(quorate),
-            new CountCommand(quorate),
-            new GetAclCommand(quorate),
-            new RecallCommand(quorate),
-            new StatCommand(quorate),
-            new SyncCommand(quorate),
-            new WatchCommand(quorate),
-            new WhoamiCommand(quorate),
-            new ShellCommand(quorate),
-            new GetCommand(quorate),
-            new LsCommand(quorate),
-            new RmCommand(quorate),
-            new SetCommand(quorate),
-            new WhoCommand(quorate),
-            new LocksCommand(quorate),
-            new LeaderCommand(quorate),
-            new QueueCommand(quorate),
-            new ServiceCommand(quorate),
-            new ConfigCommand(quorate),
-            new TopCommand(quorate),
-            new LockCommand(quorate),
-            new ElectCommand(quorate),
-            new RegisterCommand(quorate),
-            new MemberCommand(quorate),
-            new QuotaCommand(quorate),
-            new TenantCommand(quorate),
-            new StatusCommand(quorate),
-            new UserCommand(context),
-            new BackupCommand(quorate),
-            new RestoreCommand(context),
-            new RecoverCommand(context),
-            new DiffCommand(quorate),
-            new CheckCommand(context),
-            new DemoCommand(context),
-            new EnsembleCommand(context),
-            new ExportCommand(quorate),
-            new ImportCommand(quorate),
-            new InitCommand(context),
-            new CertificateCommand(context),
-            new ServerCommand(context)));
-    CommandLine line = new CommandLine(quorate);
-    if (quorate.shell != null) {
-      commands.addAll(
-          List.of(new Shell.Cd(quorate), new Shell.Pwd(quorate), new Shell.Exit(quorate)));
-      commands.removeIf(each -> LOCAL.contains(name(each)) || OWN_CONNECTION.contains(name(each)));
-      CONNECTION_OPTIONS.forEach(option -> hide(line.getCommandSpec(), option));
-    }
-    commands.sort(Comparator.comparing(Cli::name));
-    List<Object> named =
-        commands.stream().filter(each -> args.length > 0 && name(each).equals(args[0])).toList();
-    (named.isEmpty() ? commands : named).forEach(line::addSubcommand);
-    line.registerConverter(Duration.class, Cli::duration);
-    for (String local : LOCAL) {
-      hide(line, local, "--timeout");
-      CONNECTION_OPTIONS.forEach(option -> hide(line, local, option));
-    }
-    hide(line, "backup", "--connect"); // these two take the URL of an admin port
-    hide(line, "diff", "--connect");
-    hide(line, "lock", "--timeout"); // it has --wait
-    return line;
-  }
-
-  private static String name(Object command) {
-    AnnotatedElement annotated = command instanceof Method method ? method : command.getClass();
-    return annotated.getAnnotation(Command.class).name();
-  }
-
   private int failed(CommandLine command, Exception failure) {
     if (failure instanceof InterruptedException) {
       return ExitCodes.INTERRUPTED;
@@ -227,7 +86,7 @@ final class Cli {
     return Failures.exitCode(failure);
   }
 
-  private int execute(ParseResult parsed) {
+  private int execute(ParseResult parsed, Consumer<Traits> prepare) {
     // With --help, picocli ignores the words that it does not know.
     for (CommandLine each : parsed.asCommandLineList()) {
       if (!each.getSubcommands().isEmpty() && !each.getUnmatchedArguments().isEmpty()) {
@@ -235,6 +94,9 @@ final class Cli {
       }
     }
     new PathArguments(quorate.shell == null ? null : quorate.shell.directory()).resolveAll(parsed);
+    if (parsed.hasSubcommand()) {
+      prepare.accept(Commands.traitsOf(parsed.subcommand().commandSpec()));
+    }
     return new CommandLine.RunLast().execute(parsed);
   }
 
@@ -243,7 +105,7 @@ final class Cli {
     String typo = null;
     // An unknown word can cause other errors, so the first one counts.
     for (CommandLine each = command; each != null; each = each.getParent()) {
-      Optional<String> explained = new Typos(help).explain(each);
+      Optional<String> explained = unknownWord(each);
       if (explained.isPresent()) {
         typo = explained.get();
         command = each;
@@ -263,27 +125,30 @@ final class Cli {
     return ExitCodes.USAGE;
   }
 
-  /** Removes inherited options that have no effect on a command. */
-  private static void hide(CommandLine line, String command, String... options) {
-    CommandLine found = line.getSubcommands().get(command);
-    if (found != null) {
-      hide(found.getCommandSpec(), options);
+  /** Explains the first unknown option or subcommand of a command. */
+  private Optional<String> unknownWord(CommandLine command) {
+    if (command.getUnmatchedArguments().isEmpty()) {
+      return Optional.empty();
     }
-  }
-
-  private static void hide(CommandSpec command, String... options) {
-    for (String option : options) {
-      command.remove(command.findOption(option));
+    String word = command.getUnmatchedArguments().get(0).split("=", 2)[0]; // hides a secret value
+    boolean isOption = word.startsWith("-");
+    if (!isOption && command.getSubcommands().isEmpty()) {
+      return Optional.empty();
     }
-    command.subcommands().values().forEach(inner -> hide(inner.getCommandSpec(), options));
-  }
-
-  private static Duration duration(String text) {
-    try {
-      return Duration.ofMillis(Quantity.DURATION.parse(text));
-    } catch (IllegalArgumentException e) {
-      throw new TypeConversionException(String.valueOf(e.getMessage()));
+    if (help.inShell() && ClientOptions.CONNECTION.contains(word)) {
+      return Optional.of(
+          "Give " + word + " when you start the shell. Its commands share one session.");
     }
+    if (command.getParent() == null && Commands.named(word).isPresent()) {
+      return Optional.of(
+          help.inShell()
+              ? "'%s' does not work in the shell. Leave it, and run 'quorate %1$s'.".formatted(word)
+              : "'%s' works only in 'quorate shell'.".formatted(word));
+    }
+    List<String> similar = new UnmatchedArgumentException(command, List.of(word)).getSuggestions();
+    return Optional.of(
+        "Unknown %s '%s'.".formatted(isOption ? "option" : "command", TextTable.printable(word))
+            + (similar.isEmpty() ? "" : " Did you mean '" + String.join("' or '", similar) + "'?"));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.quorate.server.cli;
 
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete;
@@ -15,6 +16,7 @@ import picocli.CommandLine.Command;
       "Prints a script that completes commands and options in bash and zsh.",
       "Add this to ~/.bashrc or ~/.zshrc: source <(quorate completion)"
     })
+@Traits(group = Traits.Group.SHELL, connection = Traits.Connection.NONE)
 final class CompletionCommand implements Callable<Integer> {
   private final QuorateCommand quorate;
 
@@ -24,7 +26,8 @@ final class CompletionCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    quorate.print(AutoComplete.bash("quorate", Cli.parser(new QuorateCommand(quorate.context()))));
+    quorate.print(
+        AutoComplete.bash("quorate", Commands.parser(new QuorateCommand(quorate.context()))));
     return ExitCodes.OK;
   }
 }

@@ -1,5 +1,7 @@
 package io.quorate.server.cli;
 
+import io.quorate.server.cli.command.ClientOptions;
+import io.quorate.server.cli.command.Traits;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -22,27 +24,6 @@ import picocli.CommandLine.Model.OptionSpec;
  * @param inShell whether the reader types commands without the word "quorate"
  */
 record HelpText(boolean inShell) {
-  /** The commands for one job, the most useful one first. */
-  record Group(String title, List<String> commands) {
-    Group(String title, String... commands) {
-      this(title, List.of(commands));
-    }
-  }
-
-  static final List<Group> GROUPS =
-      List.of(
-          new Group("Locks and leaders", "lock", "locks", "who", "recall", "elect", "leader"),
-          new Group("Configuration, services and queues", "config", "register", "service", "queue"),
-          new Group(
-              "Znodes", "ls", "get", "set", "create", "rm", "stat", "count", "watch", "sync",
-              "export", "import"),
-          new Group("Run servers", "demo", "ensemble", "init", "server"),
-          new Group(
-              "Operate", "status", "top", "member", "backup", "restore", "recover", "diff",
-              "check"),
-          new Group(
-              "Security", "whoami", "user", "certificate", "tenant", "quota", "get-acl", "set-acl"),
-          new Group("Shell", "shell", "completion", "cd", "pwd", "exit"));
 
   static final List<String> SHELL_EXAMPLES =
       List.of(
@@ -77,8 +58,14 @@ record HelpText(boolean inShell) {
     List<String> sections = new ArrayList<>();
     sections.add(
         section("Examples", inShell ? SHELL_EXAMPLES : List.of(root.usageMessage().footer())));
-    for (Group group : GROUPS) {
-      sections.add(section(group.title(), summaries(root, group.commands())));
+    for (Traits.Group group : Traits.Group.values()) {
+      List<String> names =
+          root.subcommands().values().stream()
+              .filter(line -> Commands.traitsOf(line.getCommandSpec()).group() == group)
+              .map(line -> line.getCommandName())
+              .distinct()
+              .toList();
+      sections.add(section(group.title(), summaries(root, names)));
     }
     sections.add("Options of all commands:\n" + options(help, option -> true));
     sections.add(
@@ -121,7 +108,7 @@ record HelpText(boolean inShell) {
         .filter(
             line ->
                 !inShell
-                    || Stream.concat(Stream.of(">"), Cli.CONNECTION_OPTIONS.stream())
+                    || Stream.concat(Stream.of(">"), ClientOptions.CONNECTION.stream())
                         .noneMatch(line::contains))
         .map(this::typed)
         .toList();

@@ -6,8 +6,8 @@ import org.slf4j.helpers.NOPLogger;
 import org.slf4j.helpers.NOP_FallbackServiceProvider;
 
 /**
- * Discards all logs; {@code bin/quorate} selects it for most tools. With SLF4J's own provider for
- * this purpose, Netty and Micrometer would write their warnings through {@code java.util.logging}.
+ * Discards the logs of most tools. With SLF4J's own provider for this purpose, Netty and Micrometer
+ * would write their warnings through {@code java.util.logging}.
  */
 public final class NoLogging extends NOP_FallbackServiceProvider implements ILoggerFactory {
   @Override

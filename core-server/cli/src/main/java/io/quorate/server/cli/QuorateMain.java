@@ -1,8 +1,10 @@
 package io.quorate.server.cli;
 
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.cli.io.Platform;
 import io.quorate.server.cli.io.StandardOutput;
 import io.quorate.server.cli.io.StopSignal;
 import io.quorate.server.config.Environment;
@@ -37,7 +39,7 @@ public final class QuorateMain {
             System.console() != null,
             QuorateMain::errIsTerminal,
             stop);
-    int result = new Cli(new QuorateCommand(context), args).run();
+    int result = new Cli(new QuorateCommand(context), args).run(QuorateMain::chooseLogging);
     out.flush();
     // A server that is asked to end may find that the reader of its output has ended first.
     int exitCode = stop.isRequested() ? result : stdout.exitCode(result, err);
@@ -55,10 +57,19 @@ public final class QuorateMain {
     Security.setProperty("networkaddress.cache.negative.ttl", "0");
   }
 
+  /** SLF4J reads these properties when it creates the first logger. */
+  private static void chooseLogging(Traits command) {
+    if (!command.logs() && System.getenv().getOrDefault("QUORATE_LOG", "").isEmpty()) {
+      System.setProperty("slf4j.provider", NoLogging.class.getName());
+      System.setProperty("slf4j.internal.verbosity", "WARN");
+    }
+  }
+
   /** Java can only tell whether standard input and standard output are both a terminal. */
   private static boolean errIsTerminal() {
     try {
-      return !"dumb".equals(System.getenv("TERM"))
+      return !Platform.isWindows() // its console may show escape sequences as text
+          && !"dumb".equals(System.getenv("TERM"))
           && TerminalProvider.load("exec").isSystemStream(SystemStream.Error);
     } catch (IOException e) {
       return false; // plain lines work everywhere

@@ -1,6 +1,7 @@
 package io.quorate.server.cli;
 
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.shell.Shell;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -18,6 +19,7 @@ import picocli.CommandLine.Model.CommandSpec;
       "With piped input, it ends at the first command that fails, with the exit code of that"
           + " command."
     })
+@Traits(group = Traits.Group.SHELL, connection = Traits.Connection.OWN)
 final class ShellCommand implements Callable<Integer>, Shell.Interpreter {
   private final QuorateCommand quorate;
 
@@ -32,11 +34,11 @@ final class ShellCommand implements Callable<Integer>, Shell.Interpreter {
 
   @Override
   public CommandSpec commands(QuorateCommand root) {
-    return Cli.parser(root).getCommandSpec();
+    return Commands.parser(root).getCommandSpec();
   }
 
   @Override
   public int run(QuorateCommand root, String... words) {
-    return new Cli(root, words).run();
+    return new Cli(root, words).run(traits -> {});
   }
 }

@@ -20,11 +20,7 @@ import io.quorate.recipes.group.PersistentNode;
 import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.queue.WorkQueue;
-import io.quorate.server.cli.command.QuorateCommand;
-import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.ExitCodes;
-import io.quorate.server.cli.io.StopSignal;
-import io.quorate.server.config.Environment;
 import io.quorate.server.config.FourLetterWord;
 import io.quorate.server.http.Call;
 import io.quorate.server.http.Operation;
@@ -67,7 +63,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /**
  * Follows {@code docs/security.md}, and then lets each kind of client try every recipe, command,
@@ -542,26 +537,13 @@ class AccessMatrixTest {
       ADMIN    ! diff $URL $BACKUP
       """;
 
-  private static Stream<String> leaves(String prefix, CommandLine command) {
-    return command.getSubcommands().isEmpty()
-        ? Stream.of(prefix.strip())
-        : command.getSubcommands().entrySet().stream()
-            .flatMap(each -> leaves(prefix + " " + each.getKey(), each.getValue()));
-  }
-
   @TestFactory
   Stream<DynamicTest> everyCommand() throws Exception {
-    CliContext none =
-        new CliContext(
-            System.out,
-            System.err,
-            System.in,
-            Environment.EMPTY,
-            false,
-            () -> false,
-            new StopSignal());
-    assertThat(leaves("", Cli.parser(new QuorateCommand(none))))
-        .filteredOn(name -> !Cli.LOCAL.contains(name.split(" ", 2)[0]))
+    assertThat(CommandTree.commands(false))
+        .filteredOn(
+            command -> command.subcommands().isEmpty() && command.findOption("--auth") != null)
+        .map(CommandTree::nameOf)
+        .isNotEmpty()
         .allSatisfy(name -> assertThat(COMMANDS).containsPattern("(?m)^.{11}" + name + "( |$)"));
 
     WorkQueue<String> mail = owner.queue("/billing/mail", Codec.TEXT).maxAttempts(1);

@@ -89,7 +89,7 @@ public final class CommandRun {
                         () -> false,
                         stop)),
                 args)
-            .run();
+            .run(traits -> {});
     stop.finished(exitCode);
   }
 
@@ -104,7 +104,7 @@ public final class CommandRun {
   }
 
   public String out() {
-    return out.toString(UTF_8);
+    return out.toString(UTF_8).replace(System.lineSeparator(), "\n");
   }
 
   public byte[] outBytes() {
@@ -117,6 +117,6 @@ public final class CommandRun {
   }
 
   public String err() {
-    return err.toString(UTF_8);
+    return err.toString(UTF_8).replace(System.lineSeparator(), "\n");
   }
 }

@@ -96,7 +96,7 @@ class CommandTextsTest {
             () -> false,
             new StopSignal());
     QuorateCommand quorate = new QuorateCommand(context);
-    Cli.parser(quorate).parseArgs(arguments);
+    Commands.parser(quorate).parseArgs(arguments);
     return quorate.client.credentials().stream()
         .map(credential -> new String(credential.bytes(), US_ASCII))
         .toList();

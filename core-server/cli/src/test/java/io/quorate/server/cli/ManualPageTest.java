@@ -2,16 +2,11 @@ package io.quorate.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.server.cli.command.QuorateCommand;
-import io.quorate.server.cli.io.CliContext;
-import io.quorate.server.cli.io.StopSignal;
-import io.quorate.server.config.Environment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import org.junit.jupiter.api.Test;
-import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -29,21 +24,12 @@ class ManualPageTest {
 
   @Test
   void page_describesEachCommand() throws IOException {
-    CliContext context =
-        new CliContext(
-            System.out,
-            System.err,
-            System.in,
-            Environment.EMPTY,
-            false,
-            () -> false,
-            new StopSignal());
-    CommandSpec quorate = Cli.parser(new QuorateCommand(context)).getCommandSpec();
+    CommandSpec quorate = CommandTree.parser(false).getCommandSpec();
     String page = Files.readString(PAGE);
     text.append(page, 0, page.indexOf(BEGIN)).append(BEGIN).append(".SH OPTIONS\n");
     describeArguments(quorate);
     text.append(".SH COMMANDS\n");
-    describeCommands(quorate);
+    CommandTree.commands(false).forEach(this::describeCommand);
     text.append(".SH EXIT STATUS\n");
     quorate.usageMessage().exitCodeList().forEach((code, meaning) -> item(code.strip(), meaning));
 
@@ -53,19 +39,15 @@ class ManualPageTest {
     assertThat(PAGE).as(REWRITE).hasContent(text.toString());
   }
 
-  private void describeCommands(CommandSpec parent) {
-    for (CommandLine each : parent.subcommands().values()) {
-      CommandSpec command = each.getCommandSpec();
-      text.append(".SS ").append(escape(command.qualifiedName()));
-      command
-          .positionalParameters()
-          .forEach(one -> text.append(' ').append(escape(one.paramLabel())));
-      text.append('\n')
-          .append(escape(String.join(" ", command.usageMessage().description())))
-          .append('\n');
-      describeArguments(command);
-      describeCommands(command);
-    }
+  private void describeCommand(CommandSpec command) {
+    text.append(".SS ").append(escape(command.qualifiedName()));
+    command
+        .positionalParameters()
+        .forEach(one -> text.append(' ').append(escape(one.paramLabel())));
+    text.append('\n')
+        .append(escape(String.join(" ", command.usageMessage().description())))
+        .append('\n');
+    describeArguments(command);
   }
 
   /** Sorts the options, because reflection finds them in any order. */

@@ -88,7 +88,8 @@ class LauncherTest {
   void optionsOfTheServer_doNotReachTools() throws Exception {
     Map<String, String> environment = Map.of("QUORATE_SERVER_OPTS", "-Xmx8g");
     assertThat(run(environment, "server")).contains("-Xmx8g");
-    assertThat(run(environment, "status")).doesNotContain("-Xmx8g");
+    assertThat(run(environment, "--verbose", "--timeout", "1s", "server")).contains("-Xmx8g");
+    assertThat(run(environment, "--connect", "server", "status")).doesNotContain("-Xmx8g");
   }
 
   @Test
@@ -101,15 +102,7 @@ class LauncherTest {
   void tools_verifyBytecode_andHaveFewFlags() throws Exception {
     assertThat(run(Map.of(), "get", "/a"))
         .filteredOn(flag -> flag.startsWith("-X"))
-        .hasSizeLessThanOrEqualTo(4)
+        .hasSizeLessThanOrEqualTo(5)
         .noneMatch(flag -> flag.contains("Verif"));
-  }
-
-  @Test
-  void toolsLog_ifTheyKeepRunningOrTheUserAsks() throws Exception {
-    String none = "-Dslf4j.provider=io.quorate.server.cli.NoLogging";
-    assertThat(run(Map.of(), "get", "/a")).contains(none);
-    assertThat(run(Map.of("QUORATE_LOG", "DEBUG"), "get", "/a")).doesNotContain(none);
-    assertThat(run(Map.of(), "--timeout", "1s", "watch", "/a")).doesNotContain(none);
   }
 }

@@ -4,6 +4,7 @@ import io.quorate.data.Zxid;
 import io.quorate.server.backup.BackupDirectory;
 import io.quorate.server.backup.SavedState;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.Failures;
@@ -40,6 +41,7 @@ import picocli.CommandLine.Parameters;
       "Exit codes: 0 the backup is complete and verified; 1 the login was refused, or the data is"
           + " damaged; 69 no server sent a backup, or the file cannot be written."
     })
+@Traits(group = Traits.Group.OPERATE, connection = Traits.Connection.OWN, without = "--connect")
 public final class BackupCommand implements Callable<Integer> {
   private final QuorateCommand quorate;
 

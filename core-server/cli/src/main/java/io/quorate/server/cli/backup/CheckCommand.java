@@ -1,5 +1,7 @@
 package io.quorate.server.cli.backup;
 
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
@@ -24,14 +26,15 @@ import picocli.CommandLine.Parameters;
           + " nothing. The data of a running server can look damaged while the server writes.",
       "Exit codes: 0 no damage, 1 damage, 2 the directory cannot be read."
     })
+@Traits(group = Traits.Group.OPERATE, connection = Traits.Connection.NONE)
 public final class CheckCommand implements Callable<Integer> {
   private final CliContext context;
 
   @Parameters(paramLabel = "DATA_DIR")
   private Path directory = Path.of("");
 
-  public CheckCommand(CliContext context) {
-    this.context = context;
+  public CheckCommand(QuorateCommand quorate) {
+    this.context = quorate.context();
   }
 
   @Override

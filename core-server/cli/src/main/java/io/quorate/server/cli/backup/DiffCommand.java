@@ -6,6 +6,7 @@ import io.quorate.server.backup.StateDiff;
 import io.quorate.server.backup.Survivors;
 import io.quorate.server.base.Progress;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.Failures;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Parameters;
       "Prints a line for each znode and session that differs: - only in A, + only in B, ~ changed.",
       "Exit codes: 0 the states are equal, 1 they differ, 2 a state cannot be read."
     })
+@Traits(group = Traits.Group.OPERATE, connection = Traits.Connection.OWN, without = "--connect")
 public final class DiffCommand implements Callable<Integer> {
   private final QuorateCommand quorate;
 

@@ -2,6 +2,8 @@ package io.quorate.server.cli.backup;
 
 import io.quorate.server.backup.Moment;
 import io.quorate.server.backup.Survivors;
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
@@ -33,6 +35,7 @@ import picocli.CommandLine.Parameters;
       "Without --accept-data-loss, it only lists what may be missing.",
       "Exit codes: 0 success; 1 nothing was written; 69 a directory cannot be used."
     })
+@Traits(group = Traits.Group.OPERATE, connection = Traits.Connection.NONE)
 public final class RecoverCommand implements Callable<Integer> {
   private final CliContext context;
 
@@ -55,8 +58,8 @@ public final class RecoverCommand implements Callable<Integer> {
   @Option(names = "--accept-data-loss", description = "Write the new data directory.")
   private boolean accepted;
 
-  public RecoverCommand(CliContext context) {
-    this.context = context;
+  public RecoverCommand(QuorateCommand quorate) {
+    this.context = quorate.context();
   }
 
   @Override

@@ -4,6 +4,8 @@ import io.quorate.server.backup.BackupDirectory;
 import io.quorate.server.backup.Moment;
 import io.quorate.server.backup.SavedState;
 import io.quorate.server.base.Progress;
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
@@ -35,6 +37,7 @@ import picocli.CommandLine.Parameters;
       "Exit codes: 0 success; 1 the backup or the archive is damaged or incomplete, or the new"
           + " directory has data; 69 a file or directory cannot be used."
     })
+@Traits(group = Traits.Group.OPERATE, connection = Traits.Connection.NONE)
 public final class RestoreCommand implements Callable<Integer> {
   private final CliContext context;
 
@@ -58,8 +61,8 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(names = "--dry-run", description = "Only load and verify the state, and describe it.")
   private boolean dryRun;
 
-  public RestoreCommand(CliContext context) {
-    this.context = context;
+  public RestoreCommand(QuorateCommand quorate) {
+    this.context = quorate.context();
   }
 
   @Override

@@ -29,6 +29,10 @@ import picocli.CommandLine.ScopeType;
  * stand before or after the name of a command.
  */
 public final class ClientOptions implements AutoCloseable {
+  /** The options that choose the servers and the credentials. */
+  public static final List<String> CONNECTION =
+      List.of("--connect", "--auth", "--auth-file", "--token-file", "--tls");
+
   private final CliContext context;
   private final List<QuorateClient> opened = new ArrayList<>();
   private @Nullable QuorateClient client;

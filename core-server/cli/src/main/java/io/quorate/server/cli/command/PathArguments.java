@@ -1,9 +1,10 @@
 package io.quorate.server.cli.command;
 
 import io.quorate.data.ZnodePath;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Method;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -17,17 +18,6 @@ import picocli.CommandLine.ParseResult;
  * @param directory the current directory of the shell; null outside, where paths must be absolute
  */
 public record PathArguments(@Nullable String directory) {
-  /** The commands that delete or replace data. */
-  private static final Set<String> DESTRUCTIVE =
-      Set.of(
-          "quorate rm",
-          "quorate set",
-          "quorate set-acl",
-          "quorate import",
-          "quorate config set",
-          "quorate config rollback",
-          "quorate quota set",
-          "quorate quota rm");
 
   public static boolean isPath(PositionalParamSpec parameter) {
     return parameter.paramLabel().equals("PATH");
@@ -59,17 +49,18 @@ public record PathArguments(@Nullable String directory) {
     if (!ZnodePath.isValid(path) || path.equals(typed)) {
       return;
     }
-    String name = command.qualifiedName();
-    boolean lacksName =
-        typed.endsWith("/")
-            ? DESTRUCTIVE.contains(name)
-            : name.equals("quorate rm") && typed.matches("(.*/)?\\.\\.?");
-    if (lacksName) {
+    if (typed.matches("(.*/)?\\.{0,2}") && !keepsData(command)) {
       throw new ParameterException(
           command.commandLine(),
           "'%s' does not end with a name, so nothing was changed. If you mean %s, write that."
               .formatted(typed, path));
     }
+  }
+
+  private static boolean keepsData(CommandSpec command) {
+    Object code = command.userObject();
+    AnnotatedElement declaration = code instanceof Method method ? method : code.getClass();
+    return declaration.isAnnotationPresent(KeepsData.class);
   }
 
   /** Returns the absolute path without a trailing slash. An invalid path stays invalid. */

@@ -1,6 +1,8 @@
 package io.quorate.server.cli.demo;
 
 import io.quorate.client.connection.ConnectString;
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.launcher.Directories;
@@ -25,6 +27,7 @@ import picocli.CommandLine.Option;
           + " part of it fails.",
       "Ctrl-C ends everything and deletes the data."
     })
+@Traits(group = Traits.Group.SERVERS, connection = Traits.Connection.NONE, logs = true)
 public final class DemoCommand implements Callable<Integer> {
   private static final int SERVERS = 3;
   private static final String STAGED =
@@ -44,8 +47,8 @@ public final class DemoCommand implements Callable<Integer> {
       description = "Start no servers, and run the shop on these. Its znodes remain.")
   private @Nullable String servers;
 
-  public DemoCommand(CliContext context) {
-    this.context = context;
+  public DemoCommand(QuorateCommand quorate) {
+    this.context = quorate.context();
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.quorate.server.cli.demo;
 
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.ExitCodes;
 import java.io.IOException;
@@ -19,6 +21,7 @@ import picocli.CommandLine.Option;
       "The servers end with this command, even if it is killed.",
       "A later run with the same DIR continues with its data."
     })
+@Traits(group = Traits.Group.SERVERS, connection = Traits.Connection.NONE, logs = true)
 public final class EnsembleCommand implements Callable<Integer> {
   private static final int SERVERS_MAX = 9;
   private static final int BASE_PORT_MAX = 58_000;
@@ -53,8 +56,8 @@ public final class EnsembleCommand implements Callable<Integer> {
               + " one.")
   private int basePort = 2181;
 
-  public EnsembleCommand(CliContext context) {
-    this.context = context;
+  public EnsembleCommand(QuorateCommand quorate) {
+    this.context = quorate.context();
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
 import io.quorate.data.ServerStatus;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.ExitCodes;
@@ -48,6 +49,7 @@ import picocli.CommandLine.Parameters;
       "A change needs the role admin, or a connection through loopback to a server without"
           + " auth.required, roles or a super digest. See docs/operations/members.md."
     })
+@Traits(group = Traits.Group.OPERATE)
 public record MemberCommand(QuorateCommand quorate) {
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);

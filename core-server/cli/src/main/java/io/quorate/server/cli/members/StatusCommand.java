@@ -3,6 +3,7 @@ package io.quorate.server.cli.members;
 import io.quorate.data.ServerStatus;
 import io.quorate.data.Zxid;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.json.Json;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Option;
       "The exit code is 0 if all members serve clients, one of them leads, and their states"
           + " are equal. It is enough to name one server in --connect."
     })
+@Traits(group = Traits.Group.OPERATE)
 public final class StatusCommand implements Callable<Integer> {
   private static final List<String> HEADINGS =
       List.of(

@@ -3,6 +3,7 @@ package io.quorate.server.cli.members;
 import io.quorate.data.ServerStatus;
 import io.quorate.data.Zxid;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.ExitCodes;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Command;
     footer = "quorate top",
     description =
         "Shows the load and the problems of all members each second, until you press q or Ctrl-C.")
+@Traits(group = Traits.Group.OPERATE)
 public final class TopCommand implements Callable<Integer> {
   private static final String CLEAR_SCREEN = "\033[H\033[J";
   private static final List<String> HEADINGS =

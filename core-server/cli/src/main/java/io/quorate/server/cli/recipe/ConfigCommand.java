@@ -10,7 +10,9 @@ import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ConfigZnodes;
 import io.quorate.recipes.config.Revision;
 import io.quorate.server.cli.command.DataInput;
+import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.ExitCodes;
@@ -33,6 +35,7 @@ import picocli.CommandLine.Parameters;
       "quorate config history /config/limit"
     },
     description = "Reads and changes the configuration of an application, with its history.")
+@Traits(group = Traits.Group.RECIPES)
 public record ConfigCommand(QuorateCommand quorate) {
   /** The length up to which this command lets a history grow. */
   private static final int HISTORY = 100;
@@ -64,6 +67,7 @@ public record ConfigCommand(QuorateCommand quorate) {
     }
   }
 
+  @KeepsData
   @Command(
       name = "ls",
       header = "List the values",
@@ -86,6 +90,7 @@ public record ConfigCommand(QuorateCommand quorate) {
     return RecipeSearch.of(quorate.client.connect(), root, RecipeSearch.Among.ALL, Value::at);
   }
 
+  @KeepsData
   @Command(
       name = "get",
       header = "Print a value",
@@ -136,6 +141,7 @@ public record ConfigCommand(QuorateCommand quorate) {
     }
   }
 
+  @KeepsData
   @Command(
       name = "history",
       header = "List the versions of a value",
@@ -146,6 +152,7 @@ public record ConfigCommand(QuorateCommand quorate) {
     display.show(quorate.context(), () -> new History(readable(path).revisions()));
   }
 
+  @KeepsData
   @Command(
       name = "diff",
       header = "Compare two versions",
@@ -203,6 +210,7 @@ public record ConfigCommand(QuorateCommand quorate) {
     quorate.print("version = " + withHistory(path).rollBackTo(version));
   }
 
+  @KeepsData
   @Command(
       name = "watch",
       header = "Keep a value in a file",

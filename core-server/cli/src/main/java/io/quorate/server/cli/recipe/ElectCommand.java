@@ -6,7 +6,9 @@ import io.quorate.client.QuorateClientBuilder;
 import io.quorate.client.QuorateException;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.leader.Term;
+import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.supervision.ChildProcess;
 import io.quorate.server.cli.supervision.SupervisingCommand;
@@ -33,6 +35,8 @@ import picocli.CommandLine.Parameters;
           + " QUORATE_ELECTION contains the path, and QUORATE_FENCING_TOKEN a number that grows"
           + " with each term."
     })
+@Traits(group = Traits.Group.LOCKS, connection = Traits.Connection.OWN, logs = true)
+@KeepsData
 public final class ElectCommand extends SupervisingCommand {
   /** The next leader waits this much longer than the grace time, for SIGKILL to take effect. */
   private static final Duration HAND_OVER_MARGIN = Duration.ofSeconds(10);

@@ -3,7 +3,9 @@ package io.quorate.server.cli.recipe;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.leader.Participant;
 import io.quorate.recipes.lock.LockQueue;
+import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.ExitCodes;
@@ -21,6 +23,7 @@ import picocli.CommandLine.Parameters;
     header = "List the elected leaders, or depose one",
     footer = "quorate leader ls",
     description = "Shows and changes the leaders that applications have elected.")
+@Traits(group = Traits.Group.LOCKS)
 public record LeaderCommand(QuorateCommand quorate) {
 
   /** The leader and its token are empty during a lock delay, and while a lock is held. */
@@ -44,6 +47,7 @@ public record LeaderCommand(QuorateCommand quorate) {
     }
   }
 
+  @KeepsData
   @Command(
       name = "ls",
       header = "List the elections with their leaders",
@@ -93,6 +97,7 @@ public record LeaderCommand(QuorateCommand quorate) {
     return Optional.of(new Election(path, leader, token, candidates));
   }
 
+  @KeepsData
   @Command(
       name = "depose",
       header = "Ask a leader to step down",

@@ -4,7 +4,9 @@ import io.quorate.Quorate;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.lock.LockQueue;
+import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.TextTable;
@@ -28,6 +30,8 @@ import picocli.CommandLine.Parameters;
           + " reads the whole subtree, and names the parts that you may not read.",
       "HELD-FOR counts from the request, so it includes the time that the holder has waited."
     })
+@Traits(group = Traits.Group.LOCKS)
+@KeepsData
 public final class LocksCommand implements Callable<Integer> {
   private final QuorateCommand quorate;
 

@@ -12,7 +12,9 @@ import io.quorate.recipes.queue.QueueZnodes;
 import io.quorate.recipes.queue.ReadyItem;
 import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.server.cli.command.DataInput;
+import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.ExitCodes;
@@ -34,6 +36,7 @@ import picocli.CommandLine.Parameters;
     header = "Inspect queues, put items, handle dead letters",
     footer = {"quorate queue ls", "quorate queue dead /queues/mail"},
     description = "Shows work queues, puts items and handles dead letters.")
+@Traits(group = Traits.Group.RECIPES)
 public record QueueCommand(QuorateCommand quorate) {
   private static final int PREVIEW_CHARS = 60;
   private static final String ID = "Id of a dead letter, as printed by queue dead.";
@@ -121,6 +124,7 @@ public record QueueCommand(QuorateCommand quorate) {
     }
   }
 
+  @KeepsData
   @Command(
       name = "ls",
       header = "List the queues",
@@ -143,6 +147,7 @@ public record QueueCommand(QuorateCommand quorate) {
     return RecipeSearch.of(quorate.client.connect(), root, RecipeSearch.Among.PARENTS, Queue::at);
   }
 
+  @KeepsData
   @Command(
       name = "stat",
       header = "Count the items of a queue",
@@ -160,6 +165,7 @@ public record QueueCommand(QuorateCommand quorate) {
         });
   }
 
+  @KeepsData
   @Command(
       name = "put",
       header = "Put an item",
@@ -176,6 +182,7 @@ public record QueueCommand(QuorateCommand quorate) {
     quorate.print(quorate.recipes().queue(input.path(), Codec.BYTES).put(data));
   }
 
+  @KeepsData
   @Command(
       name = "dead",
       header = "List the dead letters",
@@ -189,6 +196,7 @@ public record QueueCommand(QuorateCommand quorate) {
         () -> new Letters(queue.deadLetters().stream().map(Letter::of).toList()));
   }
 
+  @KeepsData
   @Command(
       name = "requeue",
       header = "Put a dead letter back",

@@ -1,7 +1,9 @@
 package io.quorate.server.cli.recipe;
 
 import io.quorate.recipes.LockHolder;
+import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.TextTable;
@@ -19,6 +21,8 @@ import picocli.CommandLine.Parameters;
       "Asks the holder of a lock to release it, and prints the holder. The holder may keep it.",
       "quorate lock --yield ends its command. The exit code is 1 if the lock is free."
     })
+@Traits(group = Traits.Group.LOCKS)
+@KeepsData
 public final class RecallCommand implements Callable<Integer> {
   private final QuorateCommand quorate;
 

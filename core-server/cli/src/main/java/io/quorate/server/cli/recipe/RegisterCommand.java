@@ -11,6 +11,7 @@ import io.quorate.recipes.group.ZnodeTakenException;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.OwnAddress;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.supervision.ChildProcess;
 import io.quorate.server.cli.supervision.SupervisingCommand;
 import java.io.IOException;
@@ -34,6 +35,7 @@ import picocli.CommandLine.Parameters;
           + " the instance drains before the command is ended. When the command exits, the instance"
           + " is removed, and this process returns the exit code of the command."
     })
+@Traits(group = Traits.Group.RECIPES, connection = Traits.Connection.OWN, logs = true)
 public final class RegisterCommand extends SupervisingCommand {
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the service.")
   private String service = "";

@@ -5,6 +5,7 @@ import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.TextTable;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import picocli.CommandLine.Parameters;
     header = "List the instances of services",
     footer = "quorate service ls",
     description = "Shows the services that applications have registered.")
+@Traits(group = Traits.Group.RECIPES)
 public record ServiceCommand(QuorateCommand quorate) {
 
   record Endpoint(

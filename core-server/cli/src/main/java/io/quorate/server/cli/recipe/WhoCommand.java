@@ -7,7 +7,9 @@ import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.lock.LockQueue;
+import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.TextTable;
@@ -30,6 +32,8 @@ import picocli.CommandLine.Parameters;
       "Also prints the requests of Curator, kazoo and go-zookeeper, and warns if requests on the"
           + " path do not exclude each other."
     })
+@Traits(group = Traits.Group.LOCKS)
+@KeepsData
 public final class WhoCommand implements Callable<Integer> {
   private static final int BLOCKERS_EXAMINED = 100;
   private static final int BLOCKERS_SHOWN = 10;

@@ -1,6 +1,7 @@
 package io.quorate.server.cli.security;
 
-import io.quorate.server.cli.io.CliContext;
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.config.HostPort;
@@ -28,7 +29,8 @@ import picocli.CommandLine.Parameters;
     header = "Issue and renew TLS certificates",
     footer = "quorate certificate issue billing",
     description = "Issues and renews certificates with the authority of quorate init.")
-public record CertificateCommand(CliContext context) {
+@Traits(group = Traits.Group.SECURITY, connection = Traits.Connection.NONE)
+public record CertificateCommand(QuorateCommand quorate) {
 
   @Command(
       name = "issue",
@@ -60,7 +62,8 @@ public record CertificateCommand(CliContext context) {
     }
     X500Principal subject =
         files.issue(authority, name, hosts == null ? List.of() : namesOfServer(hosts));
-    context
+    quorate
+        .context()
         .out()
         .println(
             "wrote %s for %s, valid until %s"
@@ -113,7 +116,10 @@ public record CertificateCommand(CliContext context) {
     }
     for (Map.Entry<String, String> each : renewed.entrySet()) {
       files.write(each.getKey(), each.getValue());
-      context.out().println(files.root.resolve(each.getKey()) + " is valid until " + day(expiry));
+      quorate
+          .context()
+          .out()
+          .println(files.root.resolve(each.getKey()) + " is valid until " + day(expiry));
     }
   }
 

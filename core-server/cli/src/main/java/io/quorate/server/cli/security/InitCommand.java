@@ -2,6 +2,8 @@ package io.quorate.server.cli.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.config.HostPort;
@@ -42,6 +44,7 @@ import picocli.CommandLine.Parameters;
           + " configuration for each server, and tokens for an admin, backups and monitoring.",
       "It needs no network, and starts nothing. See docs/install.md."
     })
+@Traits(group = Traits.Group.SERVERS, connection = Traits.Connection.NONE)
 public final class InitCommand implements Callable<Integer> {
   private static final ServerConfig DEFAULTS = ServerConfig.defaults();
   private static final List<String> USERS = List.of("admin", "backup", "monitoring");
@@ -86,8 +89,8 @@ public final class InitCommand implements Callable<Integer> {
       description = "DNS domain of the Kubernetes cluster; default ${DEFAULT-VALUE}.")
   private String clusterDomain = "cluster.local";
 
-  public InitCommand(CliContext context) {
-    this.context = context;
+  public InitCommand(QuorateCommand quorate) {
+    this.context = quorate.context();
   }
 
   @Override

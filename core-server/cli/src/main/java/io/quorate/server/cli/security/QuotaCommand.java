@@ -7,7 +7,9 @@ import io.quorate.client.NotEmptyException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.ZnodePath;
+import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.TextTable;
@@ -34,8 +36,10 @@ import picocli.CommandLine.Parameters;
       "Limits the number of znodes and the amount of data in a subtree.",
       "Quotas are stored below /zookeeper/quota. Servers refuse writes that exceed a hard limit."
     })
+@Traits(group = Traits.Group.SECURITY)
 public record QuotaCommand(QuorateCommand quorate) {
 
+  @KeepsData
   @Command(
       name = "ls",
       header = "List limits and usage",

@@ -16,6 +16,7 @@ import io.quorate.server.access.Access;
 import io.quorate.server.access.AclRules;
 import io.quorate.server.access.AclText;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.TextTable;
@@ -43,6 +44,7 @@ import picocli.CommandLine.Parameters;
       "Gives each application a subtree of its own, with owners, readers and a quota.",
       "These commands need the role admin."
     })
+@Traits(group = Traits.Group.SECURITY)
 public record TenantCommand(QuorateCommand quorate) {
   private static final String JSON = "Print a JSON object for each tenant.";
 

@@ -2,6 +2,8 @@ package io.quorate.server.cli.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.security.Users;
@@ -27,6 +29,7 @@ import picocli.CommandLine.Parameters;
       "Prints a line for auth.users.file, with the hash of a password or a token.",
       "Asks for the password, or reads it from standard input."
     })
+@Traits(group = Traits.Group.SECURITY, connection = Traits.Connection.NONE)
 public final class UserCommand implements Callable<Integer> {
   private static final int PASSWORD_CHARS_MIN = 8;
 
@@ -41,8 +44,8 @@ public final class UserCommand implements Callable<Integer> {
       description = "Use a token instead of a password: write a random token to this new file.")
   private @Nullable Path tokenFile;
 
-  public UserCommand(CliContext context) {
-    this.context = context;
+  public UserCommand(QuorateCommand quorate) {
+    this.context = quorate.context();
   }
 
   @Override

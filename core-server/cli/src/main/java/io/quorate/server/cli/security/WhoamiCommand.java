@@ -1,6 +1,7 @@
 package io.quorate.server.cli.security;
 
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -12,6 +13,7 @@ import picocli.CommandLine.Command;
     footer = {"quorate whoami", "quorate whoami --token-file billing.token"},
     description =
         "Prints the identities that the server sees for this command, one SCHEME:ID per line.")
+@Traits(group = Traits.Group.SECURITY)
 public final class WhoamiCommand implements Callable<Integer> {
   private final QuorateCommand quorate;
 

@@ -5,6 +5,8 @@ import io.quorate.data.ServerStatus;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerOptions;
 import io.quorate.server.TerminatingFaultHandler;
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
@@ -47,6 +49,7 @@ import picocli.CommandLine.Option;
           + " data directory cannot be used,",
       "70 if the server stopped itself, 78 if the configuration is invalid."
     })
+@Traits(group = Traits.Group.SERVERS, connection = Traits.Connection.NONE, logs = true)
 public final class ServerCommand implements Callable<Integer> {
   /** How long the first line of output waits for the role of the server. */
   private static final Duration ROLE_PATIENCE = Duration.ofSeconds(1);
@@ -78,8 +81,8 @@ public final class ServerCommand implements Callable<Integer> {
   @Option(names = "--until-input-ends", hidden = true)
   private boolean untilInputEnds;
 
-  public ServerCommand(CliContext context) {
-    this.context = context;
+  public ServerCommand(QuorateCommand quorate) {
+    this.context = quorate.context();
     output = new ServerOutput(context);
   }
 

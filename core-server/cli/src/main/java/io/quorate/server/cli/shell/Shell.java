@@ -5,8 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorate.client.Subscription;
 import io.quorate.data.ZnodePath;
 import io.quorate.server.cli.command.ClientOptions;
+import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.ShellState;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
@@ -201,6 +203,8 @@ public final class Shell {
       header = "Change the current directory",
       footer = {"quorate cd /config", "quorate cd .."},
       description = "Changes the znode at which relative paths begin.")
+  @Traits(group = Traits.Group.SHELL, connection = Traits.Connection.SHELL)
+  @KeepsData
   public static final class Cd implements Callable<Integer> {
     private final QuorateCommand quorate;
 
@@ -227,6 +231,7 @@ public final class Shell {
       header = "Print the current directory",
       footer = "quorate pwd",
       description = "Prints the znode at which relative paths begin.")
+  @Traits(group = Traits.Group.SHELL, connection = Traits.Connection.SHELL)
   public record Pwd(QuorateCommand quorate) implements Runnable {
     @Override
     public void run() {
@@ -240,6 +245,7 @@ public final class Shell {
       header = "End the shell",
       footer = "quorate exit",
       description = "Ends the shell and its session, as Ctrl-D does.")
+  @Traits(group = Traits.Group.SHELL, connection = Traits.Connection.SHELL)
   public record Exit(QuorateCommand quorate) implements Runnable {
     @Override
     public void run() {

@@ -6,7 +6,9 @@ import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodePath;
 import io.quorate.server.base.Progress;
+import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
@@ -33,6 +35,8 @@ import picocli.CommandLine.Parameters;
       "The paths are relative to PATH. Ephemeral znodes and /zookeeper are left out.",
       "Changes that happen while the command runs may or may not be included."
     })
+@Traits(group = Traits.Group.ZNODES)
+@KeepsData
 public final class ExportCommand implements Callable<Integer> {
 
   private final QuorateCommand quorate;

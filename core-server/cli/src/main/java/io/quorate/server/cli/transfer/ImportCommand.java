@@ -4,6 +4,7 @@ import io.quorate.data.ZnodePath;
 import io.quorate.data.Zxid;
 import io.quorate.server.base.Progress;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
@@ -46,6 +47,7 @@ import picocli.CommandLine.Parameters;
       "Exit codes: 0 success; 1 the input is invalid, or existing data is in the way; 69 no"
           + " server answered in time, or a directory cannot be used."
     })
+@Traits(group = Traits.Group.ZNODES)
 public final class ImportCommand implements Callable<Integer> {
   private final QuorateCommand quorate;
   private final CliContext context;

@@ -1,6 +1,8 @@
 package io.quorate.server.cli.znode;
 
+import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -12,6 +14,8 @@ import picocli.CommandLine.Parameters;
     header = "Count the znodes below a path",
     footer = "quorate count /config",
     description = "Prints the number of znodes below a path.")
+@Traits(group = Traits.Group.ZNODES)
+@KeepsData
 public final class CountCommand implements Callable<Integer> {
   private final QuorateCommand quorate;
 

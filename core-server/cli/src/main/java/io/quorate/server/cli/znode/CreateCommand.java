@@ -8,7 +8,9 @@ import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodePath;
 import io.quorate.server.access.AclText;
 import io.quorate.server.cli.command.DataInput;
+import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
 import java.io.IOException;
@@ -31,6 +33,8 @@ import picocli.CommandLine.Option;
       "With -e, the command runs until Ctrl-C and then deletes the znode. In quorate shell, it"
           + " returns at once, and the znode exists until the shell ends."
     })
+@Traits(group = Traits.Group.ZNODES)
+@KeepsData
 public final class CreateCommand implements Callable<Integer> {
   private final QuorateCommand quorate;
 

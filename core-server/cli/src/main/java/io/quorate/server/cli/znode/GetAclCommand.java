@@ -2,7 +2,9 @@ package io.quorate.server.cli.znode;
 
 import io.quorate.client.ZnodeAcl;
 import io.quorate.server.access.AclText;
+import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.TextTable;
 import java.util.concurrent.Callable;
@@ -20,6 +22,8 @@ import picocli.CommandLine.Parameters;
       "Permissions: c create children, d delete children, r read, w write, a replace this list.",
       "Without permission a, hashes of digests are shown as x."
     })
+@Traits(group = Traits.Group.SECURITY)
+@KeepsData
 public final class GetAclCommand implements Callable<Integer> {
   private final QuorateCommand quorate;
 

@@ -1,7 +1,9 @@
 package io.quorate.server.cli.znode;
 
 import io.quorate.client.Znode;
+import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -14,6 +16,8 @@ import picocli.CommandLine.Parameters;
     header = "Print the data of a znode",
     footer = "quorate get /greeting",
     description = "Prints the data of a znode and a line end.")
+@Traits(group = Traits.Group.ZNODES)
+@KeepsData
 public final class GetCommand implements Callable<Integer> {
   private final QuorateCommand quorate;
 

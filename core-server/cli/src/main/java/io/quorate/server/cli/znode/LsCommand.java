@@ -2,7 +2,9 @@ package io.quorate.server.cli.znode;
 
 import io.quorate.client.ChildrenPage;
 import io.quorate.client.QuorateClient;
+import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,8 @@ import picocli.CommandLine.Parameters;
       "With -R, lists the paths of the znode and its whole subtree, parents first.",
       "Children that are created or deleted while the command runs may or may not be listed."
     })
+@Traits(group = Traits.Group.ZNODES)
+@KeepsData
 public final class LsCommand implements Callable<Integer> {
   private final QuorateCommand quorate;
 

@@ -2,6 +2,7 @@ package io.quorate.server.cli.znode;
 
 import io.quorate.data.ZnodePath;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ import picocli.CommandLine.Parameters;
       "Deletes a znode without children, or a whole subtree with -r.",
       "-r deletes the subtree in batches. After an error, repeat the command."
     })
+@Traits(group = Traits.Group.ZNODES)
 public final class RmCommand implements Callable<Integer> {
   private final QuorateCommand quorate;
 

@@ -7,6 +7,7 @@ import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.server.access.AclText;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ import picocli.CommandLine.Parameters;
     header = "Replace the access control list of a znode",
     footer = "quorate set-acl /config world:anyone:r,user:ann:cdrwa",
     description = "Replaces the access control list of a znode and prints its new version.")
+@Traits(group = Traits.Group.SECURITY)
 public final class SetAclCommand implements Callable<Integer> {
   private final QuorateCommand quorate;
 

@@ -6,6 +6,7 @@ import io.quorate.client.NodeExistsException;
 import io.quorate.client.QuorateClient;
 import io.quorate.server.cli.command.DataInput;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -20,6 +21,7 @@ import picocli.CommandLine.Option;
     header = "Replace the data of a znode",
     footer = {"quorate set /greeting hello", "quorate set /logo --file logo.png"},
     description = "Replaces the data of a znode and prints its new version.")
+@Traits(group = Traits.Group.ZNODES)
 public final class SetCommand implements Callable<Integer> {
   private final QuorateCommand quorate;
 

@@ -1,6 +1,8 @@
 package io.quorate.server.cli.znode;
 
+import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.ExitCodes;
@@ -16,6 +18,8 @@ import picocli.CommandLine.Parameters;
     header = "Print the versions, times and size of a znode",
     footer = "quorate stat /greeting",
     description = "Prints the stat of a znode, one field per line.")
+@Traits(group = Traits.Group.ZNODES)
+@KeepsData
 public final class StatCommand implements Callable<Integer> {
   private final QuorateCommand quorate;
 

@@ -1,6 +1,7 @@
 package io.quorate.server.cli.znode;
 
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -14,6 +15,7 @@ import picocli.CommandLine.Command;
       "Waits until the server has applied every write that was acknowledged before.",
       "The exit code is 69 if there is no quorum in time."
     })
+@Traits(group = Traits.Group.ZNODES)
 public final class SyncCommand implements Callable<Integer> {
   private final QuorateCommand quorate;
 

@@ -4,7 +4,9 @@ import io.quorate.client.Watch;
 import io.quorate.client.WatchListener;
 import io.quorate.client.WatchScope;
 import io.quorate.data.Zxid;
+import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.ExitCodes;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -21,6 +23,8 @@ import picocli.CommandLine.Parameters;
       "Each line is ZXID EVENT PATH. EVENT is CREATED, DELETED, DATA_CHANGED,"
           + " CHILDREN_CHANGED, or RESYNC if changes may be missing."
     })
+@Traits(group = Traits.Group.ZNODES, logs = true)
+@KeepsData
 public final class WatchCommand implements Callable<Integer> {
   private final QuorateCommand quorate;
 

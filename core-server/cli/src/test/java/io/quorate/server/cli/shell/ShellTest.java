@@ -102,7 +102,7 @@ class ShellTest {
         .doesNotContain("Run servers", "--connect");
     assertThat(shell("help ls").out()).startsWith("Usage: ls ").contains("\n  ls -R /config\n");
     assertThat(shell("config wacth").err())
-        .contains("Did you mean 'config watch'?\nTry: help config\n");
+        .contains("Did you mean 'watch'", "?\nTry: help config\n");
     assertThat(shell("lock /a true").err()).contains("run 'quorate lock'");
   }
 

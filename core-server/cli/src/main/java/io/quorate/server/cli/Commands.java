@@ -1,0 +1,179 @@
+package io.quorate.server.cli;
+
+import io.quorate.server.cli.backup.BackupCommand;
+import io.quorate.server.cli.backup.CheckCommand;
+import io.quorate.server.cli.backup.DiffCommand;
+import io.quorate.server.cli.backup.RecoverCommand;
+import io.quorate.server.cli.backup.RestoreCommand;
+import io.quorate.server.cli.command.ClientOptions;
+import io.quorate.server.cli.command.QuorateCommand;
+import io.quorate.server.cli.command.Traits;
+import io.quorate.server.cli.demo.DemoCommand;
+import io.quorate.server.cli.demo.EnsembleCommand;
+import io.quorate.server.cli.members.MemberCommand;
+import io.quorate.server.cli.members.StatusCommand;
+import io.quorate.server.cli.members.TopCommand;
+import io.quorate.server.cli.recipe.ConfigCommand;
+import io.quorate.server.cli.recipe.ElectCommand;
+import io.quorate.server.cli.recipe.LeaderCommand;
+import io.quorate.server.cli.recipe.LockCommand;
+import io.quorate.server.cli.recipe.LocksCommand;
+import io.quorate.server.cli.recipe.QueueCommand;
+import io.quorate.server.cli.recipe.RecallCommand;
+import io.quorate.server.cli.recipe.RegisterCommand;
+import io.quorate.server.cli.recipe.ServiceCommand;
+import io.quorate.server.cli.recipe.WhoCommand;
+import io.quorate.server.cli.security.CertificateCommand;
+import io.quorate.server.cli.security.InitCommand;
+import io.quorate.server.cli.security.QuotaCommand;
+import io.quorate.server.cli.security.TenantCommand;
+import io.quorate.server.cli.security.UserCommand;
+import io.quorate.server.cli.security.WhoamiCommand;
+import io.quorate.server.cli.server.ServerCommand;
+import io.quorate.server.cli.shell.Shell;
+import io.quorate.server.cli.transfer.ExportCommand;
+import io.quorate.server.cli.transfer.ImportCommand;
+import io.quorate.server.cli.znode.CountCommand;
+import io.quorate.server.cli.znode.CreateCommand;
+import io.quorate.server.cli.znode.GetAclCommand;
+import io.quorate.server.cli.znode.GetCommand;
+import io.quorate.server.cli.znode.LsCommand;
+import io.quorate.server.cli.znode.RmCommand;
+import io.quorate.server.cli.znode.SetAclCommand;
+import io.quorate.server.cli.znode.SetCommand;
+import io.quorate.server.cli.znode.StatCommand;
+import io.quorate.server.cli.znode.SyncCommand;
+import io.quorate.server.cli.znode.WatchCommand;
+import io.quorate.server.config.Quantity;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.TypeConversionException;
+
+/** Lists the top-level commands, and builds their parser. */
+final class Commands {
+  private Commands() {}
+
+  /** Returns all commands. Within each group of the help, the most useful one comes first. */
+  private static Stream<Class<?>> all() {
+    return Stream.of(
+        LockCommand.class,
+        LocksCommand.class,
+        WhoCommand.class,
+        RecallCommand.class,
+        ElectCommand.class,
+        LeaderCommand.class,
+        ConfigCommand.class,
+        RegisterCommand.class,
+        ServiceCommand.class,
+        QueueCommand.class,
+        LsCommand.class,
+        GetCommand.class,
+        SetCommand.class,
+        CreateCommand.class,
+        RmCommand.class,
+        StatCommand.class,
+        CountCommand.class,
+        WatchCommand.class,
+        SyncCommand.class,
+        ExportCommand.class,
+        ImportCommand.class,
+        DemoCommand.class,
+        EnsembleCommand.class,
+        InitCommand.class,
+        ServerCommand.class,
+        StatusCommand.class,
+        TopCommand.class,
+        MemberCommand.class,
+        BackupCommand.class,
+        RestoreCommand.class,
+        RecoverCommand.class,
+        DiffCommand.class,
+        CheckCommand.class,
+        WhoamiCommand.class,
+        UserCommand.class,
+        CertificateCommand.class,
+        TenantCommand.class,
+        QuotaCommand.class,
+        GetAclCommand.class,
+        SetAclCommand.class,
+        ShellCommand.class,
+        CompletionCommand.class,
+        Shell.Cd.class,
+        Shell.Pwd.class,
+        Shell.Exit.class);
+  }
+
+  /** Returns the class of a command. The start of a server loads no other one. */
+  static Optional<Class<?>> named(String name) {
+    return name.equals(nameOf(ServerCommand.class))
+        ? Optional.of(ServerCommand.class)
+        : all().filter(type -> nameOf(type).equals(name)).findFirst();
+  }
+
+  /**
+   * Creates the parser. If the first argument names a command, the parser knows only that command,
+   * because building all of them doubles the time of a tool.
+   */
+  static CommandLine parser(QuorateCommand quorate, String... args) {
+    boolean inShell = quorate.shell != null;
+    Predicate<Class<?>> isAvailable =
+        type -> type.getAnnotation(Traits.class).connection().isAvailable(inShell);
+    CommandLine root = new CommandLine(quorate);
+    if (inShell) {
+      remove(root, ClientOptions.CONNECTION);
+    }
+    named(args.length == 0 ? "" : args[0])
+        .filter(isAvailable)
+        .ifPresentOrElse(
+            type -> add(root, type),
+            () -> all().filter(isAvailable).forEach(type -> add(root, type)));
+    return root.registerConverter(Duration.class, Commands::duration);
+  }
+
+  /** Returns the traits of a top-level command. */
+  static Traits traitsOf(CommandSpec command) {
+    return command.userObject().getClass().getAnnotation(Traits.class);
+  }
+
+  private static String nameOf(Class<?> type) {
+    return type.getAnnotation(Command.class).name();
+  }
+
+  private static void add(CommandLine root, Class<?> type) {
+    QuorateCommand quorate = root.getCommand();
+    CommandLine command;
+    try {
+      command =
+          new CommandLine(type.getDeclaredConstructor(QuorateCommand.class).newInstance(quorate));
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("Cannot create the command " + type.getName(), e);
+    }
+    root.addSubcommand(command);
+    Traits traits = type.getAnnotation(Traits.class);
+    remove(command, List.of(traits.without()));
+    if (traits.connection() == Traits.Connection.NONE) {
+      remove(command, ClientOptions.CONNECTION);
+      remove(command, List.of("--timeout"));
+    }
+  }
+
+  private static void remove(CommandLine command, List<String> options) {
+    CommandSpec spec = command.getCommandSpec();
+    options.forEach(option -> spec.remove(spec.findOption(option)));
+    command.getSubcommands().values().forEach(inner -> remove(inner, options));
+  }
+
+  private static Duration duration(String text) {
+    try {
+      return Duration.ofMillis(Quantity.DURATION.parse(text));
+    } catch (IllegalArgumentException e) {
+      throw new TypeConversionException(String.valueOf(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,14 @@
+package io.quorate.server.cli.io;
+
+/** Tells which operating system runs this process. */
+public final class Platform {
+  private Platform() {}
+
+  public static String name() {
+    return System.getProperty("os.name");
+  }
+
+  public static boolean isWindows() {
+    return name().startsWith("Windows");
+  }
+}
