@@ -8,7 +8,10 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a leader knows of one peer, and what it does for it. Only methods change the mode. */
+/**
+ * The leader's view of one follower or observer: how much of the log it has, and what is on its
+ * way.
+ */
 final class Progress {
   private static final SyncPlan NO_PLAN = new SyncPlan(SyncPlan.Kind.NOTHING, Zxid.NONE, 0);
 
@@ -16,60 +19,95 @@ final class Progress {
   private record Flight(long lastZxid, int bytes) {}
 
   final int peer;
+
+  /**
+   * NONE without a link, ASKED until the peer reports its position, then SNAPSHOT if it needs one,
+   * then STREAM. Only the {@code become} methods change it. Entries are sent only in STREAM.
+   */
   Sync mode = Sync.NONE;
 
   /** When the leader heard of the peer last; the begin of its leadership if it never did. */
   long heardNanos;
 
-  /** Newest round that the peer has answered. */
+  /** The newest round that the peer has answered. It never falls while the link is up. */
   long round;
 
-  /** Of the position that the rest is based on. Meaningless before the peer told one. */
+  /**
+   * Identifies the position that the peer reported last. Valid in SNAPSHOT and STREAM. An
+   * acknowledgement with another id never advances {@link #matchedZxid}.
+   */
   long syncId;
 
   /** The incarnation of the server that told the position; 0 if none did on this link. */
   long incarnation;
 
-  /** Durable at the peer, on this leader's chain; at most {@link #sentZxid}. */
+  /**
+   * The peer's disk has this leader's log up to here. The leader commits by this value.
+   *
+   * <p>Invariant: {@code matchedZxid <= sentZxid}. It never falls within one synchronization, and
+   * is {@link Zxid#NONE} in the modes NONE and SNAPSHOT.
+   */
   long matchedZxid = Zxid.NONE;
 
-  /** Last entry sent; the stream continues after it. */
+  /**
+   * The last entry that was sent. The stream continues after it.
+   *
+   * <p>Invariant: in STREAM, this zxid and {@link #sentHash} are a position in the leader's
+   * history.
+   */
   long sentZxid = Zxid.NONE;
 
   long sentHash;
 
-  /** Newest commit that the peer was told, or will find out by itself. */
+  /**
+   * Newest commit that the peer was told, or will find out by itself. It can therefore exceed the
+   * leader's own commit.
+   */
   long toldCommitZxid = Zxid.NONE;
 
-  /** Of the newest {@link Message.LeaderAck} that has named the peer as a voter that counts. */
+  /**
+   * The zxid of the newest {@link Message.LeaderAck} that has named the peer as a voter that
+   * counts. It never falls, not even when the link is lost.
+   */
   long countedForZxid = Zxid.NONE;
 
   /**
    * The value of {@link #countedForZxid} when the peer told its position. Up to there, the peer may
    * have committed entries that it can no longer report, for example after damage to its disk.
+   *
+   * <p>Invariant: {@code countedBeforeSyncZxid <= countedForZxid}.
    */
   long countedBeforeSyncZxid = Zxid.NONE;
 
-  /** Whether storage reads the log or the snapshot for this peer. */
+  /** Whether storage reads the log or the snapshot for this peer. False in NONE and ASKED. */
   boolean reading;
 
   SyncPlan plan = NO_PLAN;
+
+  /** The offset in the snapshot file at which the next piece begins. */
   long chunkSentOffset;
 
-  /** Sent and not acknowledged. */
+  /** Invariant: the sum of the bytes of all {@link #flights}. */
   long flightBytes;
 
+  /** Invariant: their zxids rise, and the last one is {@link #sentZxid}. */
   private final Deque<Flight> flights = new ArrayDeque<>();
 
   /** Null until the first piece was read. */
   private @Nullable SnapshotFile snapshotFile;
 
+  /** The peer has stored the file up to here. It never falls within one synchronization. */
   private long chunkStoredOffset;
+
   private long chunkProgressNanos;
 
-  /** What the peer had acknowledged when its link was lost, and in which incarnation. */
+  /**
+   * The {@link #matchedZxid} when the link was lost, until the peer reports a position. It only
+   * detects lost data, and never counts for a commit.
+   */
   long acknowledgedZxid = Zxid.NONE;
 
+  /** The incarnation that acknowledged {@link #acknowledgedZxid}. */
   private long acknowledgedBy;
 
   /** The peer has lost data. It does not count until an entry of the log says so. */
