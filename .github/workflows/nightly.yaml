@@ -13,8 +13,6 @@ jobs:
       matrix: { simulator: [sim, recipe-sim] }
     steps:
       - uses: actions/checkout@v5
-        with:
-          fetch-depth: 0 # The tests build earlier commits.
           persist-credentials: false
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: 17, cache: maven }

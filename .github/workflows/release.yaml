@@ -11,7 +11,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # The tests build earlier commits.
+          fetch-depth: 0 # The API check needs the release tags.
           persist-credentials: false
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: 17, cache: maven }

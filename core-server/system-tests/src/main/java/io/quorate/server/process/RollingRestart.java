@@ -1,6 +1,5 @@
 package io.quorate.server.process;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.data.ServerStatus;
@@ -9,7 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -26,11 +25,11 @@ import org.apache.zookeeper.KeeperException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restarts three server processes one after the other under load, with this build or the previous
- * release.
+ * Restarts three server processes one after the other under load.
  *
- * <p>{@link #main} prints the figures of docs/operations/internals/upgrade.md. Its argument is the
- * number of rounds (default 5).
+ * <p>{@link #main} prints the figures of docs/operations/internals/upgrade.md. Its first argument
+ * is the number of rounds (default 5). If a second one names the distribution of a release, each
+ * round begins with an upgrade from that release.
  */
 public final class RollingRestart implements AutoCloseable {
   static final String THIS_BUILD = System.getProperty("java.class.path");
@@ -85,10 +84,10 @@ public final class RollingRestart implements AutoCloseable {
   /**
    * Founds an ensemble.
    *
-   * @param classPaths one for each server
+   * @param classPath of the first start. Each restart uses this build
    */
-  RollingRestart(Path directory, String... classPaths) throws IOException {
-    this.classPaths = Arrays.asList(classPaths);
+  RollingRestart(Path directory, String classPath) throws IOException {
+    classPaths = new ArrayList<>(Collections.nCopies(ServerProcesses.SERVERS, classPath));
     ServerProcesses.Hosts hosts =
         new ServerProcesses.Hosts() {
           @Override
@@ -98,7 +97,7 @@ public final class RollingRestart implements AutoCloseable {
 
           @Override
           public String classPath(int server) {
-            return RollingRestart.this.classPaths.get(server - 1);
+            return classPaths.get(server - 1);
           }
         };
     List<String> jvm =
@@ -108,20 +107,6 @@ public final class RollingRestart implements AutoCloseable {
             "-XX:+UseSerialGC",
             "-Dlogback.configurationFile=../distribution/src/main/conf/logback.xml");
     servers = new ServerProcesses(directory, jvm, CONFIGURATION, hosts);
-  }
-
-  /** Returns the distribution of the previous release. Builds it if necessary. */
-  static Path previousRelease() throws IOException, InterruptedException {
-    Process script = new ProcessBuilder("../../samples/bin/dev", "previous-release").start();
-    String error = new String(script.getErrorStream().readAllBytes(), UTF_8);
-    if (script.waitFor() != 0) {
-      throw new IOException(error);
-    }
-    return Path.of(new String(script.getInputStream().readAllBytes(), UTF_8).strip());
-  }
-
-  static String classPath(Path distribution) {
-    return distribution.resolve("lib") + "/*";
   }
 
   void startLoad() throws IOException, InterruptedException, KeeperException {
@@ -157,11 +142,11 @@ public final class RollingRestart implements AutoCloseable {
   }
 
   /** Restarts the followers and then the leader. */
-  void roll(Signal signal, String classPath) throws IOException, InterruptedException {
+  void roll(Signal signal) throws IOException, InterruptedException {
     int leader = servers.leader();
     for (int id : List.of(after(leader), after(after(leader)), leader)) {
       stop(id, signal);
-      start(id, classPath);
+      start(id);
     }
   }
 
@@ -178,8 +163,8 @@ public final class RollingRestart implements AutoCloseable {
   }
 
   /** Starts a server, and waits until it has caught up and votes. */
-  void start(int id, String classPath) throws IOException, InterruptedException {
-    classPaths.set(id - 1, classPath);
+  void start(int id) throws IOException, InterruptedException {
+    classPaths.set(id - 1, THIS_BUILD);
     servers.start(id);
     awaitStatus(id, "serve", ServerStatus::serving);
     int leader = servers.leader();
@@ -242,18 +227,18 @@ public final class RollingRestart implements AutoCloseable {
 
   // --- figures -----------------------------------------------------------------------------------
 
-  /** A rolling restart with a signal, from the build of the step before to {@code classPath}. */
-  private record Step(String name, Signal signal, String classPath) {}
+  /** A rolling restart with a signal. */
+  private record Step(String name, Signal signal) {}
 
   public static void main(String[] args) throws Exception {
     int rounds = args.length > 0 ? Integer.parseInt(args[0]) : 5;
-    String previous = classPath(previousRelease());
-    List<Step> steps =
-        List.of(
-            new Step("previous", Signal.TERM, previous),
-            new Step("upgrade", Signal.TERM, THIS_BUILD),
-            new Step("SIGTERM", Signal.TERM, THIS_BUILD),
-            new Step("kill -9", Signal.KILL, THIS_BUILD));
+    String first = args.length > 1 ? Path.of(args[1], "lib") + "/*" : THIS_BUILD;
+    List<Step> steps = new ArrayList<>();
+    if (args.length > 1) {
+      steps.add(new Step("upgrade", Signal.TERM));
+    }
+    steps.add(new Step("SIGTERM", Signal.TERM));
+    steps.add(new Step("kill -9", Signal.KILL));
     Path directory = Files.createTempDirectory("quorate-rolling-restart");
     System.out.println("logs and data in " + directory);
     Map<String, Result> results = new LinkedHashMap<>();
@@ -261,10 +246,10 @@ public final class RollingRestart implements AutoCloseable {
       System.out.println("round " + round + " of " + rounds);
       // A finished upgrade cannot be rolled back, so each round has a new ensemble.
       Path own = Files.createDirectory(directory.resolve("round-" + round));
-      try (RollingRestart ensemble = new RollingRestart(own, previous, previous, previous)) {
+      try (RollingRestart ensemble = new RollingRestart(own, first)) {
         for (Step step : steps) {
           ensemble.startLoad();
-          ensemble.roll(step.signal(), step.classPath());
+          ensemble.roll(step.signal());
           results.merge(step.name(), ensemble.finishLoad(), Result::plus);
         }
       }
