@@ -246,7 +246,6 @@ final class ClientCore {
   /** Handles the outputs of the session machine, on the I/O thread. */
   private final class Outputs implements SessionDriver.Sink {
     private final Set<Credential> warnedOf = new HashSet<>();
-    private final Set<String> olderServers = new HashSet<>();
     private final LogLimit outageLimit = new LogLimit(1, OUTAGE_LOG_PERIOD_NANOS);
     private boolean outageLogged;
 
@@ -280,14 +279,6 @@ final class ClientCore {
         connectionFailed(failed);
       } else if (output instanceof SessionOutput.OtherEnsemble other) {
         LOG.error("Client {} {}", clientName, other.text());
-      } else if (output instanceof SessionOutput.NoInheritance old) {
-        if (olderServers.add(old.server())) {
-          LOG.warn(
-              "Server {} runs an older release. Znodes that client {} creates there without an"
-                  + " access control list are open to everyone. Upgrade all servers.",
-              old.server(),
-              clientName);
-        }
       } else if (output instanceof SessionOutput.CredentialRefused refused) {
         credentialRefused(refused);
       } else if (output instanceof SessionOutput.Closed) {

@@ -112,8 +112,7 @@ public record CreateOptions(
    * not create a parent, the message of the {@link NoAuthException} names that parent.
    *
    * <p>The create still fails with {@link NoNodeException} if more than 16 parents or the namespace
-   * are missing, if the path has more than 2,048 characters, or if the ensemble has not finished
-   * its upgrade to this release.
+   * are missing, or if the path has more than 2,048 characters.
    */
   public CreateOptions withParents() {
     return new CreateOptions(mode, acl, ttl, expireAfter, true);

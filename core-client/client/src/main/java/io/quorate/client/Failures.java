@@ -16,7 +16,7 @@ final class Failures {
   static final String MULTI = "multi";
 
   private static final String PARENTS_NOT_CREATED =
-      ". The ensemble does not create it if the namespace is missing, if more than %d parents are missing, or before its upgrade has finished."
+      ". The ensemble does not create it if the namespace is missing, or if more than %d parents are missing."
           .formatted(WriteOp.Create.PARENTS_MAX);
 
   private Failures() {}

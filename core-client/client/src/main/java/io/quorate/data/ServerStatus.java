@@ -34,9 +34,8 @@ import java.util.List;
  * @param alarm a problem that an operator must solve; empty if there is none
  * @param peers the other servers, in the order of their ids
  * @param members the present members as {@code ID@HOST:PORT}, with their ports for other servers
- * @param clusterId the same for all servers of an ensemble; 0 while the server belongs to none, and
- *     from older releases
- * @param startId differs for each start of a server; 0 from older releases
+ * @param clusterId the same for all servers of an ensemble; 0 while the server belongs to none
+ * @param startId differs for each start of a server
  */
 public record ServerStatus(
     int serverId,
@@ -101,9 +100,8 @@ public record ServerStatus(
    * @param alarm a problem that an operator must solve; empty if there is none
    * @param peers the other servers, in the order of their ids
    * @param members the present members as {@code ID@HOST:PORT}, with their ports for other servers
-   * @param clusterId the same for all servers of an ensemble; 0 while the server belongs to none,
-   *     and from older releases
-   * @param startId differs for each start of a server; 0 from older releases
+   * @param clusterId the same for all servers of an ensemble; 0 while the server belongs to none
+   * @param startId differs for each start of a server
    */
   public ServerStatus {
     peers = List.copyOf(peers);

@@ -257,8 +257,7 @@ public final class NativeCodec {
               .setZxid(opened.zxid())
               .setMaxInFlight(opened.maxInFlight())
               .setServerId(opened.serverId())
-              .setClusterId(opened.clusterId())
-              .setInheritsAcls(opened.inheritsAcls()));
+              .setClusterId(opened.clusterId()));
     } else if (message instanceof ServerMessage.SessionAttached attached) {
       frame.setSessionAttached(
           Wire.SessionAttached.newBuilder()
@@ -267,8 +266,7 @@ public final class NativeCodec {
               .setZxid(attached.zxid())
               .setMaxInFlight(attached.maxInFlight())
               .setServerId(attached.serverId())
-              .setLastWrite(attached.lastWrite())
-              .setInheritsAcls(attached.inheritsAcls()));
+              .setLastWrite(attached.lastWrite()));
     } else if (message instanceof ServerMessage.Refused refused) {
       frame.setRefused(
           Wire.Refused.newBuilder()
@@ -316,8 +314,7 @@ public final class NativeCodec {
         WireValues.atLeast(0, opened.getZxid(), "zxid"),
         (int) WireValues.atLeast(1, opened.getMaxInFlight(), "max_in_flight"),
         opened.getServerId(),
-        opened.getClusterId(),
-        opened.getInheritsAcls());
+        opened.getClusterId());
   }
 
   private static ServerMessage.SessionAttached fromWire(Wire.SessionAttached attached)
@@ -328,8 +325,7 @@ public final class NativeCodec {
         WireValues.atLeast(0, attached.getZxid(), "zxid"),
         (int) WireValues.atLeast(1, attached.getMaxInFlight(), "max_in_flight"),
         attached.getServerId(),
-        WireValues.atLeast(0, attached.getLastWrite(), "last_write"),
-        attached.getInheritsAcls());
+        WireValues.atLeast(0, attached.getLastWrite(), "last_write"));
   }
 
   private static Wire.Events toWire(ServerMessage.Events events) {

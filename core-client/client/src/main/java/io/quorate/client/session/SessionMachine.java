@@ -380,7 +380,7 @@ public final class SessionMachine {
     released = false;
     unreadable = 0;
     safe.begin(timeoutNanos, link.handshakeSentNanos());
-    connectionUp(opened.zxid(), opened.inheritsAcls(), now);
+    connectionUp(opened.zxid(), now);
     out.add(new SessionOutput.SessionBegan(sessionId, timeoutNanos / MILLI));
     changeState(SessionState.CONNECTED, link.server());
     requests.sessionOpened(opened, now);
@@ -413,7 +413,7 @@ public final class SessionMachine {
       serverFault("it is behind the last zxid that this client has seen", now);
       return;
     }
-    connectionUp(attached.zxid(), attached.inheritsAcls(), now);
+    connectionUp(attached.zxid(), now);
     if (!released) {
       changeState(SessionState.CONNECTED, link.server());
     }
@@ -421,10 +421,7 @@ public final class SessionMachine {
     ping(now);
   }
 
-  private void connectionUp(long zxid, boolean inheritsAcls, long now) {
-    if (!inheritsAcls) {
-      out.add(new SessionOutput.NoInheritance(link.server()));
-    }
+  private void connectionUp(long zxid, long now) {
     link.up(now);
     silence.connectionUp(now, link.lastStageNanos());
     safe.connectionUp(now);

@@ -63,11 +63,6 @@ public sealed interface SessionOutput {
    */
   record CredentialRefused(Credential credential, ErrorCode code) implements SessionOutput {}
 
-  /**
-   * The connected server is of an older release, whose new znodes inherit no access control list.
-   */
-  record NoInheritance(String server) implements SessionOutput {}
-
   /** The session is over for this client. The change to the state LOST follows. */
   record SessionEnded(long sessionId, String reason) implements SessionOutput {}
 

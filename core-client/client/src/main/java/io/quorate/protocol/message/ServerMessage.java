@@ -23,8 +23,6 @@ public sealed interface ServerMessage {
    * @param zxid the zxid at which the session was opened
    * @param maxInFlight how many unconfirmed writes the session may have
    * @param clusterId identifies the ensemble; 0 if the server does not name it
-   * @param inheritsAcls false for a server of an older release, at which a znode that is created
-   *     without an access control list is open to everyone
    */
   record SessionOpened(
       long sessionId,
@@ -33,11 +31,10 @@ public sealed interface ServerMessage {
       long zxid,
       int maxInFlight,
       int serverId,
-      long clusterId,
-      boolean inheritsAcls)
+      long clusterId)
       implements ServerMessage {
 
-    /** For a server of this release that does not name its ensemble. */
+    /** For a server that does not name its ensemble. */
     public SessionOpened(
         long sessionId,
         byte[] secret,
@@ -45,7 +42,7 @@ public sealed interface ServerMessage {
         long zxid,
         int maxInFlight,
         int serverId) {
-      this(sessionId, secret, timeoutMillis, zxid, maxInFlight, serverId, 0, true);
+      this(sessionId, secret, timeoutMillis, zxid, maxInFlight, serverId, 0);
     }
   }
 
@@ -56,28 +53,10 @@ public sealed interface ServerMessage {
    * @param zxid the zxid at which the session was attached
    * @param lastWrite the number of the last write with a result. A client that has lost its numbers
    *     continues after it
-   * @param inheritsAcls as in {@link SessionOpened}
    */
   record SessionAttached(
-      long sessionId,
-      long timeoutMillis,
-      long zxid,
-      int maxInFlight,
-      int serverId,
-      long lastWrite,
-      boolean inheritsAcls)
-      implements ServerMessage {
-    /** For a server of this release. */
-    public SessionAttached(
-        long sessionId,
-        long timeoutMillis,
-        long zxid,
-        int maxInFlight,
-        int serverId,
-        long lastWrite) {
-      this(sessionId, timeoutMillis, zxid, maxInFlight, serverId, lastWrite, true);
-    }
-  }
+      long sessionId, long timeoutMillis, long zxid, int maxInFlight, int serverId, long lastWrite)
+      implements ServerMessage {}
 
   /**
    * The server refuses the session or the last request, and closes the connection. Another server

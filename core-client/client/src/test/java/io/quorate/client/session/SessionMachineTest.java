@@ -101,23 +101,6 @@ final class SessionMachineTest {
     receive(new ServerMessage.SessionAttached(machine.sessionId(), 10_000, zxid, 3, 2, 0));
   }
 
-  @Test
-  void serverWithoutInheritance_isReported_whenASessionOpensOrMovesThere() {
-    tick();
-    connected();
-    zxid++;
-    receive(new ServerMessage.SessionOpened(zxid, SECRET, 10_000, zxid, 3, 1, 0, false));
-    disconnect();
-    waitForConnect();
-    attach();
-    disconnect();
-    waitForConnect();
-    connected();
-    receive(new ServerMessage.SessionAttached(machine.sessionId(), 10_000, ++zxid, 3, 3, 0, false));
-
-    assertThat(all).filteredOn(SessionOutput.NoInheritance.class::isInstance).hasSize(2);
-  }
-
   private void write(Object handle) {
     write(handle, NEVER);
   }
@@ -194,7 +177,7 @@ final class SessionMachineTest {
 
   private void openIn(long clusterId, long at) {
     connected();
-    receive(new ServerMessage.SessionOpened(at, SECRET, 10_000, at, 3, 1, clusterId, true));
+    receive(new ServerMessage.SessionOpened(at, SECRET, 10_000, at, 3, 1, clusterId));
   }
 
   private void expire() {

@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  * What a server tells the consoles about itself.
  *
  * @param usableBytes free space on its disk; -1 if it was not measured
- * @param memoryBudgetBytes 0 from an older release
- * @param console null if the server has none, and from an older release
+ * @param console null if the server has none
  * @param electionMillis when the last election ended, since 1970; 0 if the server does not know
  */
 record ServerReport(

@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorate.data.Identity;
 import io.quorate.server.base.ByteReader;
 import io.quorate.server.base.ByteWriter;
-import io.quorate.server.statemachine.Caller;
-import io.quorate.server.statemachine.WriteCost;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -38,7 +36,7 @@ public record Actor(long sessionId, String clientName, String address, List<Stri
         if (digests++ < DIGESTS_MAX) {
           names.add(digestName(identity));
         }
-      } else if (!identity.equals(Caller.UNLIMITED) && !WriteCost.isCeiling(identity)) {
+      } else {
         names.add(identity.toString());
       }
     }

@@ -98,10 +98,6 @@ public final class NewEnsemble {
           state.logTimeMillis(),
           new Command.ExpireSession(session.id(), session.attachZxid()));
     }
-    if (state.version()
-        < StateMachine.VERSION) { // no client of the new ensemble sees the old rules
-      state.apply(++zxid, state.logTimeMillis(), new Command.RaiseVersion(StateMachine.VERSION));
-    }
   }
 
   /**

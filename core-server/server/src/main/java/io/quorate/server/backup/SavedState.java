@@ -13,6 +13,7 @@ import io.quorate.server.statemachine.Command;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.storage.file.ArchiveWriter;
 import io.quorate.server.storage.file.HistoryReader;
+import io.quorate.server.storage.file.OtherFormatException;
 import io.quorate.server.storage.file.SnapshotReader;
 import io.quorate.server.storage.file.SnapshotWriter;
 import java.io.IOException;
@@ -66,7 +67,7 @@ public final class SavedState {
       return new SavedState(
           meta.clusterId(), loader.finish(), new EpochBoundary(meta.zxid(), meta.chainHash()));
     } catch (IllegalArgumentException e) {
-      throw damaged(name, e);
+      throw unreadable(name, e);
     }
   }
 
@@ -89,11 +90,17 @@ public final class SavedState {
       writer.finish();
       return reader.meta();
     } catch (IllegalArgumentException e) {
-      throw damaged(name, e);
+      throw unreadable(name, e);
     }
   }
 
-  private static BackupException damaged(String name, IllegalArgumentException cause) {
+  private static BackupException unreadable(String name, IllegalArgumentException cause) {
+    if (cause instanceof OtherFormatException) {
+      return new BackupException(
+          "Another version of Quorate wrote %s: %s. Use that version to read it."
+              .formatted(name, cause.getMessage()),
+          cause);
+    }
     return new BackupException(name + " is not an intact backup: " + cause.getMessage(), cause);
   }
 

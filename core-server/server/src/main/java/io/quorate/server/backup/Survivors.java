@@ -83,6 +83,11 @@ public final class Survivors {
     }
     var unused = progress.begin("Verifying the files in " + directory, Progress.BYTES);
     CheckReport report = StoreChecker.check(directory);
+    for (CheckReport.Finding finding : report.findings()) {
+      if (finding.consequence() == CheckReport.Consequence.OTHER_VERSION) {
+        throw new BackupException(directory + ": " + finding.what() + ".");
+      }
+    }
     HardState hardState = report.summary().hardState();
     if (hardState == null || hardState.clusterId() == 0) {
       throw new BackupException(

@@ -20,14 +20,15 @@ import java.util.List;
  *   |         |   3  | CloseSession   session long, attachZxid long                 |
  *   |         |   4  | ExpireSession  session long, attachZxid long                 |
  *   |         |   5  | Write          session, attachZxid, number, confirmedUpTo:   |
- *   |         |      |                long each, identities, operation              |
+ *   |         |      |                long each, identities, operation,             |
+ *   |         |      |                keepsAnswer, enforcesQuotas: byte each,      |
+ *   |         |      |                memoryCeiling long                           |
  *   |         |   6  | RefusedWrite   the same four, code int, opIndex int,         |
  *   |         |      |                expected long, found long                    |
  *   |         |   7  | Sweep          n int, then n times path string, czxid long,  |
  *   |         |      |                mzxid long, cversion int                      |
  *   |         |   8  | RaiseVersion   version int                                   |
  *   |         |   9  | CloseRoot                                                    |
- *   |         |  10  | Write          as 5, but its answer is not stored            |
  *
  *   identities and operation: see {@link OperationFormat}
  * </pre>
@@ -47,11 +48,9 @@ public final class CommandCodec {
   private CommandCodec() {}
 
   public static byte[] encode(Command command) {
-    int number =
-        command instanceof Command.Write write && !write.keepsAnswer()
-            ? Command.Write.WITHOUT_ANSWER
-            : command.kind().wireNumber();
-    ByteWriter out = new ByteWriter(USUAL_BYTES).putByte(LAYOUT).putByte(number);
+
+    ByteWriter out =
+        new ByteWriter(USUAL_BYTES).putByte(LAYOUT).putByte(command.kind().wireNumber());
     if (command instanceof Command.OpenSession open) {
       out.putInt(open.origin()).putLong(open.tag()).putBytes(open.secretHash());
       out.putLong(open.timeoutMillis()).putString(open.clientName());
@@ -65,6 +64,8 @@ public final class CommandCodec {
     } else if (command instanceof Command.Write write) {
       out.putLongs(write.sessionId(), write.attachZxid(), write.number(), write.confirmedUpTo());
       OperationFormat.put(OperationFormat.putIdentities(out, write.identities()), write.op());
+      out.putBoolean(write.keepsAnswer()).putBoolean(write.enforcesQuotas());
+      out.putLong(write.memoryCeiling());
     } else if (command instanceof Command.Sweep sweep) {
       out.putList(
           sweep.targets(),

@@ -36,11 +36,7 @@ final class CommandReader {
       throw in.malformed(
           "layout " + CommandCodec.LAYOUT + " of a command expected, found " + layout);
     }
-    int number = in.readByte();
-    if (number == Command.Write.WITHOUT_ANSWER) {
-      return readWrite(false);
-    }
-    return switch (Command.Kind.ofWireNumber(number)) {
+    return switch (Command.Kind.ofWireNumber(in.readByte())) {
       case OPEN_SESSION ->
           new Command.OpenSession(
               in.readInt(), in.readLong(), in.readBytes(), in.readLong(), in.readString());
@@ -48,7 +44,7 @@ final class CommandReader {
           new Command.AttachSession(in.readInt(), in.readLong(), in.readLong(), in.readBytes());
       case CLOSE_SESSION -> new Command.CloseSession(in.readLong(), in.readLong());
       case EXPIRE_SESSION -> new Command.ExpireSession(in.readLong(), in.readLong());
-      case WRITE -> readWrite(true);
+      case WRITE -> readWrite();
       case REFUSED_WRITE ->
           new Command.RefusedWrite(
               in.readLong(),
@@ -65,7 +61,7 @@ final class CommandReader {
     };
   }
 
-  private Command readWrite(boolean keepsAnswer) {
+  private Command readWrite() {
     return new Command.Write(
         in.readLong(),
         in.readLong(),
@@ -73,7 +69,9 @@ final class CommandReader {
         in.readLong(),
         readIdentities(),
         OperationFormat.readOperation(in),
-        keepsAnswer);
+        in.readBoolean(),
+        in.readBoolean(),
+        in.readLong());
   }
 
   private List<Identity> readIdentities() {

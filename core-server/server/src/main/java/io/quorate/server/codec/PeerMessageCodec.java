@@ -2,6 +2,7 @@ package io.quorate.server.codec;
 
 import io.quorate.server.base.ByteReader;
 import io.quorate.server.base.ByteWriter;
+import io.quorate.server.replication.ConfirmKind;
 import io.quorate.server.replication.DiskSpace;
 import io.quorate.server.replication.EntryKind;
 import io.quorate.server.replication.EpochBoundary;
@@ -60,7 +61,8 @@ public final class PeerMessageCodec {
     } else if (message instanceof Message.Forward m) {
       out.putByte(17).putLong(m.epoch()).putInt(m.count()).putBytes(m.commands());
     } else if (message instanceof Message.ConfirmRequest m) {
-      out.putByte(18).putLongs(m.epoch(), m.token()).putList(m.sessionIds(), out::putLong);
+      out.putByte(18).putLongs(m.epoch(), m.token()).putByte(m.kind().wireNumber());
+      out.putList(m.sessionIds(), out::putLong);
     } else if (message instanceof Message.ConfirmReply m) {
       out.putByte(19).putLongs(m.epoch(), m.token(), m.zxid());
     } else if (message instanceof Message.SnapshotChunk m) {
@@ -227,7 +229,9 @@ public final class PeerMessageCodec {
               in.readLong(),
               in.readLong());
       case 17 -> new Message.Forward(in.readLong(), in.readInt(), in.readBytes());
-      case 18 -> new Message.ConfirmRequest(in.readLong(), in.readLong(), readLongs(in));
+      case 18 ->
+          new Message.ConfirmRequest(
+              in.readLong(), in.readLong(), ConfirmKind.ofWireNumber(in.readByte()), readLongs(in));
       case 19 -> new Message.ConfirmReply(in.readLong(), in.readLong(), in.readLong());
       case 20 ->
           new Message.DigestQuestion(

@@ -295,20 +295,6 @@ public final class DigestExchange {
     }
   }
 
-  /** As leader: whether a member has said which versions it knows. */
-  public boolean knowsVersionOf(int member) {
-    return knownVersions.containsKey(member);
-  }
-
-  /**
-   * As leader of a new ensemble: returns the version to begin with, which the caller proposes. It
-   * is the newest one that all members know, as far as they have answered.
-   */
-  public int chooseFirstVersion(long nowNanos) {
-    nextRaiseNanos = nowNanos + RAISE_NANOS;
-    return knownVersions.values().stream().reduce(supportedVersion, Math::min);
-  }
-
   /** Raises the version when all members know it. An absent member would have to stop later. */
   private void raise(StateDigest present, long nowNanos) {
     int known = supportedVersion;

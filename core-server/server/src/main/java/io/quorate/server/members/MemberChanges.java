@@ -10,14 +10,11 @@ import io.quorate.data.ReadOp;
 import io.quorate.data.WriteOp;
 import io.quorate.server.access.Access;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.config.ServerLine;
 import io.quorate.server.config.ServerList;
-import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.serving.AppliedState;
 import io.quorate.server.serving.ServerState;
 import io.quorate.server.session.Refusal;
-import io.quorate.server.statemachine.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -90,7 +87,7 @@ public final class MemberChanges {
     }
     boolean enabled = !speaksZooKeeper || config.zooKeeper().allowsReconfig();
     ServerList list = enabled ? listIn(op) : null;
-    if (list == null || (!config.authenticatesPeers() && !list.isLocal()) || isTooNew(list)) {
+    if (list == null || (!config.authenticatesPeers() && !list.isLocal())) {
       throw new Refusal(ErrorCode.BAD_ARGUMENTS, 0, 0);
     }
     long version = configZnode.list().version();
@@ -98,15 +95,6 @@ public final class MemberChanges {
     requireQuorum(ConfigZnode.membershipOf(list.peers()));
     return new WriteOp.SetData(
         ServerList.PATH, configZnode.dataOf(list), configZnode.znode().stat().version());
-  }
-
-  /** Whether the list adds an id that a member of an earlier release could not read. */
-  private boolean isTooNew(ServerList list) {
-    return applied.machine().version() < StateMachine.SECOND_VERSION
-        && list.servers().stream()
-            .map(ServerLine::id)
-            .anyMatch(
-                id -> !EnsembleMember.fitsOneByte(id) && server.membership().member(id) == null);
   }
 
   /**

@@ -1,50 +1,39 @@
 package io.quorate.server.node;
 
-import io.quorate.server.divergence.DigestExchange;
 import io.quorate.server.replication.Input;
 import io.quorate.server.serving.AppliedState;
 import io.quorate.server.serving.ServerState;
 import io.quorate.server.statemachine.Command;
-import io.quorate.server.statemachine.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets the version of a new ensemble, and closes its root, before any command of a client. The
- * leader holds those commands back until the voters have said which versions of the state machine
- * they know.
+ * Closes the root of a new ensemble that requires authentication. The leader holds the commands of
+ * clients back until it has proposed this entry.
  */
 final class FirstEntry {
-  /** How long the leader waits for the answer of a connected voter. */
-  private static final long PATIENCE_NANOS = 3_000_000_000L;
 
   private final ServerState server;
   private final AppliedState applied;
-  private final DigestExchange digests;
   private final boolean closesRoot;
   private final List<Input> held = new ArrayList<>();
 
   /** Whether this server leads, and has not yet proposed the entry or found it unnecessary. */
   private boolean open;
 
-  private long sinceNanos;
-
-  FirstEntry(ServerState server, DigestExchange digests, boolean closesRoot) {
+  FirstEntry(ServerState server, boolean closesRoot) {
     this.closesRoot = closesRoot;
     this.server = server;
     applied = server.applied();
-    this.digests = digests;
   }
 
   /** The followers forward their commands again after a change of the leader. */
-  void roleChanged(boolean leads, long nowNanos) {
-    if (leads && !open) {
-      sinceNanos = nowNanos;
-    } else if (!leads) {
+  void roleChanged(boolean leads) {
+    if (!leads) {
       held.clear();
     }
-    open = leads;
+    open = leads && closesRoot;
   }
 
   /** Whether other commands must wait. */
@@ -58,27 +47,13 @@ final class FirstEntry {
   }
 
   /** Returns the commands of the entry, possibly none. Returns null unless they are due now. */
-  @Nullable List<Command> decide(long nowNanos) {
+  @Nullable List<Command> decide() {
     if (!open || server.replays()) {
       return null;
     }
-    if (!isAwaited()) {
-      open = false;
-      return List.of();
-    }
-    boolean expectsAnswer =
-        server.status().more().peers().stream()
-            .anyMatch(peer -> peer.voter() && peer.linkUp() && !digests.knowsVersionOf(peer.id()));
-    if (expectsAnswer && nowNanos - sinceNanos < PATIENCE_NANOS) {
-      return null;
-    }
+    List<Command> commands = isAwaited() ? List.of(new Command.CloseRoot()) : List.of();
     open = false;
-    int version = digests.chooseFirstVersion(nowNanos);
-    if (version == StateMachine.FIRST_VERSION) {
-      return List.of();
-    }
-    Command raise = new Command.RaiseVersion(version);
-    return closesRoot ? List.of(raise, new Command.CloseRoot()) : List.of(raise);
+    return commands;
   }
 
   /** Returns the commands that were held back, in their order, and forgets them. */

@@ -423,7 +423,7 @@ public final class Node {
     }
   }
 
-  /** Warns if the root should be closed but is not, for example after an upgrade or an import. */
+  /** Warns if the root should be closed but is not, for example after an import. */
   private void noteOpenRoot() {
     if (!config.auth().closesRoot()
         || !server.serves()
@@ -463,7 +463,7 @@ public final class Node {
   }
 
   private void proposeFirstEntry() {
-    List<Command> commands = mayPropose() ? driver.firstEntry().decide(now()) : null;
+    List<Command> commands = mayPropose() ? driver.firstEntry().decide() : null;
     if (commands != null) {
       driver.propose(commands.stream().map(CommandCodec::encode).toList(), false);
       driver.firstEntry().release().forEach(driver::step);
@@ -491,7 +491,7 @@ public final class Node {
       if (batch == null) {
         return;
       }
-      driver.step(new Input.Confirm(batch.token(), batch.sessionIds()));
+      driver.step(new Input.Confirm(batch.token(), batch.kind(), batch.sessionIds()));
     }
   }
 

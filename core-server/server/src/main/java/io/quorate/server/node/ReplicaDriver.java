@@ -81,7 +81,7 @@ final class ReplicaDriver {
     this.disk = disk;
     this.snapshots = snapshots;
     digests = new DigestExchange(nodeId, stateMachineVersionMax, new Digests());
-    firstEntry = new FirstEntry(server, digests, config.auth().closesRoot());
+    firstEntry = new FirstEntry(server, config.auth().closesRoot());
     applyLoop =
         new ApplyLoop(
             config.watches(),
@@ -174,20 +174,10 @@ final class ReplicaDriver {
       step(new Input.Backlog(backlogIsFull));
       more |= !backlogIsFull; // the step may have delivered entries
     }
-    allowLeaderAcks();
     digests.advanced();
     server.noteApplied();
     outbox.flush();
     return more;
-  }
-
-  /** A server of an older release would reset the link, because it does not know the message. */
-  private void allowLeaderAcks() {
-    if (!replica.allowsLeaderAcks()
-        && !applied.isLoading()
-        && applied.machine().version() >= StateMachine.THIRD_VERSION) {
-      step(new Input.AllowLeaderAcks());
-    }
   }
 
   /** Whether no entry is applied in part. The other servers have the same state at some time. */
@@ -262,7 +252,7 @@ final class ReplicaDriver {
     ports.observers().forEach(each -> each.roleChanged(changed, cause));
     digests.roleChanged(changed, ports.clock().monotonicNanos());
     duties.roleChanged(changed);
-    firstEntry.roleChanged(duties.isLeading(), ports.clock().monotonicNanos());
+    firstEntry.roleChanged(duties.isLeading());
   }
 
   /**
@@ -355,9 +345,6 @@ final class ReplicaDriver {
 
     @Override
     public void raiseVersion(int version) {
-      if (firstEntry.isAwaited()) {
-        return;
-      }
       notice(
           "All servers support version "
               + version

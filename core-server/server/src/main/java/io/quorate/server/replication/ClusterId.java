@@ -4,17 +4,15 @@ package io.quorate.server.replication;
  * Creates and compares the ids of ensembles. An id is never 0.
  *
  * <pre>
- *   63  62                      22  21      2  1          0
- *   | 0 | milliseconds since 2020 | random   | restored | 0 |
+ *   63  62                      22  21      1  0
+ *   | 0 | milliseconds since 2020 | random   | restored |
  * </pre>
- *
- * <p>Earlier releases drew odd random numbers. These count as older than all others.
  */
 public final class ClusterId {
   private static final int TIME_SHIFT = 22;
   private static final long MILLIS_MAX = Long.MAX_VALUE >>> TIME_SHIFT;
-  private static final long RANDOM_BITS = (1L << TIME_SHIFT) - 4;
-  private static final long RESTORED = 2;
+  private static final long RANDOM_BITS = (1L << TIME_SHIFT) - 2;
+  private static final long RESTORED = 1;
 
   private ClusterId() {}
 
@@ -30,14 +28,10 @@ public final class ClusterId {
   }
 
   static boolean isOlder(long id, long other) {
-    return hasTime(other) && (!hasTime(id) || id < other);
+    return id < other;
   }
 
   static boolean isRestored(long id) {
-    return hasTime(id) && (id & RESTORED) != 0;
-  }
-
-  private static boolean hasTime(long id) {
-    return (id & 1) == 0;
+    return (id & RESTORED) != 0;
   }
 }

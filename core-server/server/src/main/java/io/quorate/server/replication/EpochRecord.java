@@ -9,11 +9,9 @@ import org.jspecify.annotations.Nullable;
  * Payload of an {@link EntryKind#EPOCH} entry.
  *
  * <pre>
- *   0           8        9          10
+ *   0           8        12         13
  *   | cluster   | leader | founding | membership if founding |
  * </pre>
- *
- * <p>The id of the leader {@linkplain EnsembleMember#encodeId can be longer}.
  *
  * @param founding the membership of the founding, with all incarnations, in the first entry of a
  *     history; null in every other
@@ -21,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public record EpochRecord(long clusterId, int leaderId, @Nullable Membership founding) {
   byte[] encode() {
     ByteWriter out = new ByteWriter(64);
-    out.putLong(clusterId).putRaw(EnsembleMember.encodeId(leaderId)).putBoolean(founding != null);
+    out.putLong(clusterId).putInt(leaderId).putBoolean(founding != null);
     return (founding == null ? out : out.putRaw(founding.encode())).toBytes();
   }
 
@@ -30,7 +28,7 @@ public record EpochRecord(long clusterId, int leaderId, @Nullable Membership fou
     try {
       ByteBuffer in = ByteBuffer.wrap(payload);
       long clusterId = in.getLong();
-      int leaderId = EnsembleMember.decodeId(in);
+      int leaderId = in.getInt();
       boolean founding = in.get() != 0;
       return new EpochRecord(clusterId, leaderId, founding ? Membership.decode(in) : null);
     } catch (BufferUnderflowException e) {

@@ -466,9 +466,9 @@ final class Follower implements Role {
   }
 
   @Override
-  public void onConfirm(long token, List<Long> sessionIds) {
+  public void onConfirm(long token, ConfirmKind kind, List<Long> sessionIds) {
     if (serving()) {
-      node.send(leader, new Message.ConfirmRequest(epoch, token, sessionIds));
+      node.send(leader, new Message.ConfirmRequest(epoch, token, kind, sessionIds));
     }
   }
 }

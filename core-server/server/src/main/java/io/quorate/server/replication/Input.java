@@ -37,12 +37,12 @@ public sealed interface Input {
   record Propose(int count, byte[] commands, boolean endsSessions) implements Input {}
 
   /**
-   * Touch these sessions at the leader and confirm it by a later quorum round. Only legal while
-   * serving; lost as proposals are.
+   * Asks the leader to confirm its leadership by a later quorum round. Only legal while serving.
+   * The request can be lost, like a proposal.
    *
-   * @param sessionIds empty for linearizable reads, which need a stronger confirmation than pings
+   * @param sessionIds the sessions that a ping renews
    */
-  record Confirm(long token, List<Long> sessionIds) implements Input {}
+  record Confirm(long token, ConfirmKind kind, List<Long> sessionIds) implements Input {}
 
   /**
    * This server is about to stop. A leader commits its entries and steps down. The server still
@@ -57,9 +57,6 @@ public sealed interface Input {
    * @param wanted from the newest applied state; the incarnations do not matter
    */
   record Reconfigure(Membership wanted) implements Input {}
-
-  /** All members know {@link Message.LeaderAck}, so this server may send it when it leads. */
-  record AllowLeaderAcks() implements Input {}
 
   record HardStateSaved() implements Input {}
 

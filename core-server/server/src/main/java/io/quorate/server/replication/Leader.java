@@ -172,7 +172,7 @@ final class Leader implements Role {
     } else if (message instanceof Message.Forward forward) {
       propose(forward.count(), forward.commands());
     } else if (message instanceof Message.ConfirmRequest request) {
-      confirm(from, request.token(), request.sessionIds());
+      confirm(from, request.token(), request.kind(), request.sessionIds());
     } else if (message instanceof Message.Position position) {
       onPosition(from, position);
     } else if (message instanceof Message.SnapshotAck ack) {
@@ -255,8 +255,7 @@ final class Leader implements Role {
   private void acknowledge() {
     long durableZxid = node.log.durableZxid();
     long committedZxid = node.log.committedZxid();
-    if (node.leaderAcksAllowed
-        && durableZxid > Math.max(acknowledgedZxid, committedZxid)
+    if (durableZxid > Math.max(acknowledgedZxid, committedZxid)
         && committedZxid >= Math.max(epochZxid(), node.membership().zxid())
         && quorum.countsItself()) {
       List<Message.CountedVoter> voters = quorum.countedFollowers();
@@ -370,21 +369,17 @@ final class Leader implements Role {
   // --- rounds --------------------------------------------------------------------------------
 
   @Override
-  public void onConfirm(long token, List<Long> sessionIds) {
-    confirm(node.id(), token, sessionIds);
+  public void onConfirm(long token, ConfirmKind kind, List<Long> sessionIds) {
+    confirm(node.id(), token, kind, sessionIds);
   }
 
-  private void confirm(int peer, long token, List<Long> sessionIds) {
+  private void confirm(int peer, long token, ConfirmKind kind, List<Long> sessionIds) {
     if (phase != Phase.ESTABLISHED) {
       return;
     }
     // A session must not be confirmed once its end is in the log.
     long zxid = Math.max(node.log.committedZxid(), lastEndZxid);
-    // A follower may have committed each entry that this leader has acknowledged. So a read waits
-    // for these entries. A ping waits only until the leader knows whether they were committed,
-    // because sessions must stay alive while disks hang.
-    boolean isRead = sessionIds.isEmpty();
-    if (isRead) {
+    if (kind == ConfirmKind.READ) {
       rounds.add(peer, token, Math.max(zxid, acknowledgedZxid), Zxid.NONE);
     } else if (rounds.add(peer, token, zxid, acknowledgedZxid)) {
       node.emit(new Effect.Touched(sessionIds));

@@ -145,16 +145,13 @@ public record Membership(
   }
 
   /**
-   * Fixed layout: zxid 8, reconfigured 1, the members and, if reconfigured, the removed servers. A
-   * list is its count 1, then per server its {@linkplain EnsembleMember#encodeId id}, voter 1,
-   * incarnation 8, port 2, host length 1, host (UTF-8).
+   * Fixed layout: zxid 8, reconfigured 1, the members and the removed servers. A list is its count
+   * 1, then per server id 4, voter 1, incarnation 8, port 2, host length 1, host (UTF-8).
    */
   public byte[] encode() {
     ByteWriter out = new ByteWriter(64).putLong(zxid).putBoolean(reconfigured);
     encode(members, out);
-    if (reconfigured) {
-      encode(removed, out);
-    }
+    encode(removed, out);
     return out.toBytes();
   }
 
@@ -167,9 +164,7 @@ public record Membership(
         throw new IllegalArgumentException(
             "host name over " + HOST_BYTES_MAX + " bytes: " + member.host());
       }
-      out.putRaw(EnsembleMember.encodeId(member.id()))
-          .putBoolean(member.voter())
-          .putLong(member.incarnation());
+      out.putInt(member.id()).putBoolean(member.voter()).putLong(member.incarnation());
       out.putByte(member.peerPort() >>> 8).putByte(member.peerPort());
       out.putByte(host.length).putRaw(host);
     }
@@ -185,7 +180,7 @@ public record Membership(
       long zxid = in.getLong();
       boolean reconfigured = decodeBoolean("reconfigured", in);
       List<EnsembleMember> members = decodeMembers(in);
-      List<EnsembleMember> removed = reconfigured ? decodeMembers(in) : List.of();
+      List<EnsembleMember> removed = decodeMembers(in);
       return new Membership(zxid, members, reconfigured, removed);
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException("membership ends too early", e);
@@ -196,7 +191,7 @@ public record Membership(
     int count = in.get() & 0xFF;
     List<EnsembleMember> members = new ArrayList<>();
     for (int i = 0, previous = EnsembleMember.NOBODY; i < count; i++) {
-      int id = EnsembleMember.decodeId(in);
+      int id = in.getInt();
       if (id <= previous) {
         throw new IllegalArgumentException("id above " + previous + " expected, found " + id);
       }

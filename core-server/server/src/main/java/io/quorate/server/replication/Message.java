@@ -246,8 +246,9 @@ public sealed interface Message {
   /** Commands for the leader, which are the payload of one entry. */
   record Forward(long epoch, int count, byte[] commands) implements ToLeader {}
 
-  /** Touches these sessions and asks for a confirmation by a later round. */
-  record ConfirmRequest(long epoch, long token, List<Long> sessionIds) implements ToLeader {
+  /** Forwards an {@link Input.Confirm} to the leader. */
+  record ConfirmRequest(long epoch, long token, ConfirmKind kind, List<Long> sessionIds)
+      implements ToLeader {
     public ConfirmRequest {
       sessionIds = List.copyOf(sessionIds);
     }

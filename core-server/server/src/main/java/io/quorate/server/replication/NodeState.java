@@ -48,9 +48,6 @@ final class NodeState {
   /** See {@link Input.HandOver}. */
   boolean leaving;
 
-  /** See {@link Input.AllowLeaderAcks}. */
-  boolean leaderAcksAllowed;
-
   /** From this time on, the server may repeat a lost election without a pause. */
   long nextQuickRetryNanos;
 

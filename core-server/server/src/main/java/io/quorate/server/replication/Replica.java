@@ -97,7 +97,7 @@ public final class Replica {
     } else if (input instanceof Input.Propose propose) {
       node.role().onPropose(propose.count(), propose.commands(), propose.endsSessions());
     } else if (input instanceof Input.Confirm confirm) {
-      node.role().onConfirm(confirm.token(), confirm.sessionIds());
+      node.role().onConfirm(confirm.token(), confirm.kind(), confirm.sessionIds());
     } else if (input instanceof Input.Tick) {
       onTick();
     } else if (input instanceof Input.PeerUp up) {
@@ -114,8 +114,6 @@ public final class Replica {
       }
     } else if (input instanceof Input.Start start) {
       start(start.recovered());
-    } else if (input instanceof Input.AllowLeaderAcks) {
-      node.leaderAcksAllowed = true;
     } else if (input instanceof Input.HandOver) {
       node.leaving = true;
       if (node.role() instanceof Leader leader) {
@@ -505,11 +503,6 @@ public final class Replica {
   /** Identifies the ensemble; 0 before this server belongs to one. */
   public long clusterId() {
     return node.hardState.durable().clusterId();
-  }
-
-  /** Whether this replica has received {@link Input.AllowLeaderAcks}. */
-  public boolean allowsLeaderAcks() {
-    return node.leaderAcksAllowed;
   }
 
   /** Of this server's present incarnation, as promised durably; 0 as long as it has none. */

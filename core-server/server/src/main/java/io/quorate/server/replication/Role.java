@@ -80,7 +80,7 @@ sealed interface Role permits Unfounded, Looking, Follower, Leader, Dissolved {
   /** See {@link Input.Propose}. */
   default void onPropose(int count, byte[] commands, boolean endsSessions) {}
 
-  default void onConfirm(long token, List<Long> sessionIds) {}
+  default void onConfirm(long token, ConfirmKind kind, List<Long> sessionIds) {}
 
   /** Last call of each step, for work that is done once per step. */
   default void endStep() {}

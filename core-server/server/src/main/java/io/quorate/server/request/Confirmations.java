@@ -1,5 +1,6 @@
 package io.quorate.server.request;
 
+import io.quorate.server.replication.ConfirmKind;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,7 +32,7 @@ public final class Confirmations {
    *
    * @param sessionIds sessions whose timeout the leader restarts, each once
    */
-  public record Batch(long token, List<Long> sessionIds) {}
+  public record Batch(long token, ConfirmKind kind, List<Long> sessionIds) {}
 
   private final List<Waiter> gathered = new ArrayList<>();
   private final TreeMap<Long, List<Waiter>> underWay = new TreeMap<>();
@@ -74,12 +75,12 @@ public final class Confirmations {
     if (!reads.isEmpty()) {
       gathered.addAll(pings);
       underWay.put(lastToken, reads);
-      return new Batch(lastToken, List.of());
+      return new Batch(lastToken, ConfirmKind.READ, List.of());
     }
     Set<Long> touched = new LinkedHashSet<>();
     pings.forEach(ping -> touched.add(ping.touchedSession()));
     underWay.put(lastToken, pings);
-    return new Batch(lastToken, List.copyOf(touched));
+    return new Batch(lastToken, ConfirmKind.PING, List.copyOf(touched));
   }
 
   /** The leader confirmed the round. Ignores unknown tokens, which belong to earlier attempts. */

@@ -214,8 +214,7 @@ final class SessionGate {
             zxid,
             limits.writesInFlightMax(),
             nodeId,
-            server.clusterId(),
-            /* inheritsAcls= */ true));
+            server.clusterId()));
   }
 
   /** Closes the sessions that no client will ever attach, because none knows their secret. */

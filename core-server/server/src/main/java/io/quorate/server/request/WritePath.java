@@ -15,9 +15,7 @@ import io.quorate.server.serving.ServerState;
 import io.quorate.server.session.Refusal;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.statemachine.ApplyResult;
-import io.quorate.server.statemachine.Caller;
 import io.quorate.server.statemachine.Command;
-import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.statemachine.WriteCost;
 import io.quorate.server.status.Shortage;
 import java.util.ArrayList;
@@ -161,13 +159,13 @@ final class WritePath {
     }
     int change = MemberChanges.indexOfChange(request.op());
     return change < 0
-        ? accepted(connection, request, identitiesOf(connection), request.op())
+        ? accepted(connection, request, connection.identities(), request.op())
         : changeOfMembers(connection, request, change);
   }
 
   private byte[] changeOfMembers(ClientState connection, ClientMessage.Write request, int opIndex) {
     WriteOp op = request.op();
-    List<Identity> identities = new ArrayList<>(identitiesOf(connection));
+    List<Identity> identities = new ArrayList<>(connection.identities());
     boolean speaksZooKeeper = connection.client().speaksZooKeeper();
     if (memberChanges.isTrusted(speaksZooKeeper, connection.identities(), op)) {
       identities.add(Authenticator.SUPER);
@@ -183,60 +181,26 @@ final class WritePath {
 
   private byte[] accepted(
       ClientState connection, ClientMessage.Write request, List<Identity> identities, WriteOp op) {
-    WriteOp logged = EarlyInheritance.resolve(applied.machine(), connection, knownToAll(op));
+    // ZooKeeper's clients never repeat a write. If this server proposes one twice, it answers the
+    // client when it applies the first copy.
+    boolean keepsAnswer = !connection.client().speaksZooKeeper();
+    long memoryCeiling =
+        WriteCost.mayAmplify(op) ? resources.stateBytesCeiling() : Command.Write.NO_CEILING;
     byte[] payload =
-        logged == null
-            ? null
-            : proposals.encode(
-                new Command.Write(
-                    connection.sessionId(),
-                    connection.attachZxid(),
-                    request.number(),
-                    request.confirmedUpTo(),
-                    withCeiling(identities, logged),
-                    logged,
-                    keepsAnswers(connection)));
+        proposals.encode(
+            new Command.Write(
+                connection.sessionId(),
+                connection.attachZxid(),
+                request.number(),
+                request.confirmedUpTo(),
+                identities,
+                op,
+                keepsAnswer,
+                enforcesQuotas,
+                memoryCeiling));
     return payload != null
         ? payload
         : refused(connection, request, ErrorCode.REQUEST_TOO_LARGE, 0, 0, 0);
-  }
-
-  /**
-   * ZooKeeper's clients never repeat a write. If this server proposes one twice, it answers the
-   * client when it applies the first copy.
-   */
-  private boolean keepsAnswers(ClientState connection) {
-    return !connection.client().speaksZooKeeper()
-        || applied.machine().version() < StateMachine.THIRD_VERSION;
-  }
-
-  /** Older servers cannot create parents. The client then gets NO_NODE and creates them itself. */
-  private WriteOp knownToAll(WriteOp op) {
-    if (applied.machine().version() >= StateMachine.THIRD_VERSION) {
-      return op;
-    }
-    if (op instanceof WriteOp.Multi multi) {
-      return new WriteOp.Multi(multi.ops().stream().map(this::knownToAll).toList());
-    }
-    return op instanceof WriteOp.Create create ? create.withParents(0) : op;
-  }
-
-  private List<Identity> withCeiling(List<Identity> identities, WriteOp op) {
-    if (applied.machine().version() < StateMachine.SECOND_VERSION || !WriteCost.mayAmplify(op)) {
-      return identities;
-    }
-    List<Identity> marked = new ArrayList<>(identities);
-    marked.add(WriteCost.ceiling(resources.stateBytesCeiling()));
-    return marked;
-  }
-
-  private List<Identity> identitiesOf(ClientState connection) {
-    if (enforcesQuotas) {
-      return connection.identities();
-    }
-    List<Identity> identities = new ArrayList<>(connection.identities());
-    identities.add(Caller.UNLIMITED);
-    return identities;
   }
 
   /** Returns a command for the log that uses the number up, so that the client can continue. */

@@ -45,7 +45,6 @@ final class ApplyContext {
   private final SessionTable sessions;
   private final LifetimeIndex lifetimes;
   private final QuotaIndex quotas;
-  private final int version;
   private final long zxid;
   private final long timeMillis;
   private final Caller caller;
@@ -77,7 +76,6 @@ final class ApplyContext {
       SessionTable sessions,
       LifetimeIndex lifetimes,
       QuotaIndex quotas,
-      int version,
       long zxid,
       long timeMillis,
       Caller caller) {
@@ -85,7 +83,6 @@ final class ApplyContext {
     this.sessions = sessions;
     this.lifetimes = lifetimes;
     this.quotas = quotas;
-    this.version = version;
     this.zxid = zxid;
     this.timeMillis = timeMillis;
     this.caller = caller;
@@ -97,11 +94,6 @@ final class ApplyContext {
 
   Caller caller() {
     return caller;
-  }
-
-  /** The version of the state machine whose rules apply to the entry. */
-  int version() {
-    return version;
   }
 
   /** Log time of the entry. */
@@ -172,17 +164,13 @@ final class ApplyContext {
   /** Refuses the operation if the growth at a path would exceed the limit of a subtree. */
   void requireQuota(String path, int moreZnodes, long moreBytes) {
     if (!quotas.isEmpty()) {
-      quotas.check(tree, path, moreZnodes, moreBytes, caller.isLimited(), countsExcess(), warnings);
+      quotas.check(tree, path, moreZnodes, moreBytes, caller.isLimited(), warnings);
     }
   }
 
   /** What the path and the list of a znode count for a quota of bytes. */
   long excessBytes(String path, List<Acl> acl) {
-    return countsExcess() && !quotas.isEmpty() ? ZnodeTree.excessBytes(path, acl) : 0;
-  }
-
-  private boolean countsExcess() {
-    return version >= StateMachine.SECOND_VERSION;
+    return quotas.isEmpty() ? 0 : ZnodeTree.excessBytes(path, acl);
   }
 
   /**

@@ -10,17 +10,12 @@ import java.util.List;
  *
  * @param sessionId owner of the ephemeral znodes that it creates; 0 for none
  * @param identities of its connection
+ * @param isLimited whether hard quotas apply to its writes
  */
-public record Caller(long sessionId, List<Identity> identities) {
+public record Caller(long sessionId, List<Identity> identities, boolean isLimited) {
   /** The ensemble itself, which has all permissions. */
   public static final Caller ENSEMBLE =
       new Caller(0, List.of(new Identity(Identity.SUPER, "ensemble")));
-
-  /**
-   * Marks a write as exempt from hard quotas. Servers that do not enforce quotas add it, because
-   * ZooKeeper does not enforce them by default.
-   */
-  public static final Identity UNLIMITED = new Identity("quota", "unlimited");
 
   /** Marks a client with the role operator, which may set every quota. */
   public static final Identity OPERATOR = new Identity("role", "operator");
@@ -29,9 +24,9 @@ public record Caller(long sessionId, List<Identity> identities) {
     identities = List.copyOf(identities);
   }
 
-  /** Whether hard quotas apply to the caller. */
-  boolean isLimited() {
-    return !identities.contains(UNLIMITED);
+  /** Creates a caller to which hard quotas apply. */
+  public Caller(long sessionId, List<Identity> identities) {
+    this(sessionId, identities, true);
   }
 
   /** Whether the caller has a permission. All reads and writes ask here. */

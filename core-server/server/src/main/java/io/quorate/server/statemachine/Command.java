@@ -7,19 +7,16 @@ import io.quorate.server.base.InvariantViolation;
 import java.util.List;
 
 /**
- * The content of a {@code COMMAND} entry in the log. The leader adds only the position and the
- * time. Each server computes the result when it applies the entry.
+ * A request to change the replicated state. The leader gives it a zxid and a time in the log, and
+ * each server computes the result when it applies the command.
  *
- * <p>{@code origin} is the server that received the request. {@code tag} identifies the request on
- * this server, which begins with a random tag at each start. So it does not take a request of its
- * earlier incarnation for a new one. Other servers ignore both.
+ * <p>Commands that open or attach a session have an {@code origin} and a {@code tag}. The origin is
+ * the server that received the request. It uses the tag to find the waiting connection. Tags begin
+ * at a random number, so a restarted server does not confuse old requests with new ones.
  */
 public sealed interface Command {
 
-  /**
-   * The number of each command in the log. Numbers are never reused, and {@link
-   * Write#WITHOUT_ANSWER} is taken.
-   */
+  /** The number of each command in the log. Numbers are never reused. */
   enum Kind {
     OPEN_SESSION(1, OpenSession.class),
     ATTACH_SESSION(2, AttachSession.class),
@@ -95,7 +92,12 @@ public sealed interface Command {
    *
    * @param identities of the client's connection, added by the server that received the write
    * @param keepsAnswer whether the servers store the answer, because the client may send the write
-   *     again. ZooKeeper's clients never do. False needs version 3
+   *     again. ZooKeeper's clients never do
+   * @param enforcesQuotas whether hard quotas refuse the write. Otherwise they only warn, which is
+   *     ZooKeeper's default
+   * @param memoryCeiling the size in bytes up to which a write that {@linkplain
+   *     WriteCost#mayAmplify amplifies} may grow the state. It is in the log because each server
+   *     has its own budget, but all must decide alike
    */
   record Write(
       long sessionId,
@@ -104,16 +106,18 @@ public sealed interface Command {
       long confirmedUpTo,
       List<Identity> identities,
       WriteOp op,
-      boolean keepsAnswer)
+      boolean keepsAnswer,
+      boolean enforcesQuotas,
+      long memoryCeiling)
       implements Command {
-    /** The number in the log of a write whose answer is not stored. */
-    public static final int WITHOUT_ANSWER = 10;
+    /** The {@link #memoryCeiling} of a write that has none. */
+    public static final long NO_CEILING = Long.MAX_VALUE;
 
     public Write {
       identities = List.copyOf(identities);
     }
 
-    /** Creates a write whose answer is stored. */
+    /** Creates a write that keeps its answer, obeys quotas and has no memory ceiling. */
     public Write(
         long sessionId,
         long attachZxid,
@@ -121,7 +125,7 @@ public sealed interface Command {
         long confirmedUpTo,
         List<Identity> identities,
         WriteOp op) {
-      this(sessionId, attachZxid, number, confirmedUpTo, identities, op, true);
+      this(sessionId, attachZxid, number, confirmedUpTo, identities, op, true, true, NO_CEILING);
     }
 
     /** Creates a write of a connection without identities. */
@@ -170,7 +174,7 @@ public sealed interface Command {
 
   /**
    * Reserves the root of a new ensemble for admins. Has no effect if its access control list was
-   * ever changed. Needs version 2.
+   * ever changed.
    */
   record CloseRoot() implements Command {}
 }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   operation: kind byte, then
- *     1 Create        if it creates parents: the byte 100 and their number byte; then
+ *     1 Create        number of parents that it may create byte,
  *                     mode byte, path string, data bytes or null, acl (-1 for the open one,
  *                     -2 for that of the parent), ttl long, expire after long
  *     2 Delete        path string, version int
@@ -62,11 +62,8 @@ public final class OperationFormat {
   /** In place of the number of entries. */
   private static final int OPEN_ACL = -1;
 
-  /** In place of the number of entries, from version 2 of the state machine on. */
+  /** In place of the number of entries. */
   private static final int INHERITED_ACL = -2;
-
-  /** In place of the mode of a create, from version 3 of the state machine on. */
-  private static final int WITH_PARENTS = 100;
 
   /** Length of an answer that contains only a stat. */
   private static final int USUAL_ANSWER_BYTES = 85;
@@ -78,9 +75,7 @@ public final class OperationFormat {
   public static void put(ByteWriter out, WriteOp op) {
     out.putByte(op.kind().wireNumber());
     if (op instanceof WriteOp.Create create) {
-      if (create.parents() > 0) {
-        out.putByte(WITH_PARENTS).putByte(create.parents());
-      }
+      out.putByte(create.parents());
       out.putByte(create.mode().wireNumber()).putString(create.path()).putBytes(create.data());
       if (create.inheritsAcl()) {
         out.putInt(INHERITED_ACL);
@@ -133,10 +128,8 @@ public final class OperationFormat {
   }
 
   private static WriteOp readCreate(ByteReader in) {
-    int first = in.readByte();
-    boolean hasParents = first == WITH_PARENTS;
-    int parents = hasParents ? in.readByte() : 0;
-    CreateMode mode = CreateMode.ofWireNumber(hasParents ? in.readByte() : first);
+    int parents = in.readByte();
+    CreateMode mode = CreateMode.ofWireNumber(in.readByte());
     String path = in.readString();
     byte @Nullable [] data = in.readBytesOrNull();
     int entries = in.readInt();
@@ -144,7 +137,7 @@ public final class OperationFormat {
     List<Acl> acl = inherits ? List.of() : readAclOrOpen(in, entries);
     WriteOp create =
         new WriteOp.Create(path, data, mode, acl, in.readLong(), in.readLong(), inherits, parents);
-    if (hasParents && (parents == 0 || parents != create.parents())) {
+    if (parents != create.parents()) {
       throw in.malformed("a create cannot have " + parents + " parents");
     }
     return create;

@@ -57,7 +57,7 @@ final class Operations {
   /**
    * Applies the write of a client.
    *
-   * @param stateBytesMax see {@link WriteCost#ceiling}
+   * @param stateBytesMax see {@link Command.Write#memoryCeiling}
    */
   static OpResult write(ApplyContext context, WriteOp op, long stateBytesMax) {
     if (op instanceof WriteOp.Multi multi) {
@@ -99,8 +99,6 @@ final class Operations {
    */
   private static OpResult multi(ApplyContext context, WriteOp.Multi multi, long stateBytesMax) {
     long bytesBefore = context.stateBytes();
-    long workMax =
-        context.version() >= StateMachine.SECOND_VERSION ? WriteCost.WORK_MAX : Long.MAX_VALUE;
     List<WriteOp> ops = multi.ops();
     // Only ZooKeeper's clients send more operations, and the size of their answers is not limited.
     long bytesMax = ops.size() > DataLimits.MULTI_OPS_MAX ? Integer.MAX_VALUE : ANSWER_BYTES_MAX;
@@ -114,8 +112,10 @@ final class Operations {
       bytes += result.bytes();
       if (bytes > bytesMax) {
         result = new OpResult.Failure(ErrorCode.RESULT_TOO_LARGE, i, bytesMax, bytes);
-      } else if (context.work() > workMax && !(result instanceof OpResult.Failure)) {
-        result = new OpResult.Failure(ErrorCode.REQUEST_TOO_LARGE, i, workMax, context.work());
+      } else if (context.work() > WriteCost.WORK_MAX && !(result instanceof OpResult.Failure)) {
+        result =
+            new OpResult.Failure(
+                ErrorCode.REQUEST_TOO_LARGE, i, WriteCost.WORK_MAX, context.work());
       }
       if (result instanceof OpResult.Failure failure) {
         context.takeBack();
@@ -277,7 +277,7 @@ final class Operations {
     long expiresAt = expiresAt(context, op.expireAfterMillis());
     long before = terms.expiresAtMillis();
     boolean deletesEarlier = expiresAt != 0 && (before == 0 || expiresAt < before);
-    if (deletesEarlier && context.version() >= StateMachine.SECOND_VERSION) {
+    if (deletesEarlier) {
       context.require(
           ZnodePath.parent(op.path()), new WriteOp.Delete(op.path(), WriteOp.ANY_VERSION));
     }

@@ -76,7 +76,6 @@ final class QuotaIndex {
    * that does not grow a subtree is always allowed.
    *
    * @param enforced whether hard limits refuse; otherwise they only warn, as soft ones do
-   * @param countsExcess whether long paths and access control lists count as bytes
    * @param warnings gets a line for each limit that this change exceeds without being refused
    */
   void check(
@@ -85,7 +84,6 @@ final class QuotaIndex {
       int moreZnodes,
       long moreBytes,
       boolean enforced,
-      boolean countsExcess,
       List<String> warnings) {
     if ((moreZnodes <= 0 && moreBytes <= 0) || SystemPaths.isSystem(path)) {
       return;
@@ -97,7 +95,7 @@ final class QuotaIndex {
       if (found != null) {
         TreeView.Size size = depth < sizes.size() ? sizes.get(depth) : new TreeView.Size(0, 0, 0);
         long znodes = size.znodes();
-        long bytes = size.dataBytes() + (countsExcess ? size.excessBytes() : 0);
+        long bytes = size.dataBytes() + size.excessBytes();
         if (enforced) {
           refuse(moreZnodes, znodes, found.countHard());
           refuse(moreBytes, bytes, found.bytesHard());

@@ -1,6 +1,5 @@
 package io.quorate.server.statemachine;
 
-import io.quorate.data.Identity;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.data.ZnodeStat;
@@ -28,17 +27,11 @@ public final class StateMachine {
   /** The version in force before any entry raises it. */
   public static final int FIRST_VERSION = 1;
 
-  /** The version that separates tenants, see {@code docs/operations/upgrade.md}. */
-  public static final int SECOND_VERSION = 2;
-
-  /** The version that shortens writes, see {@code docs/operations/internals/upgrade.md}. */
-  public static final int THIRD_VERSION = 3;
-
   /**
    * The newest version that this code knows. Each change of a result needs a new version. The log
    * decides which version applies, see {@link #version()}.
    */
-  public static final int VERSION = THIRD_VERSION;
+  public static final int VERSION = 1;
 
   /** What a version adds to the digest. It is odd, so that all versions add different values. */
   private static final long VERSION_FACTOR = 0x9E37_79B9_7F4A_7C15L;
@@ -241,7 +234,7 @@ public final class StateMachine {
 
   /**
    * Approximate memory of the tree, the sessions and their indexes; O(1). It decides about writes
-   * (see {@link WriteCost#ceiling}), so another way to count needs a new version.
+   * (see {@link Command.Write#memoryCeiling}), so another way to count needs a new version.
    */
   public long stateBytes() {
     return bytesOf(tree, sessions, lifetimes, quotas);
@@ -259,7 +252,7 @@ public final class StateMachine {
 
   /** Whether the state is still that of a new ensemble: no session, no change of the tree. */
   public boolean isNew() {
-    return version == FIRST_VERSION && sessions.count() == 0 && tree.digest() == emptyTreeDigest;
+    return sessions.count() == 0 && tree.digest() == emptyTreeDigest;
   }
 
   /** Number of all znodes, with the root and the built-in ones. */
@@ -412,13 +405,9 @@ public final class StateMachine {
     if (repeated != null) {
       return OperationFormat.decodeAnswer(repeated);
     }
-    List<Identity> identities = write.identities();
-    long ceiling = version >= SECOND_VERSION ? WriteCost.ceilingIn(identities) : Long.MAX_VALUE;
-    if (ceiling != Long.MAX_VALUE) {
-      identities = identities.subList(0, identities.size() - 1);
-    }
-    ApplyContext context = context(zxid, timeMillis, new Caller(write.sessionId(), identities));
-    OpResult result = Operations.write(context, write.op(), ceiling);
+    Caller caller = new Caller(write.sessionId(), write.identities(), write.enforcesQuotas());
+    ApplyContext context = context(zxid, timeMillis, caller);
+    OpResult result = Operations.write(context, write.op(), write.memoryCeiling());
     if (quotaWarnings.size() < QuotaIndex.WARNINGS_MAX) {
       quotaWarnings.addAll(context.warnings());
     }
@@ -469,7 +458,7 @@ public final class StateMachine {
   }
 
   private ApplyContext context(long zxid, long timeMillis, Caller caller) {
-    return new ApplyContext(tree, sessions, lifetimes, quotas, version, zxid, timeMillis, caller);
+    return new ApplyContext(tree, sessions, lifetimes, quotas, zxid, timeMillis, caller);
   }
 
   private static ApplyResult done(long zxid, List<AppliedChange> changes) {

@@ -31,9 +31,6 @@ public final class WriteCost {
 
   private static final long EXPECTED_WORK_MAX = (long) LARGE_COPY_SURCHARGE * WORK_MAX;
 
-  /** The scheme of {@link #ceiling}. */
-  private static final String CEILING = "memory";
-
   /** Decoding a byte of an access control list takes as long as copying so many bytes. */
   private static final int ACL_WORK_PER_BYTE = 8;
 
@@ -42,7 +39,7 @@ public final class WriteCost {
 
   private static final int USUAL_PATH_CHARS = 2 << 10;
 
-  /** An operation walks its path several times, and every second character may be a slash. */
+  /** The work for each character of a path, assuming the deepest path of that length. */
   private static final int PATH_WORK_PER_CHAR = 256;
 
   private static final int USUAL_ACL_ENTRIES = 64;
@@ -180,7 +177,7 @@ public final class WriteCost {
     return path.substring(0, Math.max(Math.min(1, path.length()), path.lastIndexOf('/')));
   }
 
-  /** Whether a write may add much more than its size to the state. It needs a {@link #ceiling}. */
+  /** Whether a write may add much more than its size to the state. It needs a memory ceiling. */
   public static boolean mayAmplify(WriteOp op) {
     return switch (op.kind()) {
       case MULTI -> ((WriteOp.Multi) op).ops().stream().anyMatch(WriteCost::mayAmplify);
@@ -198,24 +195,5 @@ public final class WriteCost {
   /** Returns by how many bytes a write may grow the state above its ceiling. */
   static long usualGrowth(WriteOp op) {
     return 2 * op.bytes() + USUAL_GROWTH_BYTES;
-  }
-
-  /**
-   * Returns the mark for the identities of a write that limits the size of the state after it. The
-   * limit travels in the log, because each server has its own budget, but all must decide alike.
-   */
-  public static Identity ceiling(long stateBytesMax) {
-    return new Identity(CEILING, Long.toString(stateBytesMax));
-  }
-
-  /** Whether an identity is a {@link #ceiling}. */
-  public static boolean isCeiling(Identity identity) {
-    return identity.scheme().equals(CEILING);
-  }
-
-  /** Returns the ceiling at the end of the identities; {@link Long#MAX_VALUE} if there is none. */
-  static long ceilingIn(List<Identity> identities) {
-    Identity last = identities.isEmpty() ? Identity.ANYONE : identities.get(identities.size() - 1);
-    return isCeiling(last) ? Long.parseLong(last.id()) : Long.MAX_VALUE;
   }
 }

@@ -41,7 +41,7 @@ public record HealthFinding(Kind kind, int serverId, String text, String advice)
     NO_LEADER(Severity.PROBLEM),
     /** The servers have different states, leaders or ensembles. */
     DISAGREEMENT(Severity.PROBLEM),
-    /** The leader hears a member that gives no status, such as one of an older release. */
+    /** The leader hears a member that gives no status. */
     NO_STATUS(Severity.WARNING),
     OVERLOADED(Severity.WARNING),
     CERTIFICATE_EXPIRES(Severity.WARNING),

@@ -275,11 +275,7 @@ public final class HealthRules {
   }
 
   private void addNoStatus(ServerStatus.Peer peer) {
-    add(
-        Kind.NO_STATUS,
-        peer.serverId(),
-        "is connected, but does not answer",
-        CHECK_PAUSES + " A server of an older release may never answer.");
+    add(Kind.NO_STATUS, peer.serverId(), "is connected, but does not answer", CHECK_PAUSES);
   }
 
   private void checkStates() {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.data.Zxid;
-import io.quorate.server.statemachine.StateMachine;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
@@ -21,15 +20,6 @@ class NewEnsembleTest {
     long first = epoch(500, Zxid.NONE, SAVED.plusSeconds(600));
     assertThat(first).isGreaterThan(500 + 100_000_000);
     assertThat(epoch(3, Zxid.NONE, SAVED.plusSeconds(660))).isGreaterThan(first + 59);
-  }
-
-  @Test
-  void stateOfThePreviousRelease_beginsWithTheNewestRules() {
-    StateMachine state = new StateMachine();
-
-    NewEnsemble.begin(state, 7);
-
-    assertThat(state.version()).isEqualTo(StateMachine.VERSION);
   }
 
   @Test

@@ -36,6 +36,8 @@ class CommandCodecTest {
   private static final String NOBODY = "00000000 ";
   private static final String OPEN_FOR_EVER = "ffffffff 0000000000000000 0000000000000000";
 
+  private static final String USUAL_LIMITS = "01 01 7fffffffffffffff";
+
   private static Command write(WriteOp op) {
     return new Command.Write(0x1_0000_000AL, 0x1_0000_000BL, 3, 2, op);
   }
@@ -54,29 +56,40 @@ class CommandCodecTest {
             write(
                 new WriteOp.Create(
                     "/a", new byte[] {5}, CreateMode.EPHEMERAL_SEQUENTIAL, Acl.OPEN, 0, 0)),
-            "01 05 " + IDS + NOBODY + "01 03 00000002 2f61 00000001 05" + OPEN_FOR_EVER),
+            "01 05 "
+                + IDS
+                + NOBODY
+                + "01 00 03 00000002 2f61 00000001 05"
+                + OPEN_FOR_EVER
+                + USUAL_LIMITS),
         arguments(
             write(new WriteOp.Create("/a", null, CreateMode.PERSISTENT)),
-            "01 05 " + IDS + NOBODY + "01 00 00000002 2f61 ffffffff fffffffe" + "00".repeat(16)),
+            "01 05 "
+                + IDS
+                + NOBODY
+                + "01 00 00 00000002 2f61 ffffffff fffffffe"
+                + "00".repeat(16)
+                + USUAL_LIMITS),
         arguments(
             write(new WriteOp.Create("/a", null, CreateMode.PERSISTENT).withParents(2)),
             "01 05 "
                 + IDS
                 + NOBODY
-                + "01 64 02 00 00000002 2f61 ffffffff fffffffe"
-                + "00".repeat(16)),
+                + "01 02 00 00000002 2f61 ffffffff fffffffe"
+                + "00".repeat(16)
+                + USUAL_LIMITS),
         arguments(
             write(new WriteOp.Delete("/a", -1)),
-            "01 05 " + IDS + NOBODY + "02 00000002 2f61 ffffffff"),
+            "01 05 " + IDS + NOBODY + "02 00000002 2f61 ffffffff" + USUAL_LIMITS),
         arguments(
             write(new WriteOp.SetData("/a", new byte[0], 4)),
-            "01 05 " + IDS + NOBODY + "03 00000002 2f61 00000000 00000004"),
+            "01 05 " + IDS + NOBODY + "03 00000002 2f61 00000000 00000004" + USUAL_LIMITS),
         arguments(
             write(new WriteOp.CheckVersion("", 4)),
-            "01 05 " + IDS + NOBODY + "04 00000000 00000004"),
+            "01 05 " + IDS + NOBODY + "04 00000000 00000004" + USUAL_LIMITS),
         arguments(
             write(new WriteOp.CheckCzxid("/\ud800", 4)),
-            "01 05 " + IDS + NOBODY + "05 fffffffe 002fd800 0000000000000004"),
+            "01 05 " + IDS + NOBODY + "05 fffffffe 002fd800 0000000000000004" + USUAL_LIMITS),
         arguments(
             write(
                 new WriteOp.Multi(
@@ -84,7 +97,8 @@ class CommandCodecTest {
             "01 05 "
                 + IDS
                 + NOBODY
-                + "06 00000002 02 00000002 2f61 00000001 04 00000002 2f62 00000002"),
+                + "06 00000002 02 00000002 2f61 00000001 04 00000002 2f62 00000002"
+                + USUAL_LIMITS),
         arguments(
             new Command.Write(
                 0x1_0000_000AL,
@@ -96,15 +110,16 @@ class CommandCodecTest {
                     "/a", null, CreateMode.PERSISTENT_TTL, Acl.READ_ONLY, 0x100, 0x200)),
             "01 05 "
                 + IDS
-                + "00000001 00000002 6970 00000003 3a3a31 01 05 00000002 2f61 ffffffff"
+                + "00000001 00000002 6970 00000003 3a3a31 01 00 05 00000002 2f61 ffffffff"
                 + " 00000001 00000001 00000005 776f726c64 00000006 616e796f6e65"
-                + " 0000000000000100 0000000000000200"),
+                + " 0000000000000100 0000000000000200"
+                + USUAL_LIMITS),
         arguments(
             write(new WriteOp.SetAcl("/a", List.of(), 5)),
-            "01 05 " + IDS + NOBODY + "07 00000002 2f61 00000000 00000005"),
+            "01 05 " + IDS + NOBODY + "07 00000002 2f61 00000000 00000005" + USUAL_LIMITS),
         arguments(
             write(new WriteOp.SetExpiry("/a", 1)),
-            "01 05 " + IDS + NOBODY + "08 00000002 2f61 0000000000000001"),
+            "01 05 " + IDS + NOBODY + "08 00000002 2f61 0000000000000001" + USUAL_LIMITS),
         arguments(
             write(
                 new WriteOp.Multi(
@@ -121,7 +136,8 @@ class CommandCodecTest {
                 + NOBODY
                 + "06 00000007 09 01 00000002 2f61 09 02 00000002 2f61 09 03 00000002 2f61 00000001"
                 + " 62 00000002 09 04 00000002 2f61 09 05 00000002 2f61 0000000000000007 09 06"
-                + " 00000002 2f61 00000000 00000002 09 07"),
+                + " 00000002 2f61 00000000 00000002 09 07"
+                + USUAL_LIMITS),
         arguments(
             new Command.Sweep(List.of(new Command.Sweep.Target("/a", 1, 2, -1))),
             "01 07 00000001 00000002 2f61 0000000000000001 0000000000000002 ffffffff"),
@@ -137,8 +153,10 @@ class CommandCodecTest {
                 2,
                 List.of(),
                 new WriteOp.Delete("/a", 1),
-                false),
-            "01 0a " + IDS + NOBODY + "02 00000002 2f61 00000001"),
+                false,
+                true,
+                0x100),
+            "01 05 " + IDS + NOBODY + "02 00000002 2f61 00000001 00 01 0000000000000100"),
         arguments(new Command.CloseRoot(), "01 09"),
         arguments(new Command.RaiseVersion(2), "01 08 00000002"));
   }

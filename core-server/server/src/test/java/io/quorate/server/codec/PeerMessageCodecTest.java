@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.quorate.server.replication.ConfirmKind;
 import io.quorate.server.replication.DiskSpace;
 import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.EntryKind;
@@ -86,7 +87,7 @@ class PeerMessageCodecTest {
         new Message.LeaderAck(1, 3, 2, List.of(new Message.CountedVoter(4, -5))),
         new Message.PeerAck(1, -2, 3),
         new Message.Forward(1, 2, new byte[] {3, 4}),
-        new Message.ConfirmRequest(1, 2, List.of(3L, -4L)),
+        new Message.ConfirmRequest(1, 2, ConfirmKind.PING, List.of(3L, -4L)),
         new Message.ConfirmReply(1, 2, 3),
         new Message.DigestQuestion(1, 2, 3, new StateDigest(4, 5, -6), 7),
         new Message.DigestAnswer(1, 2, 3, new StateDigest(4, 5, -6), 7, true),
@@ -139,7 +140,8 @@ class PeerMessageCodecTest {
 
   @Test
   void countBeyondTheBytes_isRefusedBeforeAnythingIsAllocated() {
-    byte[] bytes = PeerMessageCodec.encode(new Message.ConfirmRequest(1, 2, List.of()));
+    byte[] bytes =
+        PeerMessageCodec.encode(new Message.ConfirmRequest(1, 2, ConfirmKind.READ, List.of()));
     Arrays.fill(bytes, bytes.length - 4, bytes.length, (byte) 0x7F);
     assertThatThrownBy(() -> PeerMessageCodec.decode(bytes))
         .isInstanceOf(IllegalArgumentException.class)
@@ -155,7 +157,7 @@ class PeerMessageCodecTest {
     Membership membership =
         new Membership(1, List.of(new EnsembleMember(1, true, 0, "alpha.example", 2888)));
     byte[] bytes = PeerMessageCodec.encode(new Message.FoundingOffer(11, membership));
-    bytes[bytes.length - 1] = (byte) 0xFF;
+    bytes[bytes.length - 2] = (byte) 0xFF; // before the number of removed servers
     assertThatThrownBy(() -> PeerMessageCodec.decode(bytes))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("UTF-8");

@@ -9,31 +9,18 @@ import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.codec.PeerMessageCodec;
 import io.quorate.server.replication.Message;
-import io.quorate.server.statemachine.StateMachine;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: version 3 saves a round trip and the answers for ZooKeeper's clients. Reads stay
- * linearizable, and older servers get nothing that they do not know.
+ * Goal: followers commit by themselves while reads stay linearizable, and the servers store no
+ * answers for ZooKeeper's clients.
  */
 class ShortWritesTest {
-  private static TestEnsemble withOldest(int version, int servers, Object... settings) {
-    TestEnsemble ensemble = new TestEnsemble(servers, settings);
-    TestServer oldest = ensemble.server(servers);
-    oldest.crash();
-    oldest.stateMachineVersionMax = version;
-    oldest.restart();
-    ensemble.awaitServing();
-    return ensemble;
-  }
 
-  @ParameterizedTest
-  @ValueSource(ints = {StateMachine.SECOND_VERSION, StateMachine.THIRD_VERSION})
-  void followersCommitByThemselves_onlyIfAllServersCan(int version) {
-    TestEnsemble ensemble = withOldest(version, 5);
+  @Test
+  void followersCommitByThemselves() {
+    TestEnsemble ensemble = TestEnsemble.serving(5);
     TestClient client = TestClient.open(ensemble, ensemble.follower());
 
     client.write(TestClient.create("/a", ""));
@@ -42,8 +29,7 @@ class ShortWritesTest {
     List<Message.CountedVoter> voters = List.of(new Message.CountedVoter(1, 1));
     for (Message ack :
         List.of(new Message.LeaderAck(1, 1, 2, voters), new Message.PeerAck(1, 1, 1))) {
-      assertThat(ensemble.messageTypes.contains(PeerMessageCodec.encode(ack)[0]))
-          .isEqualTo(version >= StateMachine.THIRD_VERSION);
+      assertThat(ensemble.messageTypes).contains(PeerMessageCodec.encode(ack)[0]);
     }
   }
 
@@ -69,15 +55,15 @@ class ShortWritesTest {
     assertThat(reader.text(read)).isEqualTo("x");
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {StateMachine.SECOND_VERSION, StateMachine.THIRD_VERSION})
-  void answerForZooKeepersClient_isNotStored_butItsWriteHappensOnce(int version) {
-    TestEnsemble ensemble = withOldest(version, 1, "snapshot.every.commands", 2);
+  @Test
+  void answerForZooKeepersClient_isNotStored_butItsWriteHappensOnce() {
+    TestEnsemble ensemble = new TestEnsemble(1, "snapshot.every.commands", 2);
+    ensemble.awaitServing();
     TestServer server = ensemble.server(1);
     TestClient client = TestClient.open(ensemble, server);
     client.speaksZooKeeper = true;
     client.write(TestClient.create("/a", ""));
-    long set = client.write(TestClient.set("/a", "x"));
+    client.write(TestClient.set("/a", "x"));
     ensemble.run(500);
     assertThat(server.status().replica().snapshotZxid()).isEqualTo(server.status().appliedZxid());
     server.crash();
@@ -89,11 +75,7 @@ class ShortWritesTest {
     long read = moved.read(new ReadOp.Get("/a"));
     ensemble.settle();
 
-    assertThat(moved.result(again))
-        .isEqualTo(
-            version >= StateMachine.THIRD_VERSION
-                ? OpResult.Failure.of(ErrorCode.OUTCOME_UNKNOWN)
-                : client.result(set));
+    assertThat(moved.result(again)).isEqualTo(OpResult.Failure.of(ErrorCode.OUTCOME_UNKNOWN));
     assertThat(((OpResult.Data) moved.result(read)).stat().version()).isEqualTo(1);
   }
 }

@@ -10,7 +10,6 @@ import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.data.WriteOp;
 import io.quorate.protocol.message.ServerMessage;
-import io.quorate.server.statemachine.StateMachine;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -78,42 +77,22 @@ class TenantRulesTest {
 
   // --- inheritance -------------------------------------------------------------------------------
 
-  @ParameterizedTest
-  @ValueSource(
-      ints = {StateMachine.FIRST_VERSION, StateMachine.SECOND_VERSION, StateMachine.VERSION})
-  void missingParents_inherit_andAreCreatedOnlyIfAllServersCan(int oldestVersion) {
+  @Test
+  void missingParents_inherit() {
     start(3);
-    TestServer oldest = ensemble.server(3);
-    oldest.crash();
-    oldest.stateMachineVersionMax = oldestVersion;
-    oldest.restart();
     TestClient ann = open("ann");
     write(ann, protectedBy("/t", OF_ANN));
     WriteOp deep = new WriteOp.Create("/t/a/b", null, PERSISTENT).withParents(2);
 
-    if (oldestVersion < StateMachine.THIRD_VERSION) {
-      assertThat(write(ann, deep)).isEqualTo(ErrorCode.NO_NODE);
-      assertThat(write(ann, create("/other", ""), deep)).isEqualTo(ErrorCode.NO_NODE);
-    } else {
-      assertThat(write(open("bob"), deep)).isEqualTo(ErrorCode.NO_AUTH);
-      assertThat(write(ann, deep)).isNull();
-      assertThat(aclOf(ann, "/t/a")).isEqualTo(OF_ANN);
-      assertThat(aclOf(ann, "/t/a/b")).isEqualTo(OF_ANN);
-    }
+    assertThat(write(open("bob"), deep)).isEqualTo(ErrorCode.NO_AUTH);
+    assertThat(write(ann, deep)).isNull();
+    assertThat(aclOf(ann, "/t/a")).isEqualTo(OF_ANN);
+    assertThat(aclOf(ann, "/t/a/b")).isEqualTo(OF_ANN);
   }
 
-  /** With a server of the previous release, the log must not have the new encoding. */
-  @ParameterizedTest
-  @ValueSource(ints = {StateMachine.FIRST_VERSION, StateMachine.VERSION})
-  void createWithoutAList_inherits_alsoInMultisAndPipelines(int oldestVersion) {
+  @Test
+  void createWithoutAList_inherits_alsoInMultisAndPipelines() {
     start(3);
-    TestServer oldest = ensemble.server(3);
-    oldest.crash();
-    oldest.stateMachineVersionMax = oldestVersion;
-    oldest.restart();
-    oldest.afterCommand =
-        command ->
-            assertThat(oldestVersion > 1 || !command.toString().contains("inherited")).isTrue();
     TestClient ann = open("ann");
     List<Acl> createOnly = List.of(new Acl(Acl.CREATE, user("ann")));
 
@@ -128,7 +107,6 @@ class TenantRulesTest {
     write(ann, protectedBy("/piped/open", Acl.OPEN));
 
     TestClient admin = open("admin");
-    assertThat(oldest.stateVersion()).isEqualTo(oldestVersion);
     assertThat(aclOf(admin, "/piped/a/b")).isEqualTo(OF_ANN);
     assertThat(aclOf(admin, "/multi/a/b")).isEqualTo(createOnly);
     assertThat(aclOf(admin, "/set/a")).isEqualTo(OF_ANN);
@@ -270,26 +248,5 @@ class TenantRulesTest {
     assertThat(write(admin, create("/data", ""))).isEqualTo(ErrorCode.OVERLOADED);
     assertThat(write(open("ann"), new WriteOp.SetAcl("/n1", OF_ANN, -1)))
         .isEqualTo(ErrorCode.OVERLOADED);
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {StateMachine.FIRST_VERSION, StateMachine.VERSION})
-  void idThatAnEarlierReleaseCannotRead_isRefusedUntilTheUpgradeIsDone(int oldestVersion) {
-    start(3);
-    TestServer oldest = ensemble.server(3);
-    oldest.crash();
-    oldest.stateMachineVersionMax = oldestVersion;
-    oldest.restart();
-    String members =
-        """
-        server.1=127.0.0.1:1
-        server.2=127.0.0.1:2
-        server.3=127.0.0.1:3
-        server.1003=127.0.0.1:1003:observer
-        version=0\
-        """;
-
-    assertThat(write(open("admin"), TestClient.set("/zookeeper/config", members)))
-        .isEqualTo(oldestVersion == StateMachine.VERSION ? null : ErrorCode.BAD_ARGUMENTS);
   }
 }

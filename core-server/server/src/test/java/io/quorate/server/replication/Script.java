@@ -102,7 +102,9 @@ final class Script {
       }
       case "confirm" -> ensemble.confirm(number(words, 1, 0), number(words, 2, 0));
       case "sync" ->
-          ensemble.step(number(words, 1, 0), new Input.Confirm(number(words, 2, 0), List.of()));
+          ensemble.step(
+              number(words, 1, 0),
+              new Input.Confirm(number(words, 2, 0), ConfirmKind.READ, List.of()));
       case "disk" ->
           ensemble.disk(
               number(words, 1, 0), DiskSpace.Level.valueOf(words[2].toUpperCase(Locale.ROOT)));

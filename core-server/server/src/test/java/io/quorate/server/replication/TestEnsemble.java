@@ -188,9 +188,6 @@ final class TestEnsemble {
     ReplicaConfig config = ReplicaConfig.defaults(id, new Membership(0, listed));
     node.up(new Replica(configuration.apply(config), random));
     step(id, new Input.Start(node.disk().start(random)));
-    if (node.isUp()) {
-      step(id, new Input.AllowLeaderAcks());
-    }
     connect();
   }
 
@@ -366,7 +363,7 @@ final class TestEnsemble {
 
   void confirm(int id, long token) {
     if (node(id).isUp() && node(id).replica().status().serving()) {
-      step(id, new Input.Confirm(token, List.of(token)));
+      step(id, new Input.Confirm(token, ConfirmKind.PING, List.of(token)));
     }
   }
 

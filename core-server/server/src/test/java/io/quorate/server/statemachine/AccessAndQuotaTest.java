@@ -14,6 +14,7 @@ import io.quorate.data.WatchEvent;
 import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodeStat;
 import io.quorate.server.tree.AppliedChange;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +33,12 @@ class AccessAndQuotaTest {
   private OpResult create(String path, List<Acl> acl, Identity... who) {
     return subject.write(
         List.of(who), new WriteOp.Create(path, new byte[3], CreateMode.PERSISTENT, acl, 0, 0));
+  }
+
+  private OpResult createWithoutQuotas(String path, String text) {
+    WriteOp create =
+        new WriteOp.Create(path, text.getBytes(StandardCharsets.UTF_8), CreateMode.PERSISTENT);
+    return subject.write(create, false, Command.Write.NO_CEILING);
   }
 
   private OpResult read(ReadOp op, Identity... who) {
@@ -323,10 +330,11 @@ class AccessAndQuotaTest {
   @Test
   void clientOfAServerThatEnforcesNoQuotas_isWarnedOnly() {
     subject.create("/q");
-    assertThat(limit("/q", "countHardLimit=1", Caller.UNLIMITED))
+    subject.create("/zookeeper/quota/q");
+    assertThat(createWithoutQuotas("/zookeeper/quota/q/zookeeper_limits", "countHardLimit=1"))
         .isInstanceOf(OpResult.Created.class);
 
-    assertThat(create("/q/a", Acl.OPEN, Caller.UNLIMITED)).isInstanceOf(OpResult.Created.class);
+    assertThat(createWithoutQuotas("/q/a", "")).isInstanceOf(OpResult.Created.class);
 
     assertThat(subject.machine.takeQuotaWarnings())
         .containsExactly("/q holds 2 znodes, its soft quota is 1");

@@ -170,7 +170,6 @@ class MissingParentsTest {
             .withParents(16);
 
     assertThat(WriteCost.mayAmplify(create)).isTrue();
-    assertThat(Subject.code(subject.write(List.of(WriteCost.ceiling(1)), create)))
-        .isEqualTo(ErrorCode.OVERLOADED);
+    assertThat(Subject.code(subject.writeAboveCeiling(create))).isEqualTo(ErrorCode.OVERLOADED);
   }
 }

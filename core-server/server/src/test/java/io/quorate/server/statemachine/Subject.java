@@ -27,23 +27,17 @@ final class Subject {
   ApplyResult last;
 
   Subject() {
-    this(newest(new StateMachine()));
+    this(new StateMachine());
   }
 
   Subject(SessionLimits limits) {
-    this(newest(new StateMachine(limits)));
+    this(new StateMachine(limits));
   }
 
   Subject(StateMachine machine) {
     this.machine = machine;
     session = open();
     attach = session;
-  }
-
-  /** Sets an empty state to the newest version, without an entry. */
-  static StateMachine newest(StateMachine empty) {
-    empty.restore(StateMachine.VERSION, 0, 0);
-    return empty;
   }
 
   static long time(long zxid) {
@@ -84,6 +78,27 @@ final class Subject {
   OpResult write(List<Identity> identities, WriteOp op) {
     number++;
     return entry(new Command.Write(session, attach, number, number - 1, identities, op)).answer();
+  }
+
+  /** The next write of the first session, from a server with these limits. */
+  OpResult write(WriteOp op, boolean enforcesQuotas, long memoryCeiling) {
+    number++;
+    return entry(
+            new Command.Write(
+                session,
+                attach,
+                number,
+                number - 1,
+                List.of(),
+                op,
+                true,
+                enforcesQuotas,
+                memoryCeiling))
+        .answer();
+  }
+
+  OpResult writeAboveCeiling(WriteOp op) {
+    return write(op, true, 0);
   }
 
   OpResult writeAs(long other, long otherNumber, WriteOp op) {

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 final class TwinRun {
   private static final byte[] SECRET_HASH = new byte[32];
 
-  final StateMachine machine = Subject.newest(new StateMachine());
+  final StateMachine machine = new StateMachine();
   final ReferenceTree twin = new ReferenceTree();
   private final List<Long> sessions = new ArrayList<>();
   private final Map<Long, Long> numbers = new HashMap<>();

@@ -27,7 +27,6 @@ class WriteCostTest {
   private static final WriteOp REWRITES =
       new WriteOp.Multi(
           Collections.nCopies(1_000, new WriteOp.SetData("/large", null, WriteOp.ANY_VERSION)));
-  private static final List<Identity> FULL = List.of(WriteCost.ceiling(0));
 
   private final Subject subject = withLargeZnode(new Subject());
 
@@ -44,14 +43,6 @@ class WriteCostTest {
   }
 
   @Test
-  void firstVersion_stillAppliesSuchAMulti() {
-    Subject first = withLargeZnode(new Subject(new StateMachine()));
-
-    assertThat(first.machine.version()).isEqualTo(StateMachine.FIRST_VERSION);
-    assertThat(first.write(REWRITES)).isInstanceOf(OpResult.MultiDone.class);
-  }
-
-  @Test
   void multi_checksOneListOnlyOnce() {
     WriteOp check = new WriteOp.CheckVersion("/large", 0);
 
@@ -64,14 +55,17 @@ class WriteCostTest {
     WriteOp get = new WriteOp.Read(new ReadOp.Get("/large"));
     WriteOp inherits = new WriteOp.Create("/large/a", null, CreateMode.PERSISTENT);
 
-    assertThat(Subject.code(subject.write(FULL, inherits))).isEqualTo(ErrorCode.OVERLOADED);
+    assertThat(Subject.code(subject.writeAboveCeiling(inherits))).isEqualTo(ErrorCode.OVERLOADED);
     assertThat(subject.children("/large")).isEmpty();
-    assertThat(Subject.code(subject.write(FULL, new WriteOp.Multi(List.of(get)))))
+    assertThat(Subject.code(subject.writeAboveCeiling(new WriteOp.Multi(List.of(get)))))
         .isEqualTo(ErrorCode.OVERLOADED);
-    assertThat(subject.write(FULL, new WriteOp.Create("/a", new byte[9_000], CreateMode.EPHEMERAL)))
+    assertThat(
+            subject.writeAboveCeiling(
+                new WriteOp.Create("/a", new byte[9_000], CreateMode.EPHEMERAL)))
         .isInstanceOf(OpResult.Created.class);
     assertThat(
-            subject.write(FULL, new WriteOp.Multi(List.of(get, new WriteOp.Delete("/large", 0)))))
+            subject.writeAboveCeiling(
+                new WriteOp.Multi(List.of(get, new WriteOp.Delete("/large", 0)))))
         .isInstanceOf(OpResult.MultiDone.class);
   }
 

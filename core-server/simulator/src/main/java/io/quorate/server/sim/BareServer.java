@@ -101,7 +101,6 @@ final class BareServer {
     worker = new StorageWorker(storage, clock, event -> {});
     replica = new Replica(config, random);
     step(new Input.Start(worker.recover(null, random)));
-    step(new Input.AllowLeaderAcks());
     tick(replica);
   }
 

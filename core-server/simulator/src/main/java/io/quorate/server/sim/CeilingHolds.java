@@ -1,11 +1,9 @@
 package io.quorate.server.sim;
 
 import io.quorate.data.ErrorCode;
-import io.quorate.data.Identity;
 import io.quorate.data.OpResult;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;
-import io.quorate.server.statemachine.WriteCost;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,9 +46,9 @@ final class CeilingHolds extends Checker {
     if (!(command instanceof Command.Write write)) {
       return;
     }
-    long ceiling = ceilingOf(write);
+    long ceiling = write.memoryCeiling();
     require(
-        ceiling == Long.MAX_VALUE || ceiling <= simulation.memoryBudgetBytes(),
+        ceiling == Command.Write.NO_CEILING || ceiling <= simulation.memoryBudgetBytes(),
         leader,
         "%s has a ceiling above the budget",
         write);
@@ -80,14 +78,5 @@ final class CeilingHolds extends Checker {
         refusal,
         growthMax,
         before);
-  }
-
-  private static long ceilingOf(Command.Write write) {
-    return write.identities().stream()
-        .filter(WriteCost::isCeiling)
-        .map(Identity::id)
-        .mapToLong(Long::parseLong)
-        .findAny()
-        .orElse(Long.MAX_VALUE);
   }
 }

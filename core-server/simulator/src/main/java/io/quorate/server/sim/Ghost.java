@@ -49,7 +49,7 @@ final class Ghost {
 
   private final List<Long> digests = new ArrayList<>();
   private final List<Long> committedAt = new ArrayList<>();
-  private final StateMachine shadow = new StateMachine();
+  private final StateMachine shadow = StateMachine.supporting(StateMachine.VERSION + 1);
   private final ReferenceModel model = new ReferenceModel();
   private final Operator operator;
 
@@ -366,14 +366,9 @@ final class Ghost {
     digests.add(shadow.digest());
   }
 
-  /** Whether the committed state has more than the four built-in znodes. */
-  boolean hasData() {
-    return shadow.znodeCount() > 4;
-  }
-
   private void apply(Machine server, long zxid, long timeMillis, Command command) {
     commands.put(zxid, command);
-    if (command.kind() == Command.Kind.RAISE_VERSION && !shadow.isNew()) {
+    if (command.kind() == Command.Kind.RAISE_VERSION) {
       world.marks().hit(Mark.VERSION_RAISED);
     }
     ApplyResult result = shadow.apply(zxid, timeMillis, command);

@@ -264,9 +264,9 @@ final class Machine {
     return hardState != null && hardState.membership() != null;
   }
 
-  /** In a run with upgrades, a machine begins with the previous release. */
+  /** In a run with upgrades, a machine restarts at some time with a future release. */
   private int knownVersion() {
-    return StateMachine.VERSION - (config.faults().upgrade() && !upgraded ? 1 : 0);
+    return StateMachine.VERSION + (config.faults().upgrade() && upgraded ? 1 : 0);
   }
 
   /**
@@ -275,7 +275,7 @@ final class Machine {
    */
   void replaceByNewOne(long delayNanos) {
     spare = true;
-    upgraded |= simulation.ghost().hasData(); // the version in force may have been raised
+    upgraded = true; // the version in force may have been raised
     world.after(0, () -> wipe(0));
     world.after(
         delayNanos,
@@ -417,8 +417,7 @@ final class Machine {
     altered = false;
     differed = false;
     if (config.faults().upgrade() && random.chance(1, 2)) {
-      // An unused ensemble does not wait for an absent member before it raises the version.
-      upgraded |= simulation.ghost().hasData();
+      upgraded = true;
     }
     node = null;
     replica = null;

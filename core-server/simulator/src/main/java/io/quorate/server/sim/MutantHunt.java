@@ -208,10 +208,10 @@ record MutantHunt(Mutant mutant, Preset preset) {
               "hasRoom",
               Preset.CALM),
           hunt(
-              "parents-before-the-upgrade",
-              SERVER + "request/WritePath.java",
-              "version() >= StateMachine.THIRD_VERSION",
-              "version() >= StateMachine.SECOND_VERSION",
+              "version-raised-too-early",
+              SERVER + "divergence/DigestExchange.java",
+              "knownVersions.getOrDefault(member.id(), 0)",
+              "knownVersions.getOrDefault(member.id(), known)",
               Preset.DIVERGENCE),
           hunt(
               "purge-by-name",
@@ -372,8 +372,8 @@ record MutantHunt(Mutant mutant, Preset preset) {
           hunt(
               "names-forgotten",
               STATE + "StateMachine.java",
-              "new Caller(write.sessionId(), identities)",
-              "new Caller(write.sessionId(), List.of())",
+              "new Caller(write.sessionId(), write.identities(),",
+              "new Caller(write.sessionId(), List.of(),",
               Preset.CALM),
           hunt(
               "sweep-without-second-look",

@@ -11,7 +11,6 @@ import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.server.statemachine.Command;
-import io.quorate.server.statemachine.WriteCost;
 import io.quorate.server.tree.AppliedChange;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -144,7 +143,6 @@ final class ReferenceModel {
   private static final String QUOTAS = "/zookeeper/quota";
   private static final String LIMITS = "/zookeeper_limits";
 
-  private int version = 1;
   private TreeMap<String, Znode> tree = new TreeMap<>();
   private final Map<String, List<Version>> history = new TreeMap<>();
   private final Map<String, List<AppliedChange>> eventsByPath = new TreeMap<>();
@@ -245,7 +243,6 @@ final class ReferenceModel {
       }
       case CLOSE_ROOT -> throw new AssertionError("no simulated server requires an identity");
       case RAISE_VERSION -> {
-        version = Math.max(version, ((Command.RaiseVersion) command).version());
         return new Answer(new OpResult.Done(), zxid);
       }
     }
@@ -332,10 +329,7 @@ final class ReferenceModel {
   }
 
   private OpResult write(Session session, Command.Write write, boolean lacksMemory) {
-    Asker asker =
-        new Asker(
-            session.id,
-            write.identities().stream().filter(each -> !WriteCost.isCeiling(each)).toList());
+    Asker asker = new Asker(session.id, write.identities());
     TreeMap<String, Znode> before = new TreeMap<>(tree);
     OpResult result = operations(asker, write.op());
     if (lacksMemory && !(result instanceof OpResult.Failure)) {
@@ -486,8 +480,7 @@ final class ReferenceModel {
         long end = set.expireAfterMillis() == 0 ? 0 : time + set.expireAfterMillis();
         boolean postpones = end == 0 || (terms.expiresAt() != 0 && end >= terms.expiresAt());
         Znode parent = tree.get(ZnodePath.parent(set.path()));
-        refuseUnless(
-            version == 1 || postpones || may(session, Acl.DELETE, parent), ErrorCode.NO_AUTH);
+        refuseUnless(postpones || may(session, Acl.DELETE, parent), ErrorCode.NO_AUTH);
         Terms next = new Terms(terms.acl(), terms.aversion(), terms.ttl(), end, terms.container());
         tree.put(set.path(), znode.withTerms(next));
         return new OpResult.ExpirySet(tree.get(set.path()).stat());
@@ -505,9 +498,6 @@ final class ReferenceModel {
   }
 
   private OpResult createWithParents(Asker session, WriteOp.Create create) {
-    if (create.parents() > 0 && version < 3) {
-      throw new AssertionError("an older server could not read " + create);
-    }
     refuseUnless(create.mode().hasTtl() == create.ttlMillis() > 0, ErrorCode.BAD_ARGUMENTS);
     if (!create.inheritsAcl()) {
       kept(session, create.acl());

@@ -226,7 +226,6 @@ final class TinyWorld {
     try {
       Input input = server.start(configured, chances(server.id(), incarnation));
       step(server, input);
-      step(server, new Input.AllowLeaderAcks());
     } catch (CrashError e) {
       strike();
       return;

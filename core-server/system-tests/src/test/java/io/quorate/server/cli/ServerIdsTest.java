@@ -78,24 +78,4 @@ class ServerIdsTest {
     ServerProcesses.await("server 7 to end", () -> other.exitCode() >= 0);
     assertThat(other.err()).contains("belongs to node 0");
   }
-
-  /** The previous release ran the servers 1001 and 1002 as 254 and 255, in the same formats. */
-  @Test
-  void renumberedDirectories_keepTheirNumbers_whenTheFilesListAnotherServer() throws Exception {
-    servers.start(254, servers.line(254), servers.line(255));
-    servers.start(255, servers.line(254), servers.line(255));
-    servers.awaitVoters(254, 255);
-    servers.anonymous(254).create("/a", null, OPEN_ACL_UNSAFE, PERSISTENT);
-    servers.close();
-    servers.rename(254, 1001);
-    servers.rename(255, 1002);
-
-    String three = String.join("\n", servers.line(1001), servers.line(1002), servers.line(1003));
-    CommandRun first = servers.start(1001, three);
-    servers.start(1002, three);
-
-    servers.awaitVoters(1001, 1002);
-    assertThat(servers.anonymous(1002).exists("/a", false)).isNotNull();
-    assertThat(first.err()).contains("server.1001 runs as server 254");
-  }
 }

@@ -47,7 +47,7 @@ public final class Parents {
   /**
    * Creates those of {@code paths} that are missing, and containers above the first one. Takes one
    * round trip: a session's writes are done in the order in which they are sent, so none has to
-   * wait for the answer of the one before. An older ensemble needs a second round trip.
+   * wait for the answer of the one before.
    *
    * @param paths each after its parent, if that is among them
    * @param data of each znode that is created; also written to one that exists only as a parent

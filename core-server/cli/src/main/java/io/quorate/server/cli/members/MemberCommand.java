@@ -278,8 +278,7 @@ public record MemberCommand(QuorateCommand quorate) {
     } catch (BadArgumentsException e) {
       throw new CommandFailure(
           ExitCodes.FAILED,
-          "members on other machines need peer.secret or peer.tls on all servers, and the id 0"
-              + " and ids above 255 need a finished upgrade");
+          "members on other machines need peer.secret or peer.tls on all servers");
     }
   }
 

@@ -34,7 +34,7 @@ public record Survey(List<Observation> answers, boolean complete) {
     Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
     servers.forEach(server -> addresses.putAll(addressesOf(server)));
     Survey survey = ask(builder, addresses);
-    // A member that does not answer hangs, or runs an older release. By now the leader knows which.
+    // By now the leader has noticed whether a member that did not answer hangs.
     return survey.complete() ? survey : ask(builder, addresses);
   }
 

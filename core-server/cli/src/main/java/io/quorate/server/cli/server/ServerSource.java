@@ -5,7 +5,6 @@ import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.config.ConfigParser;
 import io.quorate.server.config.Environment;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.storage.file.Owners;
 import io.quorate.server.zookeeper.config.DynamicConfigFile;
 import io.quorate.server.zookeeper.config.ZooCfg;
 import io.quorate.server.zookeeper.config.ZooImage;
@@ -77,7 +76,7 @@ final class ServerSource {
       throw new IllegalArgumentException("--stateful-set does not work with --zoo-cfg");
     }
     if (zooCfg != null) {
-      return of(ZooCfg.read(zooCfg, environment, Owners::of));
+      return of(ZooCfg.read(zooCfg, environment));
     }
     if (config == null && environment.namesWith("").noneMatch(Environment::isSetting)) {
       throw new IllegalArgumentException(
@@ -102,7 +101,7 @@ final class ServerSource {
     Path file = image.configDirectory().resolve("quorate.conf");
     String servers = Environment.variableFor("ensemble.servers");
     if (given.isEmpty() && !Files.exists(file) && environment.get(servers).isEmpty()) {
-      return of(ZooCfg.read(image, Owners::of));
+      return of(ZooCfg.read(image));
     }
     if (!image.sources().isEmpty()) {
       throw new CommandFailure(

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 
 /**
  * A number that proves how far a log reached, stored apart from the entries. Without it, a log that
- * has lost its end looks like a shorter one. Older releases neither write nor read marks.
+ * has lost its end looks like a shorter one.
  *
  * <pre>
  *   0       8

@@ -4,6 +4,7 @@ import io.quorate.data.Zxid;
 import io.quorate.server.replication.EpochBoundary;
 import io.quorate.server.replication.LogEntry;
 import io.quorate.server.storage.Disk;
+import io.quorate.server.storage.StorageException;
 import io.quorate.server.storage.file.CheckReport.Consequence;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -167,8 +168,20 @@ public final class HistoryReader {
         scanned = SegmentScan.of(name, file, predecessor, null);
       } catch (IllegalArgumentException e) {
         scanned = null;
+        requireCurrentFormat(name);
       }
     }
     return scanned;
+  }
+
+  private void requireCurrentFormat(String segment) throws IOException {
+    try {
+      FormatVersion.requireOfSegment(disk, segment);
+    } catch (OtherFormatException e) {
+      throw new StorageException(
+          "Another version of Quorate wrote the log in %s: %s. Use that version to read it."
+              .formatted(directory, e.getMessage()),
+          e);
+    }
   }
 }

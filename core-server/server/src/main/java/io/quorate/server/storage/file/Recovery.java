@@ -44,9 +44,10 @@ final class Recovery {
       throw new StorageException(
           "an import into this data directory, or a restore, was cut off; run it again");
     }
-    deleteUnfinished(Layout.ROOT);
+    // First, because a directory of another version must stay untouched.
     SuperblockFile found =
         SuperblockFile.open(disk, damage -> report.accept("superblock " + damage));
+    deleteUnfinished(Layout.ROOT);
     SuperblockFile open = found == null ? begin() : found;
     boolean owned = open.current().nodeId() != Superblock.NOBODY;
     open.save(owned ? open.current() : open.current().of(nodeId));

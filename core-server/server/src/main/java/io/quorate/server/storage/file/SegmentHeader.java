@@ -48,7 +48,7 @@ record SegmentHeader(int slotCapacity, long historyId, long predecessorZxid, lon
 
   private ByteBuffer encode() {
     ByteBuffer out = ByteBuffer.allocate(BYTES);
-    out.putLong(MAGIC).putInt(Superblock.FORMAT_VERSION).putInt(slotCapacity).putLong(historyId);
+    out.putLong(MAGIC).putInt(FormatVersion.CURRENT).putInt(slotCapacity).putLong(historyId);
     out.putLong(predecessorZxid).putLong(predecessorHash);
     return out.putInt(Crc32c.of(out, 0, BYTES - 4)).flip();
   }
@@ -61,9 +61,7 @@ record SegmentHeader(int slotCapacity, long historyId, long predecessorZxid, lon
     long magic = in.getLong();
     Expect.that(magic == MAGIC, "magic 0x%x expected, found 0x%x", MAGIC, magic);
     Expect.crc(in.getInt(BYTES - 4), Crc32c.of(in, 0, BYTES - 4));
-    int version = in.getInt();
-    Expect.that(
-        version == Superblock.FORMAT_VERSION, "format version 1 expected, found %d", version);
+    FormatVersion.require(in.getInt());
     SegmentHeader header = new SegmentHeader(in.getInt(), in.getLong(), in.getLong(), in.getLong());
     Expect.that(
         header.slotCapacity > 0 && header.slotCapacity <= SLOT_CAPACITY_MAX,

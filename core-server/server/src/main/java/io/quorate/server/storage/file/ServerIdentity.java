@@ -20,10 +20,7 @@ record ServerIdentity(long clusterId, int nodeId) {
 
   private ByteBuffer encode() {
     ByteBuffer out = ByteBuffer.allocate(BYTES);
-    out.putLong(MAGIC)
-        .putInt(Superblock.FORMAT_VERSION)
-        .putLong(clusterId)
-        .putInt(Superblock.swapZero(nodeId));
+    out.putLong(MAGIC).putInt(FormatVersion.CURRENT).putLong(clusterId).putInt(nodeId);
     return out.putInt(Crc32c.of(out, 0, BYTES - 4)).flip();
   }
 
@@ -31,7 +28,7 @@ record ServerIdentity(long clusterId, int nodeId) {
     Expect.that(in.remaining() == BYTES, "%d bytes expected, found %d", BYTES, in.remaining());
     Expect.crc(in.getInt(BYTES - 4), Crc32c.of(in, 0, BYTES - 4));
     Expect.that(in.getLong(0) == MAGIC, "magic expected, found 0x%x", in.getLong(0));
-    return new ServerIdentity(in.getLong(12), Superblock.swapZero(in.getInt(20)));
+    return new ServerIdentity(in.getLong(12), in.getInt(20));
   }
 
   /** Writes the file durably. */

@@ -37,7 +37,7 @@ final class SnapshotFormat {
 
   static ByteBuffer encodeHeader(SnapshotMeta meta) {
     ByteWriter out = new ByteWriter(256);
-    out.putLong(MAGIC).putInt(Superblock.FORMAT_VERSION).putInt(0);
+    out.putLong(MAGIC).putInt(FormatVersion.CURRENT).putInt(0);
     out.putLongs(meta.clusterId(), meta.zxid(), meta.chainHash(), meta.timeMillis());
     out.putInt(meta.stateMachineVersion()).putLong(meta.digest());
     out.putList(meta.boundaries(), each -> out.putLongs(each.lastZxid(), each.chainHash()));
@@ -62,9 +62,6 @@ final class SnapshotFormat {
         "header expected, found %d bytes",
         start.remaining());
     Expect.that(start.getLong(0) == MAGIC, "magic expected, found 0x%x", start.getLong(0));
-    int version = start.getInt(8);
-    Expect.that(
-        version == Superblock.FORMAT_VERSION, "format version 1 expected, found %d", version);
     int length = start.getInt(12);
     Expect.that(
         length > 0 && length <= META_BYTES_MAX,
@@ -77,6 +74,7 @@ final class SnapshotFormat {
   static SnapshotMeta decodeHeader(ByteBuffer header) {
     int end = header.remaining() - 4;
     Expect.crc(header.getInt(end), Crc32c.of(header, 0, end));
+    FormatVersion.require(header.getInt(8));
     byte[] bytes = new byte[end - HEADER_START_BYTES];
     header.get(HEADER_START_BYTES, bytes);
     ByteReader in = new ByteReader(bytes);

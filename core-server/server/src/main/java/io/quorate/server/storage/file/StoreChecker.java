@@ -95,12 +95,12 @@ public final class StoreChecker {
   }
 
   private void checkSuperblock() throws IOException {
-    if (!disk.list(Layout.ROOT).contains(Layout.SUPERBLOCK)) {
-      found(Layout.SUPERBLOCK, "superblock expected, found none", Consequence.WIPED);
-    }
     try {
       List<String> damage = new ArrayList<>();
       SuperblockFile file = SuperblockFile.open(disk, damage::add);
+      if (!disk.list(Layout.ROOT).contains(Layout.SUPERBLOCK)) {
+        damage.add("superblock expected, found none");
+      }
       Consequence consequence = file == null ? Consequence.WIPED : Consequence.REPAIRED;
       damage.forEach(each -> found(Layout.SUPERBLOCK, each, consequence));
       if (file != null) {

@@ -33,7 +33,6 @@ record Superblock(
     long sequence, long historyId, long newestSegment, int nodeId, @Nullable HardState hardState) {
   static final int SLOT_BYTES = 128 << 10;
   static final int SLOTS = 2;
-  static final int FORMAT_VERSION = 1;
   static final int NOBODY = EnsembleMember.NOBODY;
   private static final long MAGIC = 0x5152_5355_5045_5242L; // "QRSUPERB"
   private static final int HEADER_BYTES = 48;
@@ -56,18 +55,10 @@ record Superblock(
     return new Superblock(sequence + 1, historyId, newestSegment, owner, hardState);
   }
 
-  /** Converts an owner to or from the disk, where 0 means nobody and -1 means server 0. */
-  static int swapZero(int owner) {
-    return owner == 0 ? NOBODY : owner == NOBODY ? 0 : owner;
-  }
-
   ByteBuffer encode() {
     ByteBuffer out = ByteBuffer.allocate(SLOT_BYTES);
-    out.putLong(MAGIC).putInt(FORMAT_VERSION).putInt(0).putLong(sequence);
-    out.putLong(historyId)
-        .putLong(newestSegment)
-        .putInt(swapZero(nodeId))
-        .putInt(hardState == null ? 0 : 1);
+    out.putLong(MAGIC).putInt(FormatVersion.CURRENT).putInt(0).putLong(sequence);
+    out.putLong(historyId).putLong(newestSegment).putInt(nodeId).putInt(hardState == null ? 0 : 1);
     if (hardState != null) {
       out.putLong(hardState.clusterId()).putLong(hardState.incarnation());
       out.putLong(hardState.epoch()).putInt(hardState.votedFor());
@@ -102,16 +93,11 @@ record Superblock(
         length);
     Expect.crc(bytes.getInt(length), Crc32c.of(bytes, 0, length));
     try {
-      int version = bytes.getInt(VERSION_OFFSET);
-      Expect.that(version == FORMAT_VERSION, "format version 1 expected, found %d", version);
+      FormatVersion.require(bytes.getInt(VERSION_OFFSET));
       return decode(new ByteReader(slot, LENGTH_OFFSET + 4, length));
     } catch (IllegalArgumentException e) {
       // The checksum is right, so the slot is not damaged and must not be replaced.
-      throw new StorageException(
-          "another version of Quorate wrote this data directory (its superblock is intact, but: "
-              + e.getMessage()
-              + "); start it with that version, or begin with an empty directory",
-          e);
+      throw FormatVersion.refusal(e);
     }
   }
 
@@ -120,7 +106,7 @@ record Superblock(
     long historyId = in.readLong();
     Expect.that(historyId > 0, "positive history id expected, found %d", historyId);
     long newestSegment = in.readLong();
-    int nodeId = swapZero(in.readInt());
+    int nodeId = in.readInt();
     HardState hardState = in.readInt() == 0 ? null : decodeHardState(in);
     in.expectEnd();
     return new Superblock(sequence, historyId, newestSegment, nodeId, hardState);

@@ -1,6 +1,7 @@
 package io.quorate.server.storage.file;
 
 import io.quorate.server.storage.Disk;
+import io.quorate.server.storage.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
@@ -37,9 +38,14 @@ final class SuperblockFile {
     return new SuperblockFile(disk.open(Layout.SUPERBLOCK), first, 0);
   }
 
-  /** Opens the file and reads its newest valid slot; null if there is none. */
+  /**
+   * Opens the file and reads its newest valid slot; null if there is none. Writes nothing.
+   *
+   * @throws StorageException if another version of Quorate wrote the directory
+   */
   static @Nullable SuperblockFile open(Disk disk, Consumer<String> damage) throws IOException {
     if (!disk.list(Layout.ROOT).contains(Layout.SUPERBLOCK)) {
+      FormatVersion.requireOfLogs(disk);
       return null;
     }
     Disk.File file = disk.open(Layout.SUPERBLOCK);
@@ -54,10 +60,14 @@ final class SuperblockFile {
         }
       } catch (IllegalArgumentException e) {
         damage.accept("slot " + i + " is damaged: " + e.getMessage());
+      } catch (StorageException e) {
+        file.close();
+        throw e;
       }
     }
     if (newest == null) {
       file.close();
+      FormatVersion.requireOfLogs(disk);
     }
     return newest;
   }

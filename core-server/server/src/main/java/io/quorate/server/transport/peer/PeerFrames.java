@@ -11,15 +11,15 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *  once                       then, over and over
  * +----+----+----+----+      +--------------------+---------------------+------------- - -
- * | D1 | 'Q'| 'P'| 01 |      | length (uint32 BE) | CRC32C of the body  | body
+ * | D1 | 'Q'| 'P'| '1'|      | length (uint32 BE) | CRC32C of the body  | body
  * +----+----+----+----+      +--------------------+---------------------+------------- - -
  * </pre>
  *
  * <p>{@code length} is the length of the body. It is never 0, so zero bytes are never a frame.
  */
 final class PeerFrames {
-  /** Last byte of the preamble. A new version of the handshake or the frames gets a new number. */
-  static final int VERSION = 1;
+  /** Last byte of the preamble, an ASCII digit. It changes with the handshake or the frames. */
+  static final int VERSION = '1';
 
   /** The first bytes in each direction. */
   static final int PREAMBLE = 0xD1_51_50_00 | VERSION;
@@ -55,7 +55,9 @@ final class PeerFrames {
       int found = in.getUnsignedByte(in.readerIndex() + i);
       if (found != expected && i == PREAMBLE_BYTES - 1) {
         throw new LinkRefusedException(
-            LinkRefusal.VERSION, "peer protocol version " + VERSION + " expected, found " + found);
+            LinkRefusal.VERSION,
+            "peer protocol version %c (0x%02x) expected, found 0x%02x. Run the same release of Quorate on both servers"
+                .formatted(VERSION, VERSION, found));
       } else if (found == TlsHandshake.FIRST_BYTE && i == 0) {
         throw new LinkRefusedException(
             LinkRefusal.TLS, "plain text expected, because peer.tls is off here, found TLS");

@@ -43,7 +43,7 @@ final class PeerHandshake {
   private static final String MAC_ALGORITHM = "HmacSHA256";
 
   private enum Kind {
-    HELLO(1, 2 + NONCE_BYTES),
+    HELLO(1, 2 * Integer.BYTES + NONCE_BYTES),
     CHALLENGE(2, NONCE_BYTES),
     PROOF(3, MAC_BYTES),
     ACCEPT(4, MAC_BYTES);
@@ -109,13 +109,7 @@ final class PeerHandshake {
 
   /** The first message of the dialler; null at the acceptor. */
   byte @Nullable [] opening() {
-    return expected == Kind.CHALLENGE
-        ? message(
-            Kind.HELLO.number,
-            EnsembleMember.encodeId(self),
-            EnsembleMember.encodeId(peer),
-            ownNonce)
-        : null;
+    return expected == Kind.CHALLENGE ? message(Kind.HELLO.number, ids(), ownNonce) : null;
   }
 
   /**
@@ -132,9 +126,7 @@ final class PeerHandshake {
     if (number == REFUSED && kind != Kind.HELLO) {
       throw new LinkRefusedException(LinkRefusal.BY_PEER, reasonOf(in));
     }
-    int contentBytes =
-        in.remaining() - (kind == Kind.HELLO && number == kind.number ? bytesOfLongIds(in) : 0);
-    if (kind == null || number != kind.number || contentBytes != kind.contentBytes) {
+    if (kind == null || number != kind.number || in.remaining() != kind.contentBytes) {
       throw new LinkRefusedException(
           LinkRefusal.MALFORMED,
           "%s expected, found message %d with %d bytes"
@@ -157,21 +149,12 @@ final class PeerHandshake {
     };
   }
 
-  /** Returns how many bytes the two ids of a HELLO have beyond one each. */
-  private static int bytesOfLongIds(ByteBuffer in) {
-    ByteBuffer ids = in.slice();
-    try {
-      EnsembleMember.decodeId(ids);
-      EnsembleMember.decodeId(ids);
-      return ids.position() - 2;
-    } catch (IllegalArgumentException e) {
-      throw new LinkRefusedException(LinkRefusal.MALFORMED, "HELLO: " + e.getMessage());
-    }
-  }
-
   private byte[] hello(ByteBuffer in) {
-    int from = EnsembleMember.decodeId(in);
-    int wanted = EnsembleMember.decodeId(in);
+    int from = in.getInt();
+    int wanted = in.getInt();
+    if (from < 0) {
+      throw new LinkRefusedException(LinkRefusal.MALFORMED, "a server id expected, found " + from);
+    }
     if (from == self) {
       throw new LinkRefusedException(
           LinkRefusal.SELF,
@@ -211,6 +194,11 @@ final class PeerHandshake {
     authenticated = true;
   }
 
+  /** Encodes the id of the dialler and then that of the acceptor. */
+  private byte[] ids() {
+    return new ByteWriter(0).putInt(dials ? self : peer).putInt(dials ? peer : self).toBytes();
+  }
+
   private byte[] mac(String label) {
     try {
       Mac mac = Mac.getInstance(MAC_ALGORITHM);
@@ -218,8 +206,7 @@ final class PeerHandshake {
       mac.init(new SecretKeySpec(secret.length == 0 ? new byte[1] : secret, MAC_ALGORITHM));
       mac.update(label.getBytes(StandardCharsets.US_ASCII));
       mac.update(new byte[] {0, PeerFrames.VERSION});
-      mac.update(EnsembleMember.encodeId(dials ? self : peer));
-      mac.update(EnsembleMember.encodeId(dials ? peer : self));
+      mac.update(ids());
       mac.update(dials ? ownNonce : peerNonce);
       mac.update(dials ? peerNonce : ownNonce);
       return mac.doFinal();

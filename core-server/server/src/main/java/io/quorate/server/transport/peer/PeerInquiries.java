@@ -1,9 +1,7 @@
 package io.quorate.server.transport.peer;
 
 import io.quorate.server.base.ByteWriter;
-import io.quorate.server.codec.PeerMessageCodec;
 import io.quorate.server.peer.PeerInbox;
-import io.quorate.server.replication.Message;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -30,17 +28,10 @@ public final class PeerInquiries implements PeerInbox {
   private static final byte ANSWER = 65;
   private static final int HEADER_BYTES = 1 + Long.BYTES;
 
-  /**
-   * Tells a peer that this server takes questions. The previous release ignores {@code
-   * SteppingDown(0)}, but resets the link after a message of an unknown type, such as a question.
-   * Delete this when {@code RollingRestartTest} runs against a release that takes questions.
-   */
-  private static final byte[] GREETING = PeerMessageCodec.encode(new Message.SteppingDown(0));
-
   private final NettyPeerTransport transport;
   private final PeerInbox node;
   private final Function<byte[], CompletableFuture<byte[]>> responder;
-  private final Set<Integer> greeted = ConcurrentHashMap.newKeySet();
+  private final Set<Integer> connected = ConcurrentHashMap.newKeySet();
   private final Map<Long, CompletableFuture<byte[]>> unanswered = new ConcurrentHashMap<>();
   private final AtomicLong lastNumber = new AtomicLong();
 
@@ -57,9 +48,9 @@ public final class PeerInquiries implements PeerInbox {
     this.responder = responder;
   }
 
-  /** Returns the ids of the connected servers that take questions. Thread-safe. */
+  /** Returns the ids of the connected members. Thread-safe. */
   public Set<Integer> peers() {
-    return Set.copyOf(greeted);
+    return Set.copyOf(connected);
   }
 
   /** Asks a server. The future fails if there is no answer in time. Thread-safe. */
@@ -81,7 +72,7 @@ public final class PeerInquiries implements PeerInbox {
     try {
       transport.loop.execute(
           () -> {
-            if (greeted.contains(peer)) {
+            if (connected.contains(peer)) {
               transport.send(peer, body);
               transport.flush();
             }
@@ -93,13 +84,15 @@ public final class PeerInquiries implements PeerInbox {
 
   @Override
   public void linkUp(int peer) {
+    if (transport.knows(peer)) {
+      connected.add(peer);
+    }
     node.linkUp(peer);
-    transport.send(peer, GREETING);
   }
 
   @Override
   public void linkDown(int peer, String reason) {
-    greeted.remove(peer);
+    connected.remove(peer);
     node.linkDown(peer, reason);
   }
 
@@ -108,10 +101,6 @@ public final class PeerInquiries implements PeerInbox {
     if (body.length >= HEADER_BYTES && (body[0] == QUESTION || body[0] == ANSWER)) {
       if (transport.knows(peer)) {
         receivedInquiry(peer, body);
-      }
-    } else if (Arrays.equals(body, GREETING)) {
-      if (transport.knows(peer)) {
-        greeted.add(peer);
       }
     } else {
       node.received(peer, body);

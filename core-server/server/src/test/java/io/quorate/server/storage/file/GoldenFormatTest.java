@@ -1,9 +1,12 @@
 package io.quorate.server.storage.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.server.backup.SavedState;
 import io.quorate.server.replication.LogEntry;
 import io.quorate.server.replication.Recovered;
+import io.quorate.server.storage.StorageException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +18,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Goal: storage reads all released format versions, and the current format does not change.
@@ -25,6 +31,11 @@ import org.junit.jupiter.api.Test;
  */
 class GoldenFormatTest {
   private static final String FORMAT_1 = "/storage/format-1.txt";
+
+  /** The same content from a development build, which called its format 1 as well. */
+  private static final String FORMAT_0 = "/storage/format-0.txt";
+
+  private static final String VERSIONS = "expected storage format 1.0, found 0.1";
 
   private final Bench bench = new Bench(1);
   private final List<LogEntry> entries = bench.entries(6, 24);
@@ -39,18 +50,16 @@ class GoldenFormatTest {
     Bench.snapshot(storage, entries.get(2));
     storage.append(entries.subList(4, 6));
     storage.sync();
-    List<String> written = new ArrayList<>(dump(bench.disk));
-    // The mark is optional, so the file of the first release lacks it.
-    assertThat(written.removeIf(line -> line.matches(" +64 0{15}4\\p{XDigit}{8}0{40}"))).isTrue();
+    List<String> written = dump(bench.disk);
     if (Boolean.getBoolean("quorate.rewrite")) {
       Files.write(Path.of("src/test/resources" + FORMAT_1), written);
     }
-    assertThat(written).isEqualTo(golden());
+    assertThat(written).isEqualTo(golden(FORMAT_1));
   }
 
   @Test
   void formatVersion1_isRead() throws IOException {
-    SimDisk disk = load(golden());
+    SimDisk disk = load(golden(FORMAT_1));
     assertThat(StoreChecker.check(disk).findings()).isEmpty();
     FileStorage storage = bench.storage(disk);
     Recovered recovered = storage.recover();
@@ -63,9 +72,47 @@ class GoldenFormatTest {
     assertThat(bench.reports).isEmpty();
   }
 
-  private static List<String> golden() throws IOException {
-    try (InputStream in = GoldenFormatTest.class.getResourceAsStream(FORMAT_1)) {
-      assertThat(in).as(FORMAT_1).isNotNull();
+  @ParameterizedTest
+  @ValueSource(strings = {"intact", "damaged", "missing"})
+  void olderDirectory_isRefusedAndUntouched_whateverItsSuperblock(String superblock)
+      throws IOException {
+    SimDisk disk = load(golden(FORMAT_0));
+    disk.put(Layout.IDENTITY + Layout.TEMPORARY, new byte[] {1});
+    if (superblock.equals("damaged")) {
+      disk.put(Layout.SUPERBLOCK, new byte[] {1});
+    } else if (superblock.equals("missing")) {
+      disk.delete(Layout.SUPERBLOCK);
+    }
+    List<String> before = dump(disk);
+
+    assertThatThrownBy(() -> bench.storage(disk).recover())
+        .isInstanceOf(StorageException.class)
+        .hasMessageContainingAll(VERSIONS, "use an empty directory");
+    assertThat(StoreChecker.check(disk).findings())
+        .extracting(CheckReport.Finding::consequence)
+        .containsExactly(CheckReport.Consequence.OTHER_VERSION);
+    assertThat(dump(disk)).isEqualTo(before);
+  }
+
+  @Test
+  void olderBackupAndArchive_areNotTakenForDamaged(@TempDir Path archive) throws IOException {
+    SimDisk disk = load(golden(FORMAT_0));
+    String history = Layout.history(1);
+    for (String name : disk.list(history)) {
+      Files.write(archive.resolve(name), disk.content(Layout.path(history, name)));
+    }
+    HistoryReader reader = new HistoryReader(archive);
+
+    assertThatThrownBy(reader::hasEntries).hasMessageContainingAll("Another version", VERSIONS);
+    try (InputStream backup = Files.newInputStream(reader.snapshot(entries.get(2).zxid()))) {
+      assertThatThrownBy(() -> SavedState.read(backup, "backup"))
+          .hasMessageContainingAll("Another version", VERSIONS);
+    }
+  }
+
+  private static List<String> golden(String resource) throws IOException {
+    try (InputStream in = GoldenFormatTest.class.getResourceAsStream(resource)) {
+      assertThat(in).as(resource).isNotNull();
       return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
     }
   }

@@ -130,7 +130,7 @@ class LostLogTest {
     for (int slot = 0; slot < Superblock.SLOTS; slot++) {
       int start = slot * Superblock.SLOT_BYTES;
       int length = bytes.getInt(start + 12);
-      bytes.putInt(start + 8, Superblock.FORMAT_VERSION + 1);
+      bytes.putInt(start + 8, FormatVersion.CURRENT + 1);
       bytes.putInt(start + length, Crc32c.of(bytes, start, length));
     }
     bench.disk.put(Layout.SUPERBLOCK, superblock);

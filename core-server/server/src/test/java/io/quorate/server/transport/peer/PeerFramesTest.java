@@ -123,6 +123,8 @@ class PeerFramesTest {
     byte[] stream = stream();
     stream[3]++;
     assertThat(read(stream).illegal).isEqualTo(LinkRefusal.VERSION);
+    stream[3] = 1; // as in development builds
+    assertThat(read(stream).illegal).isEqualTo(LinkRefusal.VERSION);
     assertThat(read("GET / HTTP/1.1".getBytes(java.nio.charset.StandardCharsets.US_ASCII)).illegal)
         .isEqualTo(LinkRefusal.NOT_A_PEER);
   }

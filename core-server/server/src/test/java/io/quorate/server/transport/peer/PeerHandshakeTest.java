@@ -129,6 +129,7 @@ class PeerHandshakeTest {
   @ParameterizedTest
   @CsvSource({
     // from, wanted, why the server 2 refuses
+    "-1, 2, MALFORMED",
     "2, 1, SELF",
     "2, 2, SELF",
     "3, 1, WRONG_PEER",

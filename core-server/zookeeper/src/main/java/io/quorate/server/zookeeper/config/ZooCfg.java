@@ -10,7 +10,6 @@ import io.quorate.server.config.FourLetterWord;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.Settings;
-import io.quorate.server.storage.DirectoryOwner;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -24,7 +23,6 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -128,31 +126,25 @@ public final class ZooCfg {
   /**
    * Reads a file and the system properties.
    *
-   * @param owners returns the server that a data directory belongs to; null for a new directory
    * @throws ConfigException with all problems, if the configuration is invalid
    */
-  public static Translated read(
-      Path file, Environment environment, Function<Path, @Nullable DirectoryOwner> owners) {
-    return read(file, systemProperties(), environment, owners);
+  public static Translated read(Path file, Environment environment) {
+    return read(file, systemProperties(), environment);
   }
 
-  static Translated read(
-      Path file,
-      Map<String, String> properties,
-      Environment environment,
-      Function<Path, @Nullable DirectoryOwner> owners) {
-    return new ZooCfg(fileAt(file), properties, environment, "").translate(owners);
+  static Translated read(Path file, Map<String, String> properties, Environment environment) {
+    return new ZooCfg(fileAt(file), properties, environment, "").translate();
   }
 
   /**
    * Reads the configuration like ZooKeeper's official image: its {@code zoo.cfg} if that exists,
    * and otherwise its variables. Parameters and errors are those of {@link #read}.
    */
-  public static Translated read(ZooImage image, Function<Path, @Nullable DirectoryOwner> owners) {
+  public static Translated read(ZooImage image) {
     ZooCfgFile cfg = image.hasFile() ? fileAt(image.file()) : image.variablesAsFile();
     ZooCfg translation = new ZooCfg(cfg, systemProperties(), image.environment(), image.id());
     image.checkVariables(translation.problems, translation.notes);
-    return translation.translate(owners);
+    return translation.translate();
   }
 
   private static Map<String, String> systemProperties() {
@@ -171,16 +163,14 @@ public final class ZooCfg {
     }
   }
 
-  private Translated translate(Function<Path, @Nullable DirectoryOwner> owners) {
+  private Translated translate() {
     Path dataDir = directory("dataDir");
     Path dataLogDir = cfg.get("dataLogDir") == null ? null : directory("dataLogDir");
     if (cfg.lineOf("dataLogDir") > 0) { // the image sets one for all its users
       used.remove("dataLogDir");
     }
     give("data.dir", dataDir.resolve("quorate").toString(), "dataDir");
-    ZooCfgServers servers =
-        new ZooCfgServers(
-            this, cfg, environment.hostName(), owners.apply(dataDir.resolve("quorate")));
+    ZooCfgServers servers = new ZooCfgServers(this, cfg, environment.hostName());
     servers.readId(dataDir, idWithoutFile);
     readClientPlace(servers.readPlaces());
     readTimes();

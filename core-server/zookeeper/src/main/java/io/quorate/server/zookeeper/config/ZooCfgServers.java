@@ -8,11 +8,11 @@ import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.ServerLine;
 import io.quorate.server.config.ServerList;
-import io.quorate.server.storage.DirectoryOwner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,21 +28,17 @@ final class ZooCfgServers {
   /** The keys of the servers in the file, such as {@code server.1}, by their ids. */
   private final Map<Integer, String> serverKeys = new TreeMap<>();
 
-  private final FormerIds former;
+  /** The servers as the file lists them, sorted by id. */
+  private final List<ServerLine> written;
+
   private List<ServerLine> servers;
 
-  /**
-   * Reads the lines of the servers.
-   *
-   * @param owner the server that the data directory belongs to; null for a new directory
-   */
-  ZooCfgServers(ZooCfg cfg, ZooCfgFile file, String hostName, @Nullable DirectoryOwner owner) {
+  /** Reads the lines of the servers. */
+  ZooCfgServers(ZooCfg cfg, ZooCfgFile file, String hostName) {
     this.cfg = cfg;
     this.hostName = hostName;
-    former = new FormerIds(owner, readServers(file));
-    servers = former.servers();
-    former.numbers().forEach((id, number) -> serverKeys.put(number, serverKeys.remove(id)));
-    former.notes().forEach(cfg::note);
+    written = readServers(file).stream().sorted(Comparator.comparingInt(ServerLine::id)).toList();
+    servers = written;
   }
 
   private List<ServerLine> readServers(ZooCfgFile file) {
@@ -101,7 +97,7 @@ final class ZooCfgServers {
     } catch (IOException e) {
       cfg.wrong("myid", "a readable file " + file, e.toString());
     }
-    int ours = former.ownNumber(idIn(id));
+    int ours = idIn(id);
     if (servers.size() <= 1) {
       ours = servers.isEmpty() ? 1 : servers.get(0).peer().id();
     } else if (!serverKeys.containsKey(ours)) {
@@ -217,6 +213,6 @@ final class ZooCfgServers {
     String dynamic = cfg.take("dynamicConfigFile");
     return dynamic == null || servers.isEmpty() || !config.zooKeeper().allowsReconfig()
         ? null
-        : new DynamicConfigFile(Path.of(dynamic), config.serverId(), former.servers());
+        : new DynamicConfigFile(Path.of(dynamic), config.serverId(), written);
   }
 }

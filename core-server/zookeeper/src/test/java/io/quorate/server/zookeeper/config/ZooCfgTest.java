@@ -31,7 +31,7 @@ class ZooCfgTest {
 
   private ZooCfg.Translated read(String text, Map<String, String> properties) throws IOException {
     Path file = Files.writeString(directory.resolve("zoo.cfg"), text);
-    return ZooCfg.read(file, properties, new Environment(Map.of(), "zoo2"), data -> null);
+    return ZooCfg.read(file, properties, new Environment(Map.of(), "zoo2"));
   }
 
   private ZooCfg.Translated read(String text) throws IOException {
@@ -400,8 +400,7 @@ class ZooCfgTest {
         """;
     Path own = directory.resolve("zoo.cfg");
     Files.writeString(own, file.formatted(directory, "0.0.0.0"));
-    ServerConfig config =
-        ZooCfg.read(own, Map.of(), new Environment(Map.of(), hostName), data -> null).config();
+    ServerConfig config = ZooCfg.read(own, Map.of(), new Environment(Map.of(), hostName)).config();
     EnsembleConfig others = read(file.formatted(directory, "zoo2.headless")).config().ensemble();
 
     assertThat(config.ensemble().secret()).isEqualTo(others.secret());
@@ -466,8 +465,7 @@ class ZooCfgTest {
 
   @Test
   void fileThatIsNone_isSaid() {
-    assertThatThrownBy(
-            () -> ZooCfg.read(directory.resolve("none.cfg"), Environment.EMPTY, data -> null))
+    assertThatThrownBy(() -> ZooCfg.read(directory.resolve("none.cfg"), Environment.EMPTY))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("expected a zoo.cfg, found none of that name");
   }

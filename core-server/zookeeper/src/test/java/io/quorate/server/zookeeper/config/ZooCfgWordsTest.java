@@ -31,9 +31,7 @@ class ZooCfgWordsTest {
     String common =
         "dataDir=%s\nstandaloneEnabled=false\nserver.1=n1:2888:3888;2181\n".formatted(directory);
     Path file = Files.writeString(directory.resolve("zoo.cfg"), common + text);
-    return ZooCfg.read(file, properties, new Environment(Map.of(), "n1"), data -> null)
-        .config()
-        .zooKeeper();
+    return ZooCfg.read(file, properties, new Environment(Map.of(), "n1")).config().zooKeeper();
   }
 
   private Set<FourLetterWord> words(String whitelist) throws IOException {

@@ -32,7 +32,7 @@ class ZooImageTest {
     for (String variable : variables) {
       all.put(variable.split("=", 2)[0], variable.split("=", 2)[1]);
     }
-    return ZooCfg.read(new ZooImage(new Environment(all, "container")), data -> null);
+    return ZooCfg.read(new ZooImage(new Environment(all, "container")));
   }
 
   @Test

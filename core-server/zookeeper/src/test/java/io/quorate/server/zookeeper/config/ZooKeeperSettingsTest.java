@@ -55,7 +55,7 @@ class ZooKeeperSettingsTest {
   private ZooCfg.Translated read(String line, Map<String, String> properties) throws IOException {
     Path file = directory.resolve("zoo.cfg");
     Files.writeString(file, "dataDir=" + directory + "\nclientPort=2181\n" + line);
-    return ZooCfg.read(file, properties, new Environment(Map.of(), "n1"), data -> null);
+    return ZooCfg.read(file, properties, new Environment(Map.of(), "n1"));
   }
 
   /** The text constants of a class file. */
