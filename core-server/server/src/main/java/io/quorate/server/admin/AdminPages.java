@@ -70,11 +70,7 @@ public final class AdminPages {
       case "/ready":
         return verdict(probes().ready());
       case "/status":
-<<<<<<< HEAD
         return new Response(OK, JSON, Json.of(status.get().toServerStatus(clock)) + "\n");
-=======
-        return new Page(OK, JSON, RecordJson.of(status.get().toServerStatus(clock)) + "\n");
->>>>>>> 67a8bac1 (Make today's formats and rules version 1)
       case "/metrics":
         if (scrape == null) {
           throw HttpProblem.Code.NO_SUCH_ENDPOINT.because(
