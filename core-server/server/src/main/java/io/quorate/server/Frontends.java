@@ -3,26 +3,20 @@ package io.quorate.server;
 import io.quorate.server.admin.WebConsole;
 import io.quorate.server.transport.client.ClientProtocol;
 import io.quorate.server.transport.client.HttpProtocol;
-import io.quorate.server.transport.client.ServerInfo;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.ServiceLoader;
 
 /**
  * The parts of a server that live in other modules. {@link QuorateServer} finds them with a {@link
- * ServiceLoader}, and starts and closes them.
+ * ServiceLoader}, and starts and closes them. ZooKeeper's protocol needs no access to the server,
+ * so its interface is {@link ClientProtocol.Factory}.
  *
  * <p>A direct dependency would be a cycle: most frontends use the recipes, whose tests need a
  * server.
  */
 public final class Frontends {
   private Frontends() {}
-
-  /** Serves ZooKeeper's clients at the client port. */
-  public interface ZooKeeper {
-    /** Called at the start, and again after each rebuild of the state. */
-    ClientProtocol start(ServerInfo info);
-  }
 
   /** Serves the HTTP API at the client port. */
   public interface Http {

@@ -359,7 +359,7 @@ public final class QuorateServer implements AutoCloseable {
               .start(
                   node,
                   new StatusRelay(inquiries),
-                  Frontends.find(Frontends.ZooKeeper.class)
+                  Frontends.find(ClientProtocol.Factory.class)
                       .map(frontend -> frontend.start(info))
                       .orElse(ClientProtocol.NONE),
                   () -> http,

@@ -3,7 +3,6 @@ package io.quorate.server.zookeeper;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
-import io.quorate.server.Frontends;
 import io.quorate.server.config.ZooKeeperConfig;
 import io.quorate.server.transport.client.Admission;
 import io.quorate.server.transport.client.ClientPort;
@@ -38,7 +37,7 @@ public final class ZooKeeperProtocol implements ClientProtocol {
   }
 
   /** Lets each server speak this protocol. */
-  public static final class Provider implements Frontends.ZooKeeper {
+  public static final class Provider implements ClientProtocol.Factory {
     @Override
     public ClientProtocol start(ServerInfo info) {
       return new ZooKeeperProtocol(info);

@@ -13,6 +13,11 @@ public interface ClientProtocol {
   /** Serves no connection. */
   ClientProtocol NONE = (firstByte, port, channel, admission) -> null;
 
+  /** Creates the protocol at the start of a server, and again after each rebuild of its state. */
+  interface Factory {
+    ClientProtocol start(ServerInfo info);
+  }
+
   /**
    * Creates the handler for a connection; null if no connection of this protocol begins with that
    * byte.
