@@ -1,20 +1,33 @@
-name: Nightly simulation
+# Runs the tests that take too long for each change.
+name: Nightly
 on:
   schedule: [{ cron: "23 1 * * *" }]
   workflow_dispatch:
 permissions: { contents: read }
 
 jobs:
-  simulate:
+  long:
+    name: ${{ matrix.name }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 360
     strategy:
       fail-fast: false
-      matrix: { simulator: [sim, recipe-sim] }
+      matrix:
+        include:
+          - name: The tag long, with all mutants of the recipes
+            run: mvn -B -ntp -Plong verify -Dquorate.tags=long
+          - name: The other tests in full size
+            run: mvn -B -ntp -Plong verify -Dquorate.tags='!long'
+          - name: All mutants of the server
+            run: samples/bin/dev mutants
+          # Each night has other seeds. A failure prints the command that repeats it.
+          - name: Simulated servers
+            run: samples/bin/dev sim --minutes 60 --from "$((GITHUB_RUN_NUMBER * 1000000))"
+          - name: Simulated recipes
+            run: samples/bin/dev recipe-sim --minutes 60 --from "$((GITHUB_RUN_NUMBER * 1000000))"
     steps:
       - uses: actions/checkout@v5
-          persist-credentials: false
+        with: { persist-credentials: false }
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: 17, cache: maven }
-      # Each night has other seeds. A failure prints the command that repeats it.
-      - run: samples/bin/dev ${{ matrix.simulator }} --minutes 60 --from "$((GITHUB_RUN_NUMBER * 1000000))"
+      - run: ${{ matrix.run }}

@@ -1,6 +1,6 @@
 @echo off
 rem Runs Quorate on Windows, for development. It reads the same variables as the script "quorate"
-rem beside it, but does not tune the JVM.
+rem beside it, but leaves the heap size and the collector to the JVM.
 setlocal EnableExtensions DisableDelayedExpansion
 
 for %%d in ("%~dp0..") do set "_home=%%~fd"

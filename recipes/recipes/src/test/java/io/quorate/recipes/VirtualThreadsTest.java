@@ -152,8 +152,12 @@ final class VirtualThreadsTest {
     }
   }
 
-  /** Searches next to the current JDK, where package managers and tools install other JDKs. */
+  /** Without {@code -Dquorate.jdk21=DIRECTORY}, it searches beside the current JDK. */
   private static Optional<Path> newestJdk() throws IOException {
+    String given = System.getProperty("quorate.jdk21");
+    if (given != null) {
+      return Optional.of(Path.of(given));
+    }
     try (Stream<Path> all = Files.list(Path.of(System.getProperty("java.home")).getParent())) {
       return all.filter(home -> version(home) >= 21)
           .max(Comparator.comparingInt(VirtualThreadsTest::version));

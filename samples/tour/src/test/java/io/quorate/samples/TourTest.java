@@ -23,7 +23,6 @@ class TourTest extends TourProcess {
     assertThat(outcome.exitCode()).isZero();
   }
 
-  @Tag("long")
   @Test
   void endedInTheMiddle_leavesNoProcess_andTellsNoFailure()
       throws IOException, InterruptedException {

@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
  * machine decides too much of them for a threshold. Run with
  *
  * <pre>
- *   mvn -Plong test -pl core-server/server -am -Dtest=HeapPerZnodeTest -Dsurefire.failIfNoSpecifiedTests=false
+ *   mvn -Ptier2 test -pl core-server/server -am -Dtest=HeapPerZnodeTest -Dsurefire.failIfNoSpecifiedTests=false
  * </pre>
  */
-@Tag("long")
+@Tag("slow")
 class HeapPerZnodeTest {
   private static final int ZNODES = 100_000;
 

@@ -10,6 +10,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -36,6 +37,9 @@ public final class RealDisk implements Disk, AutoCloseable {
 
   /** Null if the disk is read-only. */
   private final @Nullable FileChannel lockFile;
+
+  /** Kept, because the lookup reads the table of all mounts. */
+  private volatile @Nullable FileStore store;
 
   private RealDisk(Path root, @Nullable FileChannel lockFile) {
     this.root = root;
@@ -244,7 +248,12 @@ public final class RealDisk implements Disk, AutoCloseable {
 
   @Override
   public long usableBytes() throws IOException {
-    return Files.getFileStore(root).getUsableSpace();
+    FileStore known = store;
+    if (known == null) {
+      known = Files.getFileStore(root);
+      store = known;
+    }
+    return known.getUsableSpace();
   }
 
   /** Releases the lock of the directory. */
