@@ -52,10 +52,19 @@ class DevScriptTest {
   }
 
   @Test
-  void eachCommand_isInTheOverview_andHasItsOwnHelp() throws IOException, InterruptedException {
-    String overview = dev(0, "--help");
+  void help_showsTheEverydayCommands_andHowToSeeAll() throws IOException, InterruptedException {
+    String help = dev(0);
+    assertThat(find("(?m)^  ([a-z-]+) ", help))
+        .extracting(command -> command.group(1))
+        .containsExactly("demo", "tour", "build", "install", "docs");
+    assertThat(help).contains("dev --all");
+  }
 
-    for (MatchResult command : find("(?m)^  ([a-z-]+)\\) ", Files.readString(SCRIPT))) {
+  @Test
+  void eachCommand_isInTheOverview_andHasItsOwnHelp() throws IOException, InterruptedException {
+    String overview = dev(0, "--all");
+
+    for (MatchResult command : find("(?m)^  ([a-z][a-z-]+)\\) ", Files.readString(SCRIPT))) {
       assertThat(overview).contains("\n  " + command.group(1) + " ");
       assertThat(dev(0, command.group(1), "--help"))
           .startsWith("Usage: samples/bin/dev " + command.group(1));
