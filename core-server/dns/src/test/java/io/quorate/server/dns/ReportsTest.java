@@ -15,6 +15,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.Meter;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.dns.DnsRecordType;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
@@ -23,6 +25,7 @@ import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
 import io.quorate.server.dns.Resolver.Response;
+import io.quorate.server.threads.Guard;
 import io.quorate.server.transport.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -36,6 +39,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -503,12 +507,20 @@ class ReportsTest {
     }
   }
 
-  @Tag("long") // waits for the timeout
   @Test
-  void idleConnection_isClosed() throws IOException {
-    try (Socket socket = dns.connect()) {
-      socket.getOutputStream().write(0); // half of a length
-      assertThat(socket.getInputStream().read()).isEqualTo(-1);
+  void idleConnection_isClosed() {
+    try (ZoneReader zones = new ZoneReader(member.server())) {
+      EmbeddedChannel channel = new EmbeddedChannel();
+      channel.freezeTime();
+      TcpHandler.install(
+          channel, new Responder(member.server().config().dns(), zones), new Guard("the test"));
+
+      channel.advanceTimeBy(9, TimeUnit.SECONDS);
+      channel.writeInbound(Unpooled.wrappedBuffer(new byte[1])); // half of a length
+      assertThat(channel.isOpen()).isTrue();
+      channel.advanceTimeBy(1, TimeUnit.SECONDS);
+      channel.runPendingTasks();
+      assertThat(channel.isOpen()).isFalse();
     }
   }
 

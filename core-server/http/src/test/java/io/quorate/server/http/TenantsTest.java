@@ -219,7 +219,6 @@ class TenantsTest extends HttpFixture {
 
   /** No event tells that a permission is gone, so the streams end at their next periodic read. */
   @Test
-  @Tag("long")
   void lostPermission_endsEveryStream_beforeTheNextChange() throws Exception {
     QuorateClient admin = startTenants();
     ask(BOB, "setConfig").text("revision");
