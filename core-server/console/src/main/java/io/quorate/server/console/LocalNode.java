@@ -1,19 +1,17 @@
 package io.quorate.server.console;
 
+import io.quorate.server.NodeReader;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.request.ServerView;
 import io.quorate.server.statemachine.StateView;
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.User;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Reads from the node of this server, on the node thread. Thread-safe. */
 final class LocalNode {
-  private static final long TIMEOUT_SECONDS = 2;
 
   private final QuorateServer server;
 
@@ -32,32 +30,19 @@ final class LocalNode {
   }
 
   private <T> T ask(Function<ServerView, T> question, Consumer<T> ifLate) {
-    CompletableFuture<T> answer = new CompletableFuture<>();
-    server.post(
-        node ->
-            node.betweenCommands(
-                () -> {
-                  ServerView view = node.view();
-                  try {
-                    if (!view.hasState()) {
-                      throw HttpProblem.Code.UNAVAILABLE.because(
-                          "This server is loading a snapshot. Wait, or use another server.");
-                    }
-                    T result = question.apply(view);
-                    if (!answer.complete(result)) {
-                      ifLate.accept(result);
-                    }
-                  } catch (RuntimeException e) { // must not stop the node
-                    answer.completeExceptionally(e);
-                  }
-                }));
     try {
-      return answer.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof RuntimeException cause
-          ? cause
-          : HttpProblem.Code.UNAVAILABLE.because(
-              "This server is too busy to answer. Wait, or use another server.");
+      return NodeReader.read(server, node -> question.apply(withState(node.view())), ifLate);
+    } catch (TimeoutException e) {
+      throw HttpProblem.Code.UNAVAILABLE.because(
+          "This server is too busy to answer. Wait, or use another server.");
     }
+  }
+
+  private static ServerView withState(ServerView view) {
+    if (!view.hasState()) {
+      throw HttpProblem.Code.UNAVAILABLE.because(
+          "This server is loading a snapshot. Wait, or use another server.");
+    }
+    return view;
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.server.dns;
 
 import io.quorate.protocol.LogLimit;
 import io.quorate.recipes.discovery.ServiceZnodes;
+import io.quorate.server.NodeReader;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.config.DnsConfig;
 import io.quorate.server.node.Node;
@@ -14,8 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -29,9 +28,6 @@ import org.slf4j.LoggerFactory;
 final class ZoneReader implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ZoneReader.class);
   private static final Duration INTERVAL = Duration.ofMillis(200);
-
-  /** A node that is being closed or rebuilt never answers. */
-  private static final long NODE_TIMEOUT_SECONDS = 2;
 
   private final QuorateServer server;
   private final DnsConfig config;
@@ -58,7 +54,7 @@ final class ZoneReader implements AutoCloseable {
    *
    * @param state null if the state is not current
    */
-  private record Look(@Nullable StateView state, NodeStatus.Detail status) {
+  private record NodeReply(@Nullable StateView state, NodeStatus.Detail status) {
     void close() {
       if (state != null) {
         state.close();
@@ -110,15 +106,15 @@ final class ZoneReader implements AutoCloseable {
   }
 
   private void refresh() {
-    Look look = askNode();
-    if (look != null) {
-      try (StateView state = look.state()) {
-        if (look.status().startedNanos() != nodeStartedNanos) {
-          nodeStartedNanos = look.status().startedNanos();
+    NodeReply reply = askNode();
+    if (reply != null) {
+      try (StateView state = reply.state()) {
+        if (reply.status().startedNanos() != nodeStartedNanos) {
+          nodeStartedNanos = reply.status().startedNanos();
           startOver();
         }
         if (state != null) {
-          read(state, look.status().caughtUpNanos());
+          read(state, reply.status().caughtUpNanos());
         }
       }
     }
@@ -132,35 +128,22 @@ final class ZoneReader implements AutoCloseable {
     records.clear();
   }
 
-  private @Nullable Look askNode() {
-    CompletableFuture<Look> answer = new CompletableFuture<>();
-    server.post(node -> node.betweenCommands(() -> look(node, answer)));
+  private @Nullable NodeReply askNode() {
     try {
-      return answer.orTimeout(NODE_TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof TimeoutException) {
-        return null;
-      }
-      throw e;
+      return NodeReader.read(server, ZoneReader::replyOf, NodeReply::close);
+    } catch (TimeoutException e) {
+      return null;
     }
   }
 
   /** Runs on the node thread, in constant time. */
-  private static void look(Node node, CompletableFuture<Look> answer) {
-    try {
-      ServerView view = node.view();
-      NodeStatus.Detail status = node.status().more();
-      // A server that has not caught up since its start would show services as empty.
-      boolean isCurrent =
-          view.service() == ServerView.Service.ALL
-              && status.caughtUpNanos() != status.startedNanos();
-      Look look = new Look(isCurrent ? view.state().view() : null, status);
-      if (!answer.complete(look)) {
-        look.close();
-      }
-    } catch (RuntimeException e) { // must not stop the node
-      answer.completeExceptionally(e);
-    }
+  private static NodeReply replyOf(Node node) {
+    ServerView view = node.view();
+    NodeStatus.Detail status = node.status().more();
+    // A server that has not caught up since its start would show services as empty.
+    boolean isCurrent =
+        view.service() == ServerView.Service.ALL && status.caughtUpNanos() != status.startedNanos();
+    return new NodeReply(isCurrent ? view.state().view() : null, status);
   }
 
   private void read(StateView state, long currentNanos) {
