@@ -22,17 +22,15 @@ import org.jspecify.annotations.Nullable;
 /** The changes of znodes in the journal, with the elections and the gaps between them. */
 record Changes(ReadableTree tree, Journal journal) {
   private static final int PAGE_MAX = 100;
-  private static final int HIGHLIGHTS_MAX = 3;
 
   /** A page skips the remaining changes of a longer transaction, and says so. */
   private static final int ROWS_MAX = 500;
 
   /**
    * @param session empty for a change by the servers
-   * @param before the beginning of the old data; null if it was not kept
-   * @param after the beginning of the new data; null if it was not kept
-   * @param highlights the first places where a write has changed a text
-   * @param places the number of all such places
+   * @param before the beginning of the old data, or of the lines that a write has removed; null if
+   *     the data was not kept
+   * @param after the same for the new data
    */
   record Row(
       long timeMillis,
@@ -45,9 +43,7 @@ record Changes(ReadableTree tree, Journal journal) {
       List<String> identities,
       String detail,
       @Nullable String before,
-      @Nullable String after,
-      List<Highlight> highlights,
-      int places) {}
+      @Nullable String after) {}
 
   /**
    * @param more whether there are older rows
@@ -181,10 +177,9 @@ record Changes(ReadableTree tree, Journal journal) {
     JournalEntry.Change change = entry.change();
     byte[] before = change == null ? null : change.before();
     byte[] after = change == null ? null : change.after();
-    List<Highlight> highlights =
-        before != null && after != null && entry.operation().equals("set")
-            ? Highlight.between(before, after)
-            : List.of();
+    boolean replacesText = entry.operation().equals("set") && isText(before) && isText(after);
+    List<String> difference =
+        before != null && after != null && replacesText ? Difference.of(before, after) : List.of();
     return new Row(
         entry.timeMillis(),
         Zxid.format(entry.zxid()),
@@ -197,9 +192,11 @@ record Changes(ReadableTree tree, Journal journal) {
         !entry.changesData() && !entry.acl().isEmpty()
             ? entry.acl().stream().map(AclText::of).collect(Collectors.joining(", "))
             : entry.detail(),
-        before == null ? null : Value.preview(before),
-        after == null ? null : Value.preview(after),
-        highlights.stream().limit(HIGHLIGHTS_MAX).toList(),
-        highlights.size());
+        before == null ? null : Difference.preview(difference, "-", before),
+        after == null ? null : Difference.preview(difference, "+", after));
+  }
+
+  private static boolean isText(byte @Nullable [] data) {
+    return data != null && Value.textOf(data, data.length) != null;
   }
 }

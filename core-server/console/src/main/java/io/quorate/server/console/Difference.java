@@ -5,6 +5,7 @@ import com.github.difflib.UnifiedDiffUtils;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Compares two values line by line. */
 final class Difference {
@@ -41,6 +42,21 @@ final class Difference {
       lines.add("@ The values differ only in their layout, such as the white space of JSON.");
     }
     return lines;
+  }
+
+  /**
+   * Returns the lines of a diff with one sign as one short line. If no line has changed, returns
+   * the beginning of the data.
+   */
+  static String preview(List<String> diff, String sign, byte[] data) {
+    if (diff.stream().allMatch(line -> line.startsWith("@"))) {
+      return Value.preview(data);
+    }
+    return Value.shortened(
+        diff.stream()
+            .filter(line -> line.startsWith(sign))
+            .map(line -> line.substring(1).strip())
+            .collect(Collectors.joining(" ")));
   }
 
   /** Keeps carriage returns and a last empty line, so that their changes show. */

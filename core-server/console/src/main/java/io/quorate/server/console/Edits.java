@@ -95,8 +95,10 @@ final class Edits {
   /**
    * @param revision of the znode; empty for a new one
    * @param hasHistory whether it is a configuration, whose history a write must continue
+   * @param inheritedAcl the access control list of a new znode; empty for other changes
    */
-  record Preview(List<String> difference, String revision, boolean hasHistory) {}
+  record Preview(
+      List<String> difference, String revision, boolean hasHistory, String inheritedAcl) {}
 
   Edits(QuorateServer server, HttpApi http) {
     this.http = http;
@@ -121,7 +123,8 @@ final class Edits {
       String acl =
           Access.masked(parent.acl()).stream().map(AclText::of).collect(Collectors.joining(","));
       String title = "+znode " + edit.validPath() + " with the ACL of its parent, " + acl;
-      return new Preview(withTitle(title, Difference.of(new byte[0], edit.newData())), "", false);
+      return new Preview(
+          withTitle(title, Difference.of(new byte[0], edit.newData())), "", false, acl);
     }
     FoundZnode znode = tree.require(edit.validPath());
     byte[] data = ReadableTree.dataOf(znode);
@@ -129,7 +132,7 @@ final class Edits {
     String revision = ZnodeRevision.of(znode.stat()).toString();
     if (edit.action() == Action.REQUEUE) {
       String preview = Value.preview(item == null ? data : item.payload());
-      return new Preview(List.of("-dead:  " + preview, "+ready: " + preview), revision, false);
+      return new Preview(List.of("-dead:  " + preview, "+ready: " + preview), revision, false, "");
     }
     List<String> difference = Difference.of(data, edit.newData());
     return new Preview(
@@ -137,7 +140,8 @@ final class Edits {
             ? withTitle("-znode " + edit.validPath(), difference)
             : difference,
         revision,
-        !ConfigZnodes.storedVersions(tree, edit.validPath()).isEmpty());
+        !ConfigZnodes.storedVersions(tree, edit.validPath()).isEmpty(),
+        "");
   }
 
   private static FoundZnode parentOf(Edit edit, ReadableTree tree) {

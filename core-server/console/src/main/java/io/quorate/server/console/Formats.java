@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Recognizes the data that Kafka, Curator, Spring Cloud and our own recipes write. */
+/** Recognizes the data that Curator, Spring Cloud and our own recipes write. */
 final class Formats {
   /** Curator's queues write this version, then the code 1 and the length of an item. */
   private static final int CURATOR_QUEUE_VERSION = 0x0001_0001;
@@ -27,20 +27,7 @@ final class Formats {
 
   static Known ofJson(byte[] data) {
     JsonNode json = ConsoleJson.read(data, JsonNode.class);
-    if (json.has("endpoints") && json.has("jmx_port")) {
-      return new Known("Kafka broker", "Listens at " + json.get("endpoints"));
-    }
-    if (json.has("brokerid")) {
-      return new Known("Kafka controller", "Broker " + json.get("brokerid") + " is the controller");
-    }
-    if (json.has("isr") && json.has("leader")) {
-      return new Known(
-          "Kafka partition",
-          "Broker %s leads, and %s are in sync".formatted(json.get("leader"), json.get("isr")));
-    }
-    if (json.path("partitions").isObject() && json.has("version")) {
-      return new Known("Kafka topic", "Partitions: " + json.get("partitions").size());
-    }
+
     Instance instance = json.has("name") ? instanceOf(data) : null;
     if (instance == null) {
       return Known.JSON;

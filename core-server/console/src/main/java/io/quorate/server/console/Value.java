@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The data of a znode, made readable.
  *
- * @param format for example "JSON", "text" or "Kafka broker"
+ * @param format for example "JSON", "text" or "queue item"
  * @param summary the meaning of a known format; may be empty
  * @param text for the eye: JSON is indented, and binary data is hexadecimal
  * @param data the bytes; null if they are too many to show or edit in full

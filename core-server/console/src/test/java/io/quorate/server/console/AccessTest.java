@@ -88,7 +88,7 @@ class AccessTest extends ConsoleFixture {
     signIn("vera", "wrong");
     assertThat(request("znode", null).status()).isEqualTo(401);
     signIn("vera", "secret");
-    assertThat(request("znode", null).status()).isEqualTo(200);
+    assertThat(request("overview", null).status()).isEqualTo(200);
   }
 
   @Test
@@ -135,6 +135,11 @@ class AccessTest extends ConsoleFixture {
     admin().create("/vault", null, acl(CreateMode.PERSISTENT, "user:otto:cr"));
 
     signIn("otto", "secret");
+    assertThat(
+            post("preview", Map.of("action", "CREATE", "path", "/vault/a"))
+                .path("inheritedAcl")
+                .asText())
+        .isEqualTo("user:otto:cr");
     assertThat(edit("CREATE", "/vault/password", "hush")).isEmpty();
     assertThat(admin().getAcl("/vault/password").acl()).isEqualTo(AclText.parse("user:otto:cr"));
   }

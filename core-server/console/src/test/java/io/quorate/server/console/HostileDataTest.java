@@ -170,15 +170,13 @@ class HostileDataTest extends ConsoleFixture {
   }
 
   @Test
-  void highlightsOfLongValues_areShort() {
+  void previewsOfLongValues_areShort() {
     String name = "n".repeat(10_000);
     for (String form :
         List.of("{\"" + name + "\":%s}", "[\"%s" + name + "\"]", name + "%s" + name)) {
-      assertThat(Highlight.between(bytes(form.formatted(1)), bytes(form.formatted(2))))
-          .singleElement()
-          .satisfies(place -> assertThat(place.before()).isNotEqualTo(place.after()))
-          .asString()
-          .hasSizeLessThan(400);
+      byte[] after = bytes(form.formatted(2));
+      List<String> diff = Difference.of(bytes(form.formatted(1)), after);
+      assertThat(Difference.preview(diff, "+", after)).hasSizeBetween(1, 100);
     }
   }
 

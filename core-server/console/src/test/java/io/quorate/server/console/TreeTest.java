@@ -76,10 +76,6 @@ class TreeTest extends ConsoleFixture {
           {"a":1.10}                                               | JSON
           {"a":1} and more                                         | text
           {"a":                                                    | text
-          {"endpoints":["PLAINTEXT://k:9092"],"jmx_port":-1}       | Kafka broker
-          {"version":1,"brokerid":2}                               | Kafka controller
-          {"leader":1,"isr":[1,2]}                                 | Kafka partition
-          {"version":3,"partitions":{"0":[1]}}                     | Kafka topic
           {"name":"a","address":"h","port":1}                      | Curator service instance
           {"name":"a","address":"h","payload":{"@class":"org.springframework.cloud.X"}} | Spring Cloud service instance
           0x000000000000002a                                       | 64-bit number
@@ -119,20 +115,20 @@ class TreeTest extends ConsoleFixture {
       delimiter = '|',
       textBlock =
           """
-          {"id":"a","health":"UP"} | {"health":"DEGRADED","id":"a"} | health: [UP>DEGRADED]
-          {"a":{"b":[1,2]},"c":1}  | {"a":{"b":[1,3]},"d":{}}       | a.b[1]: [2>3], d: [null>{}], c: [1>null]
-          {"n":9007199254740993}   | {"n":9007199254740992}         | n: [9007199254740993>9007199254740992]
-          {"n":1}                  | {"n":"1"}                      | n: [1>"1"]
-          {"n":1}                  | {"n":1                         | {"n":1[}>null]
-          limit is 100 per day     | limit is 150 per day           | limit is [100>150] per day
-          a=1~b=2~c=3              | a=7~b=2~c=8                    | a=[1>7], c=[3>8]
-          a=1                      | a=1~b=2                        | a=1[null>↵b=2]
-          on                       | off                            | [on>off]
+          {"id":"a","up":true}   | {"id":"a","up":false}  | "up": true>"up": false
+          {"n":9007199254740993} | {"n":9007199254740992} | "n": 9007199254740993>"n": 9007199254740992
+          {"n":1}                | {"n": 1}               | {"n":1}>{"n": 1}
+          a=1~b=2~c=3            | a=7~b=2~c=8            | a=1 c=3>a=7 c=8
+          a=1                    | a=1~b=2                | >b=2
+          on                     | on                     | on>on
           """)
-  void highlights_nameWhatChanged(String before, String after, String expected) {
-    assertThat(Highlight.between(bytes(before.replace('~', '\n')), bytes(after.replace('~', '\n'))))
-        .map(each -> each.lead() + "[" + each.before() + ">" + each.after() + "]" + each.tail())
-        .containsExactly(expected.split(", "));
+  void previewOfAWrite_showsTheChangedLines(String before, String after, String expected) {
+    byte[] old = bytes(before.replace('~', '\n'));
+    byte[] now = bytes(after.replace('~', '\n'));
+    List<String> diff = Difference.of(old, now);
+
+    assertThat(Difference.preview(diff, "-", old) + ">" + Difference.preview(diff, "+", now))
+        .isEqualTo(expected);
   }
 
   @Test

@@ -148,7 +148,7 @@ class BrowserTest {
         browser,
         "Data: JSON",
         "Version \\d+ \\(current\\)",
-        "(timeoutMillis|expressDelivery): \\w+ → \\w+",
+        "(timeoutMillis|expressDelivery)\": \\w+.* → .*\\1\": \\w+",
         "Watched by storefront",
         "Choose “Enable editing”");
     browser.click("Configuration");

@@ -60,17 +60,14 @@ export function Actor({ row: { session, name, identities } }) {
   return html`<${ClientLink} id=${session} name=${session ? name : 'the servers'} />${names.length > 0 && ` (${names.join(', ')})`}`;
 }
 
-const Replaced = ({ before, after }) => html`${before != null && html`<del>${before}</del>`}${
-  before != null && after != null && ' → '}${after != null && html`<ins>${after}</ins>`}`;
-
-export const Highlights = ({ row: { highlights, places } }) => html`
-  ${highlights.map((each) => html`<span class="highlight">${each.lead}<${Replaced} ...${each} />${each.tail}</span> `)}
-  ${places > highlights.length && `and ${places - highlights.length} more`}`;
+/** Shows the lines that a write has removed and added. Either side can be empty. */
+export const Replaced = ({ before, after }) => html`<span class="highlight">
+  ${before && html`<del>${before}</del>`}${before && after && ' → '}${after && html`<ins>${after}</ins>`}
+</span>`;
 
 function summaryOf(row) {
   const { operation, detail, before, after } = row;
   if (operation === 'gap') return GAP;
-  if (row.places > 0) return html`<${Highlights} row=${row} />`;
   if (operation !== 'set') return detail || (operation === 'create' ? after : before);
   return before != null && before === after ? after : html`<${Replaced} before=${before ?? 'unknown'} after=${after ?? 'unknown'} />`;
 }

@@ -1,5 +1,5 @@
 import { useApi } from './api.js';
-import { Actor, Highlights } from './changes.js';
+import { Actor, Replaced } from './changes.js';
 import { Ago, Badge, Difference, EditButton, EditHint, Empty, Loaded, Note, Section, Table, clock, html, usePages } from './parts.js';
 import { Missing, RecipeDetail, RecipeList, pathColumn, pathOf } from './recipes.js';
 import { Data, Watchers } from './tree.js';
@@ -32,6 +32,9 @@ const Current = ({ path }) => html`<div><${Loaded} result=${useApi('znode', { pa
   <${Data} path=${path} value=${value}><${Note}>Watched by <${Watchers} path=${path} />.${' '}
     An application that rejects this value keeps its last good one, which the servers cannot see.<//><//>`}<//></div>`;
 
+const hasPreview = (change) =>
+  change?.operation === 'set' && change.before != null && change.after != null && change.before !== change.after;
+
 function Versions({ config: { path, version: current, versions } }) {
   const [shown, pager] = usePages(versions, [10, 5]);
   return html`<${Section} title="Versions">
@@ -39,9 +42,9 @@ function Versions({ config: { path, version: current, versions } }) {
       <summary>
         <strong>Version ${version}${version === current && ' (current)'}</strong>
         <span class="note">${timeMillis > 0 && html` <${Ago} millis=${timeMillis} />`}${change?.name && ', by ' + change.name}</span>
-        ${change?.places > 0 && html`<div class="data"><${Highlights} row=${change} /></div>`}
+        ${hasPreview(change) && html`<div class="data"><${Replaced} ...${change} /></div>`}
       </summary>
-      ${(difference || !change?.places) && html`<${Difference} lines=${difference} />`}
+      ${(difference || !hasPreview(change)) && html`<${Difference} lines=${difference} />`}
       ${change && html`<${Note}>Written at ${clock(timeMillis)} by <${Actor} row=${change} /> from ${change.address}.<//>`}
       ${version !== current && data != null && html`<p>
         <${EditButton} edit=${{ title: 'Roll back to version ' + version, action: 'SET', path, data }}>Roll back to version ${version}<//>

@@ -29,16 +29,16 @@ export function EditingSwitch() {
 }
 
 /** Makes a previewed change through the HTTP API. */
-async function send({ action, path, data, difference, revision, hasHistory }) {
+async function send({ action, path, data, inheritedAcl, revision, hasHistory }) {
   if (action === 'REQUEUE') return call('v1/queues/requeue', { path });
   if (action === 'DELETE') return call('v1/znodes/delete', { path, ifRevision: revision });
   const value = { path, valueBase64: data ?? '' };
   if (action === 'SET') return call(hasHistory ? 'v1/config/set' : 'v1/znodes/set', { ...value, ifRevision: revision });
 
-  // The first line of the difference has the list that the new znode inherits.
+  // The user has agreed to the access control list in the preview.
   const again = await call('preview', { action, path, data });
   if (again.problem) return again;
-  return again.data.difference[0] === difference[0]
+  return again.data.inheritedAcl === inheritedAcl
     ? call('v1/znodes/create', value)
     : { problem: 'The access control list of the parent has changed since the preview. Look at the difference again.' };
 }
