@@ -49,7 +49,7 @@ final class HttpMemory {
     this.bytesMax = bytesMax;
   }
 
-  /** Sets the heap that the input of a connection takes. */
+  /** Records how many bytes of input a connection holds. This can close other connections. */
   void holdInput(HttpConnection connection, long bytes) {
     long excess = Math.max(0, bytes - SMALL_BYTES_MAX);
     Long before = excess == 0 ? inputs.remove(connection) : inputs.put(connection, excess);

@@ -3,27 +3,34 @@ package io.quorate.server.http;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.RemovalCause;
+import io.github.resilience4j.retry.Retry;
+import io.github.resilience4j.retry.RetryConfig;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.Subscription;
 import io.quorate.client.session.SessionMachine;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.Zxid;
 import io.quorate.protocol.message.ServerMessage;
+import io.quorate.recipes.internal.Backoff;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.LeasedQueue;
+import io.quorate.recipes.internal.Retries;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.request.Renewals;
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.User;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The endpoints for leases, and the changes that need a lease's session.
@@ -35,7 +42,8 @@ final class Leases {
   /** Two servers can take a session from each other in turn. */
   private static final int ATTEMPTS_MAX = 10;
 
-  private static final int PAUSE_MILLIS_PER_ATTEMPT = 20;
+  private static final Duration PAUSE_FIRST = Duration.ofMillis(20);
+  private static final Duration PAUSE_LONGEST = Duration.ofMillis(100);
 
   /** The clocks of two machines differ in speed by less than one part in so many. */
   private static final int CLOCK_DRIFT_PART = 1_000;
@@ -47,8 +55,17 @@ final class Leases {
   private final FairScheduler scheduler;
   private final LocalClients clients;
 
-  /** The least recently used one comes first. */
-  private final Map<LeaseId, LeaseSession> attached = new LinkedHashMap<>();
+  private final Retry retry =
+      Retry.of(
+          "lease",
+          RetryConfig.custom()
+              .maxAttempts(ATTEMPTS_MAX)
+              .retryOnException(SessionMoved.class::isInstance)
+              .intervalBiFunction((failures, outcome) -> pauseAfter(failures).toMillis())
+              .build());
+
+  /** The sessions at this server. Their connections are limited like sockets. */
+  private final Map<LeaseId, LeaseSession> attached;
 
   /** The end of the last change of each lease that has one under way. */
   private final Map<LeaseId, CompletableFuture<?>> busy = new HashMap<>();
@@ -58,10 +75,35 @@ final class Leases {
 
   record Ended(boolean ended) {}
 
+  /** A change may run again. The cause is its answer if no attempt is left. */
+  private static final class SessionMoved extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    SessionMoved(Throwable answer) {
+      super("Another server has taken the session.", answer, false, false);
+    }
+  }
+
   Leases(QuorateServer server, FairScheduler scheduler, LocalClients clients) {
     this.server = server;
     this.scheduler = scheduler;
     this.clients = clients;
+    attached =
+        Caffeine.newBuilder()
+            .executor(Runnable::run)
+            .maximumWeight(server.config().client().connectionsMax())
+            // An entry without weight is never evicted, so idle leases cannot displace a change.
+            .<LeaseId, LeaseSession>weigher((id, session) -> busy.containsKey(id) ? 0 : 1)
+            .removalListener(Leases::onRemoval)
+            .build()
+            .asMap();
+  }
+
+  private static void onRemoval(
+      @Nullable LeaseId id, @Nullable LeaseSession session, RemovalCause cause) {
+    if (session != null && cause.wasEvicted()) {
+      session.detach("too many leases are attached");
+    }
   }
 
   /**
@@ -178,13 +220,24 @@ final class Leases {
     CompletableFuture<?> before = busy.getOrDefault(id, completedFuture(null));
     CompletableFuture<Void> done = new CompletableFuture<>();
     busy.put(id, done);
+    FairScheduler.UserQueue userQueue = scheduler.of(request.user());
     return before
-        .thenCompose(turn -> attempt(request, id, idempotent, action, 1))
+        .thenCompose(
+            turn ->
+                Retries.run(
+                    retry, userQueue::after, () -> attempt(request, id, idempotent, action)))
+        .exceptionallyCompose(
+            failure ->
+                failedFuture(
+                    Futures.unwrap(failure) instanceof SessionMoved last
+                        ? Objects.requireNonNull(last.getCause())
+                        : failure))
         .whenComplete(
             (result, failure) -> {
               busy.remove(id, done);
+              attached.computeIfPresent(id, (key, session) -> session); // updates its weight
               // Not at once, or a long line would overflow the stack.
-              scheduler.of(request.user()).execute(() -> done.complete(null));
+              userQueue.execute(() -> done.complete(null));
             });
   }
 
@@ -192,8 +245,7 @@ final class Leases {
       ApiRequest request,
       LeaseId id,
       boolean idempotent,
-      Function<LeaseSession, CompletableFuture<T>> action,
-      int number) {
+      Function<LeaseSession, CompletableFuture<T>> action) {
     LeaseSession session = sessionOf(id, request.user());
     return inTime(session, session.ready().thenCompose(ready -> action.apply(session)))
         .exceptionallyCompose(
@@ -213,22 +265,16 @@ final class Leases {
                         "The path has too many missing parents: %s.", why.reason()));
               }
               boolean isUnknown = failure instanceof OutcomeUnknownException;
-              if (why.code() == ErrorCode.SESSION_MOVED
-                  && number < ATTEMPTS_MAX
-                  && (idempotent || !isUnknown)) {
-                return pause(request, number)
-                    .thenCompose(over -> attempt(request, id, idempotent, action, number + 1));
-              }
-              return failedFuture(isUnknown ? failure : refusal(why));
+              boolean mayRepeat =
+                  why.code() == ErrorCode.SESSION_MOVED && (idempotent || !isUnknown);
+              Throwable answer = isUnknown ? failure : refusal(why);
+              return failedFuture(mayRepeat ? new SessionMoved(answer) : answer);
             });
   }
 
-  private CompletableFuture<Void> pause(ApiRequest request, int attempt) {
-    long millis = ThreadLocalRandom.current().nextInt(attempt * PAUSE_MILLIS_PER_ATTEMPT);
-    CompletableFuture<Void> over = new CompletableFuture<>();
-    var unused =
-        scheduler.of(request.user()).after(Duration.ofMillis(millis), () -> over.complete(null));
-    return over;
+  private static Duration pauseAfter(int failures) {
+    return Backoff.after(
+        failures - 1, PAUSE_FIRST, PAUSE_LONGEST, ThreadLocalRandom.current()::nextLong);
   }
 
   private LeaseSession sessionOf(LeaseId id, User user) {
@@ -246,13 +292,9 @@ final class Leases {
     return session;
   }
 
-  /** The state machine limits the sessions. Their connections count like sockets. */
   private void keep(LeaseId id, LeaseSession session) {
     attached.put(id, session);
     var unused = session.over().thenRun(() -> attached.remove(id, session));
-    if (attached.size() > server.config().client().connectionsMax()) {
-      attached.values().iterator().next().detach("too many leases are attached");
-    }
   }
 
   private <T> CompletableFuture<T> inTime(LeaseSession session, CompletableFuture<T> work) {

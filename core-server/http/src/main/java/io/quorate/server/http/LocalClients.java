@@ -1,5 +1,7 @@
 package io.quorate.server.http;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.quorate.client.ClientSpi;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateClientBuilder;
@@ -11,9 +13,7 @@ import io.quorate.server.QuorateServer;
 import io.quorate.server.threads.Threads;
 import io.quorate.server.web.User;
 import java.time.Duration;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -38,26 +38,33 @@ final class LocalClients {
   /** Negative, so that no id equals that of a socket. */
   private final AtomicLong lastConnectionId = new AtomicLong();
 
-  /** The least recently used one comes first. */
-  private final Map<User, Used> clients = new LinkedHashMap<>();
+  private final Cache<User, Entry> clients;
 
-  private record Used(QuorateClient client, ReadLimiter reads, long nanos) {}
+  private record Entry(QuorateClient client, ReadLimiter reads) {}
 
   LocalClients(QuorateServer server, FairScheduler scheduler) {
     this.server = server;
     this.scheduler = scheduler;
-    var unused = Threads.every(scheduler.loop(), TIMEOUT, this::closeIdle);
+    clients =
+        Caffeine.newBuilder()
+            .executor(Runnable::run)
+            .expireAfterAccess(IDLE_MAX)
+            .maximumSize(server.config().client().connectionsMax())
+            .<User, Entry>removalListener(
+                (user, entry, cause) -> Objects.requireNonNull(entry).client().close())
+            .build();
+    var unused = Threads.every(scheduler.loop(), TIMEOUT, clients::cleanUp);
   }
 
   /** Returns the client of a user. Its futures and listeners run on the event loop. */
   QuorateClient of(User user) {
-    return use(user).client();
+    return clients.get(user, this::connect).client();
   }
 
   /** Runs a read whose size depends on the tree, within the limits of {@link ReadLimiter}. */
   <T> CompletableFuture<T> read(User user, Function<QuorateClient, CompletableFuture<T>> read) {
-    Used used = use(user);
-    return used.reads().run(used.client(), read);
+    Entry entry = clients.get(user, this::connect);
+    return entry.reads().run(entry.client(), read);
   }
 
   /** Like {@link #read}, after this server has applied all earlier changes. */
@@ -66,37 +73,12 @@ final class LocalClients {
     return of(user).syncAsync().thenCompose(done -> read(user, read));
   }
 
-  private Used use(User user) {
-    Used before = clients.remove(user);
+  private Entry connect(User user) {
     QuorateClient client =
-        before != null
-            ? before.client()
-            : builder(user)
-                .clientName(user.via() + " of server " + server.id())
-                .build()
-                .spi()
-                .onIoThread();
-    ReadLimiter reads =
-        before != null
-            ? before.reads()
-            : new ReadLimiter(scheduler.of(user), server.config().client().pendingBytesMax());
-    Used used = new Used(client, reads, System.nanoTime());
-    clients.put(user, used);
-    closeIdle();
-    return used;
-  }
-
-  private void closeIdle() {
-    long now = System.nanoTime();
-    for (Iterator<Used> all = clients.values().iterator(); all.hasNext(); ) {
-      Used oldest = all.next();
-      if (now - oldest.nanos() < IDLE_MAX.toNanos()
-          && clients.size() <= server.config().client().connectionsMax()) {
-        return;
-      }
-      all.remove();
-      oldest.client().close();
-    }
+        builder(user).clientName(user.via() + " of server " + server.id()).build();
+    return new Entry(
+        client.spi().onIoThread(),
+        new ReadLimiter(scheduler.of(user), server.config().client().pendingBytesMax()));
   }
 
   /** Returns a builder for a client with a session of its own. Thread-safe. */
@@ -128,7 +110,6 @@ final class LocalClients {
   }
 
   void close() {
-    clients.values().forEach(used -> used.client().close());
-    clients.clear();
+    clients.invalidateAll();
   }
 }

@@ -3,7 +3,6 @@ package io.quorate.server.http;
 import io.netty.channel.EventLoop;
 import io.quorate.client.connection.SessionIo;
 import io.quorate.data.Identity;
-import io.quorate.protocol.NativeCodec;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.protocol.message.ServerMessage.Events;
@@ -26,6 +25,8 @@ import java.util.function.LongSupplier;
 class LocalIo implements SessionIo {
   /** The node answers no more requests while the client has not taken so many bytes. */
   private static final long UNREAD_BYTES_MAX = 1 << 20;
+
+  private static final long SHORT_MESSAGE_BYTES = 32;
 
   private final QuorateServer server;
   private final EventLoop loop;
@@ -83,7 +84,7 @@ class LocalIo implements SessionIo {
     return new Link() {
       @Override
       public void write(ClientMessage message) {
-        int bytes = NativeCodec.encode(message).length;
+        int bytes = Math.toIntExact(bytesOf(message));
         connection.post(requests -> requests.received(connection, message, bytes));
       }
 
@@ -98,6 +99,18 @@ class LocalIo implements SessionIo {
         connection.end();
       }
     };
+  }
+
+  /** Estimates the size of a message, for the limits of its user. */
+  private static long bytesOf(ClientMessage message) {
+    if (message instanceof ClientMessage.Write write) {
+      return write.op().bytes();
+    }
+    if (message instanceof ClientMessage.Read read) {
+      return read.op().bytes();
+    }
+    return SHORT_MESSAGE_BYTES
+        + (message instanceof ClientMessage.AddWatch watch ? watch.path().length() : 0);
   }
 
   /** The connection as the node sees it. */

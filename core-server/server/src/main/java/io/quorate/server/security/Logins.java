@@ -2,6 +2,8 @@ package io.quorate.server.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.netty.channel.Channel;
 import io.quorate.data.Credential;
 import io.quorate.data.Identity;
@@ -11,9 +13,7 @@ import io.quorate.tls.Reloadable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -42,8 +42,6 @@ public final class Logins {
     T run() throws LoginRefusedException;
   }
 
-  private record Failures(int count, long lastNanos) {}
-
   private record Refusal(String reason, Duration pause) {}
 
   private final @Nullable Users users;
@@ -57,8 +55,11 @@ public final class Logins {
 
   private final LogLimit logLimit = new LogLimit(10, MINUTE_NANOS);
 
-  /** Failures by address, least recently failed first. Guarded by this. */
-  private final Map<String, Failures> failures = new LinkedHashMap<>();
+  /**
+   * The number of recent failures by address. Guarded by this. Null until the first failure,
+   * because loading the cache would delay the start of the server.
+   */
+  private @Nullable Cache<String, Integer> failures;
 
   Logins(
       AuthConfig config,
@@ -290,18 +291,20 @@ public final class Logins {
    * without a failure resets the count.
    */
   synchronized Duration recordFailure(String address) {
-    boolean recent = hasFailedRecently(address);
-    Failures before = failures.remove(address);
-    int count = before != null && recent ? Math.min(FAILURES_COUNTED_MAX, before.count() + 1) : 1;
-    failures.put(address, new Failures(count, System.nanoTime()));
-    if (failures.size() > ADDRESSES_MAX) {
-      failures.remove(failures.keySet().iterator().next());
+    if (failures == null) {
+      failures =
+          Caffeine.newBuilder()
+              .executor(Runnable::run)
+              .expireAfterWrite(Duration.ofMinutes(1))
+              .maximumSize(ADDRESSES_MAX)
+              .build();
     }
+    int count = Math.min(FAILURES_COUNTED_MAX, failures.asMap().getOrDefault(address, 0) + 1);
+    failures.put(address, count);
     return PAUSE_PER_FAILURE.multipliedBy(count);
   }
 
   private synchronized boolean hasFailedRecently(String address) {
-    Failures known = failures.get(address);
-    return known != null && System.nanoTime() - known.lastNanos() < MINUTE_NANOS;
+    return failures != null && failures.getIfPresent(address) != null;
   }
 }

@@ -69,4 +69,16 @@ class LoginsTest {
     assertThat(failed.poll(20, TimeUnit.SECONDS)).contains("the token is not in");
     released.complete(true);
   }
+
+  @Test
+  void fullTableOfAddresses_stillCountsTheFailuresOfANewOne() {
+    for (int i = 0; i < 140_000; i++) {
+      logins.recordFailure("address " + i / 2);
+    }
+
+    for (int count = 1; count <= 20; count++) {
+      assertThat(logins.recordFailure("10.0.0.1")).isEqualTo(Duration.ofMillis(50L * count));
+      logins.recordFailure("other " + count);
+    }
+  }
 }
