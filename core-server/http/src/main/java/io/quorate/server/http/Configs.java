@@ -16,7 +16,6 @@ import io.quorate.recipes.config.Config;
 import io.quorate.recipes.config.ConfigZnodes;
 import io.quorate.recipes.config.Revision;
 import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.server.web.HttpProblem;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -51,10 +50,6 @@ final class Configs {
   Configs(FairScheduler scheduler, LocalClients clients) {
     this.clients = clients;
     view = new View(scheduler, clients, WatchScope.ZNODE, true, Configs::read);
-  }
-
-  private static String pathIn(Parameters in) {
-    return Parameters.validated(() -> RecipePaths.valid(in.text("path"), "a config"));
   }
 
   private static Config<byte[]> recipe(QuorateClient client, String path) {
@@ -110,7 +105,7 @@ final class Configs {
   }
 
   CompletableFuture<?> get(ApiRequest request, Parameters in) {
-    String path = pathIn(in);
+    String path = in.recipePath("path");
     if (!in.has("version")) {
       return view.answer(request, in, path);
     }
@@ -136,14 +131,14 @@ final class Configs {
   }
 
   CompletableFuture<History> history(ApiRequest request, Parameters in) {
-    String path = pathIn(in);
+    String path = in.recipePath("path");
     return clients
         .readLatest(request.user(), client -> recipe(client, path).revisionsAsync())
         .thenApply(versions -> new History(path, versions));
   }
 
   CompletableFuture<Write.Written> set(ApiRequest request, Parameters in) {
-    String path = pathIn(in);
+    String path = in.recipePath("path");
     byte[] data = in.requiredData();
     Write write = new Write(clients, request, in, path);
     return write.repeat(

@@ -48,6 +48,7 @@ final class Description {
       JsonNode operation = path.getValue().path(method);
       JsonNode body = operation.at("/requestBody/content/application~1json/schema");
       JsonNode schema = inline(body.isMissingNode() ? queryOf(operation) : body);
+      Parameters.requireSupported(schema);
       operations.put(
           path.getKey(),
           new Operation(

@@ -2,6 +2,8 @@ package io.quorate.server.http;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.quorate.client.NoNodeException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.WatchScope;
@@ -17,9 +19,7 @@ import io.quorate.recipes.lock.LockQueue;
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.Response;
 import io.quorate.server.web.User;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -43,10 +43,10 @@ final class Grants {
 
   /**
    * The names of requests that this server has seen first in their queues, by fencing token. Such a
-   * request stays first as long as it exists, so its renewal reads only its own znode. The least
-   * recently used one comes first.
+   * request stays first as long as it exists, so its renewal reads only its own znode.
    */
-  private final Map<Long, String> granted = new LinkedHashMap<>();
+  private final Cache<Long, String> granted =
+      Caffeine.newBuilder().executor(Runnable::run).maximumSize(GRANTED_MAX).build();
 
   record Grant(
       String path, String znode, String fencingToken, long safeForMillis, boolean recalled) {
@@ -149,7 +149,7 @@ final class Grants {
   }
 
   private LeasedQueue queueIn(Parameters in) {
-    return Parameters.validated(() -> queues.apply(in.text("path")));
+    return queues.apply(in.recipePath("path"));
   }
 
   CompletableFuture<Response> get(ApiRequest request, Parameters in) {
@@ -165,13 +165,11 @@ final class Grants {
   private Grant remember(Grant grant) {
     Long token = Long.valueOf(grant.fencingToken());
     String name = ZnodePath.name(grant.znode());
-    granted.remove(token);
+
     if (name.length() <= NAME_CHARS_MAX) {
       granted.put(token, name);
     }
-    if (granted.size() > GRANTED_MAX) {
-      granted.remove(granted.keySet().iterator().next());
-    }
+
     return grant;
   }
 
@@ -202,7 +200,7 @@ final class Grants {
   /** Returns the holder if it has this token. Otherwise the result is empty, or has another one. */
   private CompletableFuture<Optional<LeasedQueue.Holder>> holder(
       User user, LeasedQueue queue, long token) {
-    String name = granted.get(token);
+    String name = granted.getIfPresent(token);
     return name == null
         ? clients.read(user, queue::holder)
         : queue.holderNamed(clients.of(user), name);

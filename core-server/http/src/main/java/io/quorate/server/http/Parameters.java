@@ -13,6 +13,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -23,8 +24,26 @@ import org.jspecify.annotations.Nullable;
  * unknown name or a null is an error: an ignored condition would make a write unconditional.
  */
 final class Parameters {
+  /** Leaves room for the names that a recipe adds, within the limit of all paths. */
+  static final int RECIPE_PATH_CHARS_MAX = 65_000;
+
   private static final int SHOWN_CHARS_MAX = 80;
   private static final Pattern INTEGER = Pattern.compile("-?[0-9]{1,18}");
+
+  /** The keywords of JSON Schema that this class checks, by type. */
+  private static final Map<String, Set<String>> KEYWORDS =
+      Map.of(
+          "string",
+          Set.of("minLength", "maxLength", "pattern", "enum"),
+          "integer",
+          Set.of("minimum", "maximum"),
+          "boolean",
+          Set.of(),
+          "object",
+          Set.of("properties", "required", "additionalProperties"));
+
+  private static final Set<String> COMMON_KEYWORDS =
+      Set.of("type", "description", "example", "default");
 
   private final Map<String, Pattern> patterns;
   private final JsonNode schema;
@@ -35,6 +54,25 @@ final class Parameters {
     check("the request", schema, values);
     this.schema = schema;
     this.values = values;
+  }
+
+  /** Refuses a schema with a rule that this class would ignore. */
+  static void requireSupported(JsonNode schema) {
+    Set<String> known = KEYWORDS.get(schema.path("type").asText());
+    if (known == null) {
+      throw new IllegalStateException("The server cannot check the type of " + schema);
+    }
+    for (Map.Entry<String, JsonNode> rule : schema.properties()) {
+      String keyword = rule.getKey();
+      boolean isBase64 = keyword.equals("format") && rule.getValue().asText().equals("byte");
+      if (!known.contains(keyword) && !COMMON_KEYWORDS.contains(keyword) && !isBase64) {
+        throw new IllegalStateException("The server cannot check " + keyword + " in " + schema);
+      }
+    }
+    schema.path("properties").forEach(Parameters::requireSupported);
+    if (schema.path("additionalProperties").isObject()) {
+      requireSupported(schema.path("additionalProperties"));
+    }
   }
 
   static Parameters ofBody(Description.Operation operation, byte[] body) {
@@ -114,8 +152,8 @@ final class Parameters {
   }
 
   private static @Nullable String expectedNumber(JsonNode schema, JsonNode value) {
-    int min = schema.path("minimum").asInt();
-    int max = schema.path("maximum").asInt();
+    int min = schema.path("minimum").asInt(Integer.MIN_VALUE);
+    int max = schema.path("maximum").asInt(Integer.MAX_VALUE);
     boolean isInt = value.isIntegralNumber() && value.canConvertToInt();
     return isInt && value.asInt() >= min && value.asInt() <= max
         ? null
@@ -171,6 +209,17 @@ final class Parameters {
     Map<String, String> texts = new HashMap<>();
     values.path(name).properties().forEach(it -> texts.put(it.getKey(), it.getValue().asText()));
     return texts;
+  }
+
+  /** Returns a valid path of a recipe, such as a lock. */
+  String recipePath(String name) {
+    String path = text(name);
+    if (path.length() > RECIPE_PATH_CHARS_MAX) {
+      throw invalid(
+          "Expected at most %d characters in %s, found %d.",
+          RECIPE_PATH_CHARS_MAX, name, path.length());
+    }
+    return validated(() -> RecipePaths.valid(path, "a recipe"));
   }
 
   /** Returns a valid path of a znode. */

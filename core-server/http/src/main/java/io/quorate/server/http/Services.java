@@ -93,12 +93,9 @@ final class Services {
             (client, path, after) -> read(client, path));
   }
 
-  private static String rootIn(Parameters in) {
-    return Parameters.validated(() -> RecipePaths.valid(in.text("root"), "the services"));
-  }
-
   private static String pathIn(Parameters in) {
-    return ZnodePath.child(rootIn(in), listedName(in.text("service"), "name of a service"));
+    return ZnodePath.child(
+        in.recipePath("root"), listedName(in.text("service"), "name of a service"));
   }
 
   private static String pathIn(Parameters in, String id) {
@@ -153,7 +150,7 @@ final class Services {
   }
 
   CompletableFuture<Names> names(ApiRequest request, Parameters in) {
-    String root = rootIn(in);
+    String root = in.recipePath("root");
     return clients
         .readLatest(request.user(), client -> Discovery.services(client, root))
         .thenApply(Names::new);
@@ -161,7 +158,7 @@ final class Services {
 
   /** Includes instances that drain or are down, because their metrics matter most. */
   CompletableFuture<List<Targets>> targets(ApiRequest request, Parameters in) {
-    String root = rootIn(in);
+    String root = in.recipePath("root");
     if (in.has("service")) {
       String path = pathIn(in);
       return clients.readLatest(request.user(), client -> targetsAt(client, path));

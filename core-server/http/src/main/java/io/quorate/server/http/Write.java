@@ -132,7 +132,7 @@ final class Write {
   private CompletableFuture<String> placeReceipt(QuorateClient client) {
     List<String> ancestors = new ArrayList<>(List.of(ZnodePath.ROOT));
     for (int end = path.indexOf('/', 1);
-        end > 0 && ancestors.size() < ANCESTORS_MAX;
+        end > 0 && end <= Parameters.RECIPE_PATH_CHARS_MAX && ancestors.size() < ANCESTORS_MAX;
         end = path.indexOf('/', end + 1)) {
       ancestors.add(path.substring(0, end));
     }

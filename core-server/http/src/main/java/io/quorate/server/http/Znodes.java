@@ -200,7 +200,7 @@ final class Znodes {
   }
 
   CompletableFuture<Done> requeue(ApiRequest request, Parameters in) {
-    String path = in.path("path");
+    String path = in.recipePath("path");
     String queue = QueueZnodes.queueOfDeadLetter(path);
     if (queue == null) {
       throw HttpProblem.Code.INVALID_REQUEST.because(

@@ -68,7 +68,7 @@ class ErrorsTest extends HttpFixture {
   @Tag("slow")
   void extremeValues_areNoFaultOfTheServer() throws IOException {
     Caller http = start(1);
-    int pathMax = Contract.document().at("/components/schemas/Path/maxLength").asInt();
+    int pathMax = Parameters.RECIPE_PATH_CHARS_MAX;
     List<String> values =
         List.of(
             "",
@@ -86,6 +86,7 @@ class ErrorsTest extends HttpFixture {
             "/" + "a".repeat(pathMax - 1),
             "/" + "€".repeat(pathMax - 1),
             "/" + "q".repeat(pathMax - 8) + "/dead/a",
+            "/" + "a".repeat(65_535),
             "v".repeat(1 << 20));
     http.post("znodes/create", "path", "/ephemeral", "lease", http.lease()).ok();
 

@@ -1,6 +1,7 @@
 package io.quorate.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** HTTP itself, and requests that the description forbids. */
@@ -159,5 +161,30 @@ class ProtocolTest extends HttpFixture {
     assertThat(first.getInputStream().readAllBytes())
         .asString()
         .contains("HTTP/1.1 429", "limits.identity.sessions");
+  }
+
+  @Test
+  @Tag("slow")
+  void moreLeasesThanConnections_allKeepWorking() {
+    Caller http = start(1, "client.connections.max", 3);
+    List<String> leases = IntStream.range(0, 12).mapToObj(i -> http.lease()).toList();
+
+    for (String lease : leases) {
+      http.acquire("/" + lease, lease, "owner", 0).ok();
+    }
+  }
+
+  @Test
+  void schemaWithAnUnknownKeyword_isRefused() {
+    for (String schema :
+        List.of(
+            "{'type':'object','oneOf':[]}",
+            "{'type':'object','properties':{'a':{'type':'array'}}}",
+            "{'type':'object','properties':{'a':{'type':'integer','enum':[1]}}}",
+            "{'type':'object','additionalProperties':{'type':'string','format':'uuid'}}")) {
+      JsonNode parsed = Contract.parse(schema.replace('\'', '"'));
+      assertThatThrownBy(() -> Parameters.requireSupported(parsed))
+          .hasMessageContaining("cannot check");
+    }
   }
 }
