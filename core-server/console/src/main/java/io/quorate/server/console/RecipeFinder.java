@@ -22,8 +22,7 @@ record RecipeFinder(ReadableTree tree) {
   private static final int NAMES_TO_RECOGNIZE_A_SERVICE = 12;
 
   /**
-   * Reports each recipe at a wanted path. It skips folders of leaves, so a million of them cost
-   * nothing.
+   * Reports each recipe at a wanted path. In a folder of leaves, it reads only the names.
    *
    * @return sentences that say where recipes may be missing
    */

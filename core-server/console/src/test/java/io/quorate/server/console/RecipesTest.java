@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.Quorate;
 import io.quorate.client.NoNodeException;
+import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
 import io.quorate.recipes.Codec;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.leader.LeaderLatch;
@@ -292,6 +294,20 @@ class RecipesTest extends ConsoleFixture {
       assertRequests("/e", "holds leadership", "waits leadership");
       assertThat(each(requests("/e"), "/owner/name")).containsExactly("a", "b");
     }
+  }
+
+  @Test
+  void requestBehindManyOtherChildren_isFound() throws InterruptedException {
+    QuorateClient kazoo = connect("kazoo").client();
+    kazoo.create("/crowded", null);
+    kazoo.multi(
+        IntStream.range(0, 1_500)
+            .mapToObj(i -> Op.create("/crowded/customer-" + i, null))
+            .toList());
+    kazoo.create("/crowded/faf14c1e__lock__", null, CreateMode.EPHEMERAL_SEQUENTIAL);
+
+    assertRequests("/crowded", "holds lock");
+    assertThat(get("summary").at("/tallies/LOCK/recipes").asInt()).isOne();
   }
 
   @Test

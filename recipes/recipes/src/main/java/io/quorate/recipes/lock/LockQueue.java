@@ -39,7 +39,7 @@ public final class LockQueue {
   /** After the loss of a holder, nobody gets the lock until this child has expired. */
   public static final String DELAY_MARKER = HeldMarker.NAME;
 
-  private static final int NAMES_TO_RECOGNIZE = 12;
+  private static final int NAMES_PER_PAGE = 1_000;
 
   /** The recipe that a request belongs to. */
   public enum Kind {
@@ -265,29 +265,29 @@ public final class LockQueue {
   }
 
   /**
-   * Returns whether a znode has requests. Reads only a few names, even if it has millions.
+   * Returns whether a znode has requests. A request of kazoo can follow any other name, so this
+   * reads all names of a znode that has none.
    *
    * @param tree the znodes to read
    * @param path any absolute path
    * @return true if a child has the name of a request
    */
   public static boolean isAt(ZnodeReader tree, String path) {
-    Stream<String> names = tree.page(path, "", NAMES_TO_RECOGNIZE).stream();
-    if (tree.childCount(path) > NAMES_TO_RECOGNIZE) {
-      // Other children can come before the requests.
-      Stream<String> firstPerPrefix =
-          Stream.of(
-                  RequestNames.PROTECTED,
-                  RequestNames.LOCK,
-                  RequestNames.CACHED_LOCK,
-                  RequestNames.PARTICIPANT,
-                  RequestNames.PERMITS,
-                  RequestNames.READ,
-                  RequestNames.WRITE)
-              .flatMap(prefix -> tree.page(path, prefix, 1).stream());
-      names = Stream.concat(names, firstPerPrefix);
+    List<String> names = tree.page(path, "", NAMES_PER_PAGE);
+    while (!names.isEmpty() && names.stream().noneMatch(LockQueue::isRequest)) {
+      names = tree.page(path, names.get(names.size() - 1), NAMES_PER_PAGE);
     }
-    return names.anyMatch(name -> Request.parse(name) != null);
+    return !names.isEmpty();
+  }
+
+  /**
+   * Returns whether a child with this name makes its parent a lock, a semaphore or an election.
+   *
+   * @param name the name of a znode, without the path
+   * @return true for the name of a request of any known library
+   */
+  public static boolean isRequest(String name) {
+    return Request.parse(name) != null;
   }
 
   /**

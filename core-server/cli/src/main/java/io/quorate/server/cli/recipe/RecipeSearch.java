@@ -68,9 +68,7 @@ record RecipeSearch<T>(String root, boolean exists, List<T> found, List<String> 
     try {
       for (String next = walk.next(); next != null; next = walk.next()) {
         boolean isRequest =
-            among == Among.LOCKS
-                && !next.equals(root)
-                && LockQueue.Request.parse(ZnodePath.name(next)) != null;
+            among == Among.LOCKS && !next.equals(root) && LockQueue.isRequest(ZnodePath.name(next));
         String path = isRequest ? ZnodePath.parent(next) : next;
         boolean isCandidate =
             switch (among) {
