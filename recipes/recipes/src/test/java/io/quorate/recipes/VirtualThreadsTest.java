@@ -2,7 +2,6 @@ package io.quorate.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
@@ -130,7 +129,9 @@ final class VirtualThreadsTest {
   @Tag("programs")
   void thousandsOfVirtualThreads_shareOneCarrier() throws Exception {
     Optional<Path> jdk = newestJdk();
-    assumeTrue(jdk.isPresent(), "needs JDK 21 or newer beside the one that runs the tests");
+    assertThat(jdk)
+        .as("JDK 21 or newer in a directory beside %s", System.getProperty("java.home"))
+        .isPresent();
     try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(1)) {
       Process process =
           new ProcessBuilder(

@@ -2,7 +2,6 @@ package io.quorate.server.cli.recipe;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
@@ -21,9 +20,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Goal: {@code quorate config watch} keeps a file whole and current, and misses no reload. */
 @Tag("slow")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux can supervise a command")
 class ConfigWatchTest extends ProgramFixture {
   private static final String RECORD = "cat app.conf >>reloads; ";
   private static final int NOBODY = 65_534;
@@ -120,16 +122,21 @@ class ConfigWatchTest extends ProgramFixture {
   /** hashicorp/consul-template#2156: a planted link redirects the write. */
   @Test
   void linkOfAnotherUser_isRefused() throws Exception {
-    assumeTrue(isRoot(), "only root can create a link for another user");
-    Files.createSymbolicLink(file(), Files.writeString(directory.resolve("shadow"), "kept\n"));
-    Files.setAttribute(file(), "unix:uid", NOBODY, LinkOption.NOFOLLOW_LINKS);
+    // Root gives the link away. Any other user links to a file of root, and cannot damage it.
+    Path target =
+        isRoot() ? Files.writeString(directory.resolve("shadow"), "kept") : Path.of("/etc/passwd");
+    byte[] before = Files.readAllBytes(target);
+    Files.createSymbolicLink(file(), target);
+    if (isRoot()) {
+      Files.setAttribute(file(), "unix:uid", NOBODY, LinkOption.NOFOLLOW_LINKS);
+    }
     set("one");
 
     CommandRun run = watch("", RECORD);
 
     assertThat(exitCode(run)).isNotZero();
     assertThat(run.err()).contains("must belong to root or to the owner of");
-    assertThat(lines("shadow")).containsExactly("kept");
+    assertThat(target).hasBinaryContent(before);
   }
 
   @Test

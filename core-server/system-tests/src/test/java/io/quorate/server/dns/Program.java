@@ -1,4 +1,4 @@
-package io.quorate.server.cli;
+package io.quorate.server.dns;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

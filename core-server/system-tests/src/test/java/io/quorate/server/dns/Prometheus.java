@@ -1,4 +1,4 @@
-package io.quorate.server.cli;
+package io.quorate.server.dns;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -9,7 +9,6 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -22,9 +21,8 @@ final class Prometheus implements AutoCloseable {
   /**
    * @param discovery the lines of the job that find its targets, such as {@code dns_sd_configs:
    *     [...]}
-   * @param wrapper a command that runs its further arguments; may be empty
    */
-  Prometheus(Path directory, String discovery, String... wrapper) throws IOException {
+  Prometheus(Path directory, String discovery) throws IOException {
     Path config =
         Files.writeString(
             directory.resolve("prometheus.yml"),
@@ -35,13 +33,12 @@ final class Prometheus implements AutoCloseable {
                 %s
             """
                 .formatted(discovery));
-    List<String> command = new ArrayList<>(List.of(wrapper));
-    command.addAll(
+    List<String> command =
         List.of(
             "prometheus",
             "--config.file=" + config,
             "--storage.tsdb.path=" + directory.resolve("prometheus"),
-            "--web.listen-address=127.0.0.1:" + port));
+            "--web.listen-address=127.0.0.1:" + port);
     program = new Program(directory, command);
   }
 

@@ -1,14 +1,14 @@
-package io.quorate.server.cli;
+package io.quorate.server.dns;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
+import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.config.Environment;
 import io.quorate.server.embedded.FreePorts;
@@ -48,7 +48,7 @@ class DiscoveryProgramsTest {
   /** A web server that is registered as an instance of pay. Its responses contain its port. */
   private record Backend(int port, Registration registration) {}
 
-  private Environment settings(String dnsHost, int port) {
+  private Environment settings(int port) {
     return new Environment(
         Map.of(
             "QUORATE_SERVER_ID", "1",
@@ -57,17 +57,17 @@ class DiscoveryProgramsTest {
             "QUORATE_PEER_PORT", String.valueOf(ports.get(3)),
             "QUORATE_CLIENT_PORT", String.valueOf(clientPort),
             "QUORATE_ADMIN_PORT", String.valueOf(adminPort),
-            "QUORATE_DNS_BIND", dnsHost,
+            "QUORATE_DNS_BIND", "127.0.0.1",
             "QUORATE_DNS_PORT", String.valueOf(port),
             "QUORATE_DNS_SERVICES", "pay"),
         "");
   }
 
   /** Starts {@code quorate server}, and returns a client. */
-  private QuorateClient start(String dnsHost, int port) {
-    CommandRun server = CommandRun.begin(settings(dnsHost, port), "server");
+  private QuorateClient start(int port) {
+    CommandRun server = CommandRun.begin(settings(port), "server");
     opened.push(server::stop);
-    Await.until(server::err, () -> (server.out() + server.err()).contains("DNS " + dnsHost));
+    Await.until(server::err, () -> (server.out() + server.err()).contains("DNS 127.0.0.1"));
     QuorateClient client = QuorateClient.builder("127.0.0.1:" + clientPort).build();
     opened.push(client);
     return client;
@@ -112,7 +112,7 @@ class DiscoveryProgramsTest {
 
   @Test
   void dig_findsInstances_andRepeatsATruncatedQueryOverTcp() {
-    QuorateClient client = start("127.0.0.1", dnsPort);
+    QuorateClient client = start(dnsPort);
     List<Registration> all =
         IntStream.rangeClosed(1, 60)
             .mapToObj(
@@ -133,7 +133,7 @@ class DiscoveryProgramsTest {
   /** Runs the configuration of the documentation. Several instances share one address. */
   @Test
   void haproxy_followsInstancesAndTheirWeights() throws IOException, InterruptedException {
-    QuorateClient client = start("127.0.0.1", dnsPort);
+    QuorateClient client = start(dnsPort);
     Backend first = backend(client, 1);
     String page = Files.readString(Path.of("../../docs/operations/dns.md"));
     String config =
@@ -175,33 +175,50 @@ class DiscoveryProgramsTest {
   }
 
   /**
-   * Prometheus asks only the name servers of {@code /etc/resolv.conf}, at port 53. It gets its own
-   * version of that file in a mount namespace.
+   * Prometheus asks only the name servers of {@code /etc/resolv.conf}, at port 53. So {@link #main}
+   * runs in namespaces with their own network and their own version of that file.
    */
   @Test
   void prometheus_followsInstancesThroughDns() throws IOException {
-    String host = "127.53.%d.%d".formatted(dnsPort >> 8, dnsPort & 0xff);
-    Path resolvConf = Files.writeString(directory.resolve("resolv.conf"), "nameserver " + host);
-    String[] wrapper = {
-      "unshare",
-      "--mount",
-      "sh",
-      "-c",
-      "mount --bind \"$0\" /etc/resolv.conf && exec \"$@\"",
-      resolvConf.toString()
-    };
-    try (Program probe = new Program(directory, List.of(wrapper))) {
-      assumeTrue(probe.await() == 0 && canBind(host), "needs root, and a free port 53 at " + host);
+    Path resolvConf = Files.writeString(directory.resolve("resolv.conf"), "nameserver 127.0.0.1");
+    List<String> command =
+        List.of(
+            "unshare",
+            "--map-root-user",
+            "--mount",
+            "--net",
+            "sh",
+            "-ec",
+            "PATH=$PATH:/sbin; ip link set lo up; mount --bind \"$0\" /etc/resolv.conf; exec"
+                + " \"$@\"",
+            resolvConf.toString(),
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-cp",
+            System.getProperty("java.class.path"),
+            getClass().getName(),
+            directory.toString());
+    try (Program isolated = new Program(directory, command)) {
+      assertThat(isolated.await())
+          .as(() -> "This test needs ip and unprivileged user namespaces.\n" + isolated.output())
+          .isZero();
     }
-    QuorateClient client = start(host, 53);
-    assertFollows(
-        client, "dns_sd_configs: [{names: [" + PAY + "], refresh_interval: 1s}]", wrapper);
+  }
+
+  public static void main(String[] args) throws Exception {
+    DiscoveryProgramsTest test = new DiscoveryProgramsTest();
+    test.directory = Path.of(args[0]);
+    try {
+      test.assertFollows(
+          test.start(53), "dns_sd_configs: [{names: [" + PAY + "], refresh_interval: 1s}]");
+    } finally {
+      test.stop();
+    }
   }
 
   /** Runs the configuration of the documentation. */
   @Test
   void prometheus_followsInstancesThroughHttp() throws IOException {
-    QuorateClient client = start("127.0.0.1", dnsPort);
+    QuorateClient client = start(dnsPort);
     String page = Files.readString(Path.of("../../docs/recipes/discovery.md"));
     String job =
         page.split("  - job_name: services\n", -1)[1]
@@ -211,19 +228,10 @@ class DiscoveryProgramsTest {
     assertFollows(client, job.strip());
   }
 
-  private static boolean canBind(String host) {
-    try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress(host, 53))) {
-      return socket.isBound();
-    } catch (IOException e) {
-      return false;
-    }
-  }
-
   /** Checks any kind of service discovery; see {@link Prometheus} for the parameters. */
-  private void assertFollows(QuorateClient client, String discovery, String... wrapper)
-      throws IOException {
+  private void assertFollows(QuorateClient client, String discovery) throws IOException {
     Backend first = backend(client, 1);
-    try (Prometheus prometheus = new Prometheus(directory, discovery, wrapper)) {
+    try (Prometheus prometheus = new Prometheus(directory, discovery)) {
       prometheus.awaitTargets(first.port());
       Backend second = backend(client, 1);
       first.registration().close();
@@ -234,7 +242,7 @@ class DiscoveryProgramsTest {
   @Test
   void serverWhoseDnsPortIsInUse_refusesToStart() throws IOException {
     try (DatagramSocket taken = new DatagramSocket(new InetSocketAddress("127.0.0.1", dnsPort))) {
-      CommandRun server = CommandRun.in(settings("127.0.0.1", taken.getLocalPort()), "server");
+      CommandRun server = CommandRun.in(settings(taken.getLocalPort()), "server");
       assertThat(server.exitCode()).isEqualTo(ExitCodes.UNAVAILABLE);
       assertThat(server.err()).contains("dns.port", "127.0.0.1:" + dnsPort);
     }

@@ -1,4 +1,4 @@
-package io.quorate.server.cli;
+package io.quorate.server.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.quorate.server.cli;
+package io.quorate.server.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerOptions;
+import io.quorate.server.cli.CommandRun;
 import io.quorate.server.config.ConfigParser;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.embedded.FreePorts;

@@ -1,4 +1,4 @@
-package io.quorate.server.cli;
+package io.quorate.server.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,6 +20,8 @@ import io.quorate.recipes.group.PersistentNode;
 import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.queue.WorkQueue;
+import io.quorate.server.cli.CommandRun;
+import io.quorate.server.cli.CommandTree;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.config.FourLetterWord;
 import io.quorate.server.http.Call;
@@ -75,7 +77,7 @@ class AccessMatrixTest {
   /** Appears in billing's data and in the names of its znodes, but in no request of the others. */
   private static final String SECRET = "s3cr3t";
 
-  private static final Duration PATIENT = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Pattern REFUSAL =
       Pattern.compile("not permitted|requires an identity|needs the role|expected a token");
 
@@ -116,7 +118,7 @@ class AccessMatrixTest {
   private record Outcome(boolean succeeded, String text) {}
 
   private interface Attempt {
-    Outcome make(Actor actor, Duration patience) throws Exception;
+    Outcome make(Actor actor, Duration maxWait) throws Exception;
   }
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -137,7 +139,7 @@ class AccessMatrixTest {
               .tls(directory.resolve(actor.tls))
               .clientName("client-" + actor)
               .sessionTimeout(Duration.ofSeconds(40))
-              .requestTimeout(actor == Actor.ANONYMOUS ? Duration.ofMillis(50) : PATIENT);
+              .requestTimeout(actor == Actor.ANONYMOUS ? Duration.ofMillis(50) : TIMEOUT);
       clients.put(
           actor,
           Quorate.on((actor == Actor.VIEWER ? builder.tokenFile(token()) : builder).build()));
@@ -149,12 +151,12 @@ class AccessMatrixTest {
         .config("/billing/" + SECRET + "-watched", Codec.TEXT)
         .initially("")
         .start()
-        .await(PATIENT);
-    owner.config("/billing/config", Codec.TEXT).start().await(PATIENT);
-    owner.register("billing", Instance.at(SECRET, 80).id("one")).start().await(PATIENT);
-    owner.leader("/billing/election", SECRET).start().await(PATIENT);
-    held = owner.lock("/billing/lock").acquire(PATIENT);
-    owner.lock("/billing/" + SECRET).acquire(PATIENT);
+        .await(TIMEOUT);
+    owner.config("/billing/config", Codec.TEXT).start().await(TIMEOUT);
+    owner.register("billing", Instance.at(SECRET, 80).id("one")).start().await(TIMEOUT);
+    owner.leader("/billing/election", SECRET).start().await(TIMEOUT);
+    held = owner.lock("/billing/lock").acquire(TIMEOUT);
+    owner.lock("/billing/" + SECRET).acquire(TIMEOUT);
     var unused = owner.lock("/billing/" + SECRET).acquireAsync();
     Await.until("a waiter", () -> owner.requestsAsync("/billing/" + SECRET).join().size() == 2);
   }
@@ -213,11 +215,11 @@ class AccessMatrixTest {
 
   /** Some refusals are retried until a timeout, so this begins with a short one. */
   private static Outcome untilAnswered(Actor actor, Attempt attempt) throws Exception {
-    for (Duration patience = Duration.ofMillis(150); ; patience = patience.multipliedBy(3)) {
-      Outcome outcome = attempt.make(actor, patience);
+    for (Duration maxWait = Duration.ofMillis(150); ; maxWait = maxWait.multipliedBy(3)) {
+      Outcome outcome = attempt.make(actor, maxWait);
       if (outcome.succeeded()
           || REFUSAL.matcher(outcome.text()).find()
-          || patience.compareTo(Duration.ofSeconds(10)) > 0) {
+          || maxWait.compareTo(Duration.ofSeconds(10)) > 0) {
         return outcome;
       }
     }
@@ -227,7 +229,7 @@ class AccessMatrixTest {
   private static void assertAdmits(Allowed allowed, Attempt attempt) throws Exception {
     for (Actor actor : Actor.values()) {
       if (allowed.includes(actor) && (actor == Actor.ADMIN) == (allowed == Allowed.ADMIN)) {
-        Outcome outcome = attempt.make(actor, PATIENT);
+        Outcome outcome = attempt.make(actor, TIMEOUT);
         assertThat(outcome.succeeded()).as("%s: %s", actor, outcome.text()).isTrue();
       }
     }
@@ -258,7 +260,7 @@ class AccessMatrixTest {
   // ---- recipes
 
   private interface Use {
-    void run(Quorate quorate, String path, Duration patience) throws Exception;
+    void run(Quorate quorate, String path, Duration maxWait) throws Exception;
   }
 
   /**
@@ -296,17 +298,17 @@ class AccessMatrixTest {
     }
   }
 
-  private static void load(LocalCopy<?> copy, Duration patience) throws InterruptedException {
+  private static void load(LocalCopy<?> copy, Duration maxWait) throws InterruptedException {
     try (copy) {
-      copy.await(patience);
+      copy.await(maxWait);
     }
   }
 
-  private static void publish(PersistentNode<?> node, Duration patience) throws Exception {
-    keep(node, () -> node.await(patience));
+  private static void publish(PersistentNode<?> node, Duration maxWait) throws Exception {
+    keep(node, () -> node.await(maxWait));
   }
 
-  private static void createKey(Quorate quorate, String path, Duration patience) throws Exception {
+  private static void createKey(Quorate quorate, String path, Duration maxWait) throws Exception {
     quorate.atomicValue(path + "/key", Codec.TEXT, "").set(SECRET);
   }
 
@@ -415,9 +417,9 @@ class AccessMatrixTest {
   }
 
   private Attempt use(String path, Use use) {
-    return (actor, patience) -> {
+    return (actor, maxWait) -> {
       try {
-        use.run(clients.get(actor), path, patience);
+        use.run(clients.get(actor), path, maxWait);
         return new Outcome(true, "");
       } catch (QuorateException | ExecutionException | TimeoutException e) {
         // Some recipes only say that they have no connection.
@@ -549,11 +551,11 @@ class AccessMatrixTest {
     WorkQueue<String> mail = owner.queue("/billing/mail", Codec.TEXT).maxAttempts(1);
     for (String item : List.of("first", "second")) {
       mail.put(SECRET + item);
-      Objects.requireNonNull(mail.poll(PATIENT)).retry("failed");
+      Objects.requireNonNull(mail.poll(TIMEOUT)).retry("failed");
     }
     Path export = directory.resolve("export");
     owner.client().create("/billing/exported", new byte[1]);
-    String[] exporting = arguments(Actor.OWNER, "export /billing/exported", PATIENT);
+    String[] exporting = arguments(Actor.OWNER, "export /billing/exported", TIMEOUT);
     Files.writeString(export, CommandRun.of(server.connectString(), exporting).out());
     return COMMANDS
         .replace("$DEAD1", mail.deadLetters().get(0).id())
@@ -584,8 +586,8 @@ class AccessMatrixTest {
 
   /** Runs a command until it fails, registers its instance or writes its file. */
   private Attempt untilItWorks(String line) {
-    return (actor, patience) -> {
-      Duration timeout = actor == Actor.ANONYMOUS ? patience : PATIENT;
+    return (actor, maxWait) -> {
+      Duration timeout = actor == Actor.ANONYMOUS ? maxWait : TIMEOUT;
       CommandRun run = CommandRun.begin(server.connectString(), arguments(actor, line, timeout));
       Pattern success = Pattern.compile(": (registered|wrote) ");
       Await.until(run::err, () -> run.exitCode() >= 0 || success.matcher(run.err()).find());
@@ -595,12 +597,12 @@ class AccessMatrixTest {
     };
   }
 
-  private String[] arguments(Actor actor, String line, Duration patience) {
+  private String[] arguments(Actor actor, String line, Duration maxWait) {
     List<String> words = new ArrayList<>(List.of(line.split(" ")));
     List<String> options =
         new ArrayList<>(List.of("--tls", directory.resolve(actor.tls).toString()));
     options.addAll(
-        List.of(line.startsWith("lock ") ? "--wait" : "--timeout", patience.toMillis() + "ms"));
+        List.of(line.startsWith("lock ") ? "--wait" : "--timeout", maxWait.toMillis() + "ms"));
     if (actor == Actor.VIEWER) {
       options.addAll(List.of("--token-file", token().toString()));
     }
@@ -609,9 +611,9 @@ class AccessMatrixTest {
   }
 
   private Attempt command(String line) {
-    return (actor, patience) -> {
+    return (actor, maxWait) -> {
       // Only an anonymous client has to wait for its refusal.
-      Duration timeout = actor == Actor.ANONYMOUS ? patience : PATIENT;
+      Duration timeout = actor == Actor.ANONYMOUS ? maxWait : TIMEOUT;
       CommandRun run =
           CommandRun.withInput(
               "get /billing/config\n", server.connectString(), arguments(actor, line, timeout));
@@ -624,7 +626,7 @@ class AccessMatrixTest {
     String expected = line.startsWith("top") ? "leader" : SECRET;
     Map<Actor, CommandRun> runs = new EnumMap<>(Actor.class);
     for (Actor actor : Actor.values()) {
-      Duration timeout = allowed.includes(actor) ? PATIENT : Duration.ofSeconds(1);
+      Duration timeout = allowed.includes(actor) ? TIMEOUT : Duration.ofSeconds(1);
       runs.put(actor, CommandRun.begin(server.connectString(), arguments(actor, line, timeout)));
     }
     for (Actor actor : Actor.values()) {
@@ -667,7 +669,7 @@ class AccessMatrixTest {
   private String deadLetter(String queuePath) throws InterruptedException {
     WorkQueue<String> queue = owner.queue(queuePath, Codec.TEXT).maxAttempts(1);
     queue.put(SECRET);
-    Objects.requireNonNull(queue.poll(PATIENT)).retry("failed");
+    Objects.requireNonNull(queue.poll(TIMEOUT)).retry("failed");
     return queuePath + "/dead/" + queue.deadLetters().get(0).id();
   }
 
@@ -827,7 +829,7 @@ class AccessMatrixTest {
 
   private String exchange(Actor actor, int port, String request) throws IOException {
     try (Socket socket = connect(actor, port)) {
-      socket.setSoTimeout((int) PATIENT.toMillis());
+      socket.setSoTimeout((int) TIMEOUT.toMillis());
       socket.getOutputStream().write(request.getBytes(UTF_8));
       return new String(socket.getInputStream().readAllBytes(), UTF_8);
     }
@@ -967,7 +969,7 @@ class AccessMatrixTest {
         };
     String request = word.text() + (word == FourLetterWord.STMK ? "\0".repeat(Long.BYTES) : "");
     Attempt attempt =
-        (actor, patience) -> {
+        (actor, maxWait) -> {
           String answer = exchange(actor, server.clientPort(), request);
           if (!Allowed.READERS.includes(actor)) {
             assertThat(answer).as("%s", actor).doesNotContain(SECRET);
