@@ -27,6 +27,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -38,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ProcessesTest {
   private static final Pattern CHILD = Pattern.compile("  kill -9 (\\d+) +# server (\\d+), .*");
   private static final Pattern CLIENTS = Pattern.compile("clients ([^,]+),");
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir private Path directory;
   private final List<ProcessHandle> started = new ArrayList<>();
@@ -64,10 +66,10 @@ class ProcessesTest {
     List<Child> children = new ArrayList<>();
     String connect = awaitReady(ensemble, children);
     assertThat(children).hasSize(4);
-    assertThat(QuorateClient.statusAsync(children.get(3).clients(), PATIENCE).get().role())
+    assertThat(QuorateClient.statusAsync(children.get(3).clients(), TIMEOUT).get().role())
         .isEqualTo("observer");
     try (QuorateClient client =
-        QuorateClient.builder(connect).requestTimeout(PATIENCE).clientName("test").build()) {
+        QuorateClient.builder(connect).requestTimeout(TIMEOUT).clientName("test").build()) {
       client.create("/p", "1".getBytes(UTF_8));
       Child leader = leader(children);
       long killedNanos = System.nanoTime();
@@ -84,7 +86,7 @@ class ProcessesTest {
 
     ensemble.destroyForcibly(); // not even SIGKILL of the parent leaves a server behind
     for (Child child : children) {
-      child.process().onExit().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      child.process().onExit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
   }
 
@@ -114,7 +116,7 @@ class ProcessesTest {
     Matcher clients = CLIENTS.matcher(awaitLine(server, "server 1 of 1"));
     assertThat(clients.find()).isTrue();
     try (QuorateClient client =
-        QuorateClient.builder(clients.group(1)).requestTimeout(PATIENCE).build()) {
+        QuorateClient.builder(clients.group(1)).requestTimeout(TIMEOUT).build()) {
       client.create("/a", "to be damaged".getBytes(UTF_8));
       client.set("/a", null);
       client.set("/a", null);
@@ -130,11 +132,14 @@ class ProcessesTest {
 
     Process again = quorate("server", "--config", config.toString());
 
-    assertThat(again.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).as("it ends").isTrue();
+    assertThat(again.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).as("it ends").isTrue();
     assertThat(again.exitValue()).isEqualTo(TerminatingFaultHandler.EXIT_CODE);
   }
 
   @Tag("smoke")
+  @EnabledOnOs(
+      value = {OS.LINUX, OS.MAC},
+      disabledReason = "Windows has no SIGTERM")
   @Test
   void serverAskedToEnd_closesInOrder_andNamesABusyPort() throws IOException, InterruptedException {
     int peerPort = FreePorts.find(1).get(0);
@@ -155,7 +160,7 @@ class ProcessesTest {
     assertThat(check.out()).contains("segments").endsWith("as far as it was readable in use\n");
 
     server.destroy(); // SIGTERM
-    assertThat(server.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).as("closed").isTrue();
+    assertThat(server.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).as("closed").isTrue();
     assertThat(server.exitValue()).isZero();
     CommandRun after = CommandRun.of("", "check", directory.resolve("data").toString());
     assertThat(after.err()).isEmpty();
@@ -202,7 +207,7 @@ class ProcessesTest {
   private static Child leader(List<Child> children)
       throws InterruptedException, ExecutionException {
     for (Child child : children) {
-      CompletableFuture<ServerStatus> status = QuorateClient.statusAsync(child.clients(), PATIENCE);
+      CompletableFuture<ServerStatus> status = QuorateClient.statusAsync(child.clients(), TIMEOUT);
       if (status.get().role().equals("leader")) {
         return child;
       }

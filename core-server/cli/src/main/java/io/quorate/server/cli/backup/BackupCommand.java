@@ -8,8 +8,10 @@ import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.Failures;
+import io.quorate.server.cli.io.PrivateFiles;
 import io.quorate.server.cli.io.ProgressLine;
 import io.quorate.server.replication.SnapshotMeta;
+import io.quorate.server.storage.file.RealDisk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -148,17 +150,16 @@ public final class BackupCommand implements Callable<Integer> {
   /** Creates or replaces a file atomically and durably. Only its owner can read the new one. */
   private SnapshotMeta save(Path directory, Function<SnapshotMeta, Path> target)
       throws IOException {
-    Path temporary = Files.createTempFile(directory, "quorate-backup.", ".tmp");
+    Path temporary = PrivateFiles.createTemporary(directory, "quorate-backup.");
     temporary.toFile().deleteOnExit(); // after Ctrl-C
-    try (FileChannel written = FileChannel.open(temporary, StandardOpenOption.WRITE);
-        FileChannel names = FileChannel.open(directory)) {
+    try (FileChannel written = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
       SnapshotMeta meta = download(Channels.newOutputStream(written));
       try (ProgressLine progress = new ProgressLine(quorate.context())) {
         progress.begin("Waiting for the disk");
         written.force(true);
       }
       Files.move(temporary, target.apply(meta), StandardCopyOption.ATOMIC_MOVE);
-      names.force(true);
+      RealDisk.syncNames(directory);
       return meta;
     } finally {
       Files.deleteIfExists(temporary);

@@ -5,6 +5,7 @@ import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.cli.io.Platform;
 import io.quorate.server.cli.launcher.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,7 +81,9 @@ public final class DemoCommand implements Callable<Integer> {
               List.of(
                   "quorate locks",
                   "quorate service ls",
-                  "quorate lock /locks/stock -- echo 'I hold the lock.'",
+                  Platform.isLinux()
+                      ? "quorate lock /locks/stock -- echo 'I hold the lock.'"
+                      : "quorate who /locks/stock",
                   "quorate shell"),
               STAGED + "\nCtrl-C ends the demo and deletes its data.");
           ensemble.awaitStop();

@@ -9,6 +9,7 @@ import io.quorate.data.ServerStatus;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.cli.io.Platform;
 import io.quorate.server.cli.io.ProgressLine;
 import io.quorate.server.cli.launcher.ServerProcess;
 import io.quorate.server.cli.members.Survey;
@@ -41,8 +42,11 @@ public final class LocalEnsemble implements AutoCloseable {
 
   private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
 
-  /** The exit code after SIGKILL. */
-  private static final int KILLED = 137;
+  /** The exit code after SIGKILL or taskkill. */
+  private static final int KILLED = Platform.isWindows() ? 1 : 137;
+
+  private static final ShellSyntax SYNTAX =
+      Platform.isWindows() ? ShellSyntax.POWERSHELL : ShellSyntax.POSIX;
 
   private final CliContext context;
   private final List<ServerProcess> all = new ArrayList<>();
@@ -138,17 +142,17 @@ public final class LocalEnsemble implements AutoCloseable {
     out.println("Connect string:   " + connectString());
     out.println("Logs:             " + root);
     out.println();
-    out.println("Try this in another terminal:");
+    out.println("Try this in " + SYNTAX.place + ":");
     binDirectory()
-        .ifPresent(bin -> out.println("  export PATH=" + quoted(bin.toString()) + ":\"$PATH\""));
-    out.println("  export QUORATE_CONNECT=" + connectString());
+        .ifPresent(bin -> out.println("  " + SYNTAX.addToPath.formatted(SYNTAX.quoted(bin))));
+    out.println("  " + SYNTAX.setServers.formatted(connectString()));
     commands.forEach(command -> out.println("  " + command));
     out.println();
     out.println("Kill a server, and see what happens in 'quorate top' or in another console:");
     for (ServerProcess child : up) {
       out.printf(
-          "  kill -9 %-8s # server %s, console %s%n",
-          child.process().pid(), all.indexOf(child) + 1, child.consoleUrl());
+          "  %s %-8s # server %s, console %s%n",
+          SYNTAX.kill, child.process().pid(), all.indexOf(child) + 1, child.consoleUrl());
     }
     out.println("This window then shows the command that starts the server again.");
     out.println();
@@ -159,11 +163,7 @@ public final class LocalEnsemble implements AutoCloseable {
   private static Optional<Path> binDirectory() {
     URL jar = LocalEnsemble.class.getProtectionDomain().getCodeSource().getLocation();
     Path bin = Path.of(URI.create(jar.toString())).resolveSibling("../bin").normalize();
-    return Optional.of(bin).filter(directory -> Files.isExecutable(directory.resolve("quorate")));
-  }
-
-  private static String quoted(String word) {
-    return word.matches("[\\w/.-]++") ? word : "'" + word.replace("'", "'\\''") + "'";
+    return Optional.of(bin).filter(directory -> Files.exists(directory.resolve("quorate")));
   }
 
   /** Waits until the command is stopped. */
@@ -208,7 +208,9 @@ public final class LocalEnsemble implements AutoCloseable {
     }
     if (ready && !up.isEmpty()) {
       Path request = directories.get(all.indexOf(child)).resolve(RESTART_FILE);
-      context.err().println("  To start it again: touch " + quoted(request.toString()));
+      context
+          .err()
+          .println("  To start it again: " + SYNTAX.createFile + " " + SYNTAX.quoted(request));
     }
   }
 

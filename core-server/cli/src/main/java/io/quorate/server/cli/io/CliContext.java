@@ -52,6 +52,6 @@ public record CliContext(
 
   /** Returns the home directory of the user; can be empty. */
   public String home() {
-    return environment.get("HOME");
+    return environment.get(Platform.isWindows() ? "USERPROFILE" : "HOME");
   }
 }

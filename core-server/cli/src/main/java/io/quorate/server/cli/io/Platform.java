@@ -11,4 +11,8 @@ public final class Platform {
   public static boolean isWindows() {
     return name().startsWith("Windows");
   }
+
+  public static boolean isLinux() {
+    return name().equals("Linux");
+  }
 }

@@ -55,6 +55,9 @@ public final class StandardOutput extends OutputStream {
 
   /** The type of the file tells a closed pipe in every locale, the text of the failure does not. */
   private static boolean isPipe() {
+    if (Platform.isWindows()) {
+      return false; // Java cannot find the type there
+    }
     try {
       int type = (int) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") & TYPE;
       return type == PIPE || type == SOCKET;

@@ -3,6 +3,9 @@ package io.quorate.server.cli.recipe;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.quorate.server.cli.io.Failures;
+import io.quorate.server.cli.io.Platform;
+import io.quorate.server.cli.io.PrivateFiles;
+import io.quorate.server.storage.file.RealDisk;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -11,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Objects;
 
@@ -58,9 +60,7 @@ final class ConfigFile {
             throw failure(
                 Failures.reason(e) + ". If the file is a mount, mount its directory instead");
           }
-          try (FileChannel names = FileChannel.open(directoryOf(target))) {
-            names.force(true);
-          }
+          RealDisk.syncNames(directoryOf(target));
         });
   }
 
@@ -87,22 +87,23 @@ final class ConfigFile {
     Path next = directory.resolve("next");
     try {
       boolean exists = Files.exists(target, NOFOLLOW_LINKS);
-      if (exists) {
+      if (exists && !Platform.isWindows()) {
         // Only a copy also keeps an access control list and a security label.
         Files.copy(target, next, StandardCopyOption.COPY_ATTRIBUTES, NOFOLLOW_LINKS);
         if (!Files.readAttributes(next, "unix:uid,gid,isRegularFile", NOFOLLOW_LINKS)
             .equals(Files.readAttributes(target, "unix:uid,gid,isRegularFile"))) {
           throw failure("cannot keep its owner and its group. Run as its owner or as root");
         }
+        PrivateFiles.restrict(next);
       } else {
-        Files.createFile(next);
+        PrivateFiles.create(next);
       }
-      Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rw-------"));
       try (FileChannel written =
           FileChannel.open(next, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
         Channels.newOutputStream(written).write(content);
         if (exists) {
-          Files.setAttribute(next, "unix:mode", Files.getAttribute(target, "unix:mode"));
+          String permissions = Platform.isWindows() ? "acl:acl" : "unix:mode";
+          Files.setAttribute(next, permissions, Files.getAttribute(target, permissions));
         }
         written.force(true);
       }
@@ -137,7 +138,8 @@ final class ConfigFile {
   }
 
   private static Object ownerOf(Path path) throws IOException {
-    return Files.getAttribute(path, "unix:uid", NOFOLLOW_LINKS);
+    return Files.getAttribute(
+        path, Platform.isWindows() ? "owner:owner" : "unix:uid", NOFOLLOW_LINKS);
   }
 
   private static Path directoryOf(Path path) {

@@ -16,6 +16,7 @@ import io.quorate.server.cli.io.Failures;
 import io.quorate.server.cli.io.StopSignal;
 import io.quorate.server.cli.io.TextTable;
 import io.quorate.server.cli.supervision.ChildProcess;
+import io.quorate.server.cli.supervision.Watchdog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,6 +71,9 @@ final class ConfigWatch {
   private boolean allowEmpty;
 
   void run(QuorateCommand quorate) throws IOException, InterruptedException {
+    if (command != null && !command.isEmpty()) {
+      Watchdog.requireSupport();
+    }
     Consumer<String> report =
         message ->
             quorate

@@ -61,7 +61,7 @@ public final class ElectCommand extends SupervisingCommand {
   }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  protected int supervise() throws IOException, InterruptedException {
     QuorateClient client = connect();
     LeaderLatch latch =
         Quorate.on(client)

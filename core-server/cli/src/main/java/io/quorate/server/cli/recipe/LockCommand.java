@@ -60,7 +60,7 @@ public final class LockCommand extends SupervisingCommand {
   }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  protected int supervise() throws IOException, InterruptedException {
     stop.arm();
     QuorateClient client = connect();
     CompletableFuture<Grant> request = Quorate.on(client).lock(path).acquireAsync(wait);

@@ -115,7 +115,7 @@ public final class RegisterCommand extends SupervisingCommand {
   }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  protected int supervise() throws IOException, InterruptedException {
     Numbers.inRange("a port", port, 1, 65_535);
     if (checkTimeout.isZero()) {
       throw new IllegalArgumentException("--check-timeout: expected more than 0, found 0");
@@ -167,16 +167,16 @@ public final class RegisterCommand extends SupervisingCommand {
   /** Returns false if the command or this process ends first. */
   private boolean awaitFirstPass(ChildProcess child, HealthCheck health)
       throws IOException, InterruptedException {
-    Duration patience = checkInterval.plus(checkTimeout);
-    Deadline reminder = Deadline.after(patience, System::nanoTime);
+    Duration interval = checkInterval.plus(checkTimeout);
+    Deadline reminder = Deadline.after(interval, System::nanoTime);
     while (child.isAlive() && !stop.isRequested()) {
       if (health.poll()) {
         return true;
       }
       if (reminder.hasPassed()) {
         report("not registered yet, because " + health.failure());
-        patience = patience.multipliedBy(2);
-        reminder = Deadline.after(patience, System::nanoTime);
+        interval = interval.multipliedBy(2);
+        reminder = Deadline.after(interval, System::nanoTime);
       }
       child.pause();
     }

@@ -2,6 +2,7 @@ package io.quorate.server.cli.security;
 
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.cli.io.PrivateFiles;
 import io.quorate.server.security.Authority;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -123,7 +124,7 @@ final class EnsembleFiles {
   void write(String name, String text) throws IOException {
     Path file = root.resolve(name).toAbsolutePath();
     Path directory = Files.createDirectories(Objects.requireNonNull(file.getParent()));
-    Path temporary = Files.createTempFile(directory, "new", ".tmp"); // only for its owner
+    Path temporary = PrivateFiles.createTemporary(directory, "new");
     Files.move(Files.writeString(temporary, text), file, StandardCopyOption.ATOMIC_MOVE);
   }
 }

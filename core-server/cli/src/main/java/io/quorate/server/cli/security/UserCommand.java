@@ -6,6 +6,7 @@ import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.ExitCodes;
+import io.quorate.server.cli.io.PrivateFiles;
 import io.quorate.server.security.Users;
 import java.io.BufferedReader;
 import java.io.Console;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -82,9 +82,7 @@ public final class UserCommand implements Callable<Integer> {
     if (Files.exists(file)) {
       throw new IllegalArgumentException(file + ": expected a new file, found an existing one");
     }
-    Files.createFile(
-        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    Files.writeString(file, token + "\n");
+    Files.writeString(PrivateFiles.create(file), token + "\n");
     return line;
   }
 }

@@ -52,7 +52,7 @@ import picocli.CommandLine.Option;
 @Traits(group = Traits.Group.SERVERS, connection = Traits.Connection.NONE, logs = true)
 public final class ServerCommand implements Callable<Integer> {
   /** How long the first line of output waits for the role of the server. */
-  private static final Duration ROLE_PATIENCE = Duration.ofSeconds(1);
+  private static final Duration ROLE_TIMEOUT = Duration.ofSeconds(1);
 
   private static final Duration ROLE_POLL = Duration.ofMillis(20);
 
@@ -143,7 +143,7 @@ public final class ServerCommand implements Callable<Integer> {
       Supplier<ServerStatus> status =
           () -> server.status().toServerStatus(server.options().clock());
       if (found.dynamicFile() != null) {
-        found.dynamicFile().follow(members, look -> server.post(node -> look.accept(node.view())));
+        found.dynamicFile().follow(members, read -> server.post(node -> read.accept(node.view())));
       }
       if (reconciler != null) {
         Identity admin = StatefulSetReconciler.adminOf(settings);
@@ -211,7 +211,7 @@ public final class ServerCommand implements Callable<Integer> {
 
   /** Waits a moment for a role. Returns whether the process was asked to end meanwhile. */
   private boolean awaitRole(QuorateServer server) throws InterruptedException {
-    long end = System.nanoTime() + ROLE_PATIENCE.toNanos();
+    long end = System.nanoTime() + ROLE_TIMEOUT.toNanos();
     while (!server.serves() && System.nanoTime() - end < 0) {
       if (context.stop().await(ROLE_POLL)) {
         return true;

@@ -13,6 +13,7 @@ import io.quorate.server.cli.io.CliContext;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.io.Failures;
+import io.quorate.server.cli.io.PrivateFiles;
 import io.quorate.server.cli.io.TextTable;
 import io.quorate.server.cli.znode.Subtree;
 import java.io.BufferedReader;
@@ -21,12 +22,9 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import org.jline.reader.EndOfFileException;
@@ -183,13 +181,12 @@ public final class Shell {
       return null;
     }
     Path file = Path.of(context.home(), HISTORY_FILE);
-    Set<PosixFilePermission> ownerOnly = PosixFilePermissions.fromString("rw-------");
     try {
       if (!Files.exists(file)) {
-        return Files.createFile(file, PosixFilePermissions.asFileAttribute(ownerOnly));
+        return PrivateFiles.create(file);
       }
       // A link to /dev/null turns the history off.
-      return Files.isRegularFile(file) ? Files.setPosixFilePermissions(file, ownerOnly) : null;
+      return Files.isRegularFile(file) ? PrivateFiles.restrict(file) : null;
     } catch (IOException e) {
       context
           .err()

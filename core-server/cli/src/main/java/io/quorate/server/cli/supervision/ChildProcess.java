@@ -60,7 +60,7 @@ public final class ChildProcess implements AutoCloseable {
   private final Set<ProcessHandle> known = new LinkedHashSet<>();
 
   /** The safe time that the watchdog knows. */
-  private @Nullable Deadline guardedUntil;
+  private @Nullable Deadline watchdogDeadline;
 
   /**
    * Starts a command.
@@ -95,10 +95,10 @@ public final class ChildProcess implements AutoCloseable {
     try {
       process = watchdog.prepare(builder);
       if (safeUntil == null) {
-        watchdog.guard(process);
+        watchdog.begin(process);
       } else {
-        guardedUntil = safeUntil.get();
-        watchdog.guard(process, guardedUntil.remaining().minus(KILL_MARGIN));
+        watchdogDeadline = safeUntil.get();
+        watchdog.begin(process, watchdogDeadline.remaining().minus(KILL_MARGIN));
       }
     } catch (IOException e) {
       watchdog.close();
@@ -118,10 +118,10 @@ public final class ChildProcess implements AutoCloseable {
 
   /** Waits for a moment. Call it in a loop, because it passes the safe time to the watchdog. */
   public void pause() throws IOException, InterruptedException {
-    if (safeUntil != null && guardedUntil != null) {
+    if (safeUntil != null && watchdogDeadline != null) {
       Deadline deadline = safeUntil.get();
-      if (deadline.nanoTime() - guardedUntil.nanoTime() > 0 && !isOutOfTime()) {
-        guardedUntil = deadline;
+      if (deadline.nanoTime() - watchdogDeadline.nanoTime() > 0 && !isOutOfTime()) {
+        watchdogDeadline = deadline;
         watchdog.killAfter(deadline.remaining().minus(KILL_MARGIN));
       }
     }
@@ -148,7 +148,7 @@ public final class ChildProcess implements AutoCloseable {
   /** Whether the safe time is over, or the watchdog has reached its deadline. */
   boolean isOutOfTime() {
     return (safeUntil != null && isNear(safeUntil.get()))
-        || (guardedUntil != null && isNear(guardedUntil));
+        || (watchdogDeadline != null && isNear(watchdogDeadline));
   }
 
   private static boolean isNear(Deadline deadline) {
@@ -166,10 +166,10 @@ public final class ChildProcess implements AutoCloseable {
    * @throws CommandFailure if a process survives
    */
   public void end(Duration grace) throws IOException, InterruptedException {
-    Deadline patience = Deadline.after(grace, System::nanoTime);
+    Deadline graceEnd = Deadline.after(grace, System::nanoTime);
     findRunning().forEach(ProcessHandle::destroy);
     // A shell may end before the programs that it has started.
-    while (!patience.hasPassed()
+    while (!graceEnd.hasPassed()
         && !isOutOfTime()
         && (known.stream().anyMatch(ChildProcess::isRunning) || !findRunning().isEmpty())) {
       pause();
@@ -216,7 +216,7 @@ public final class ChildProcess implements AutoCloseable {
     return other.isAlive() && !(status.contains("State:\tZ") && status.contains("Threads:\t1\n"));
   }
 
-  /** Returns an empty text without {@code /proc}, and for a foreign or ended process. */
+  /** Returns an empty text for a foreign or ended process. */
   private static String read(ProcessHandle other, String file) {
     try {
       return Files.readString(Path.of("/proc", Long.toString(other.pid()), file), ISO_8859_1);

@@ -27,8 +27,8 @@ import picocli.CommandLine.Parameters;
  */
 public abstract class SupervisingCommand implements Callable<Integer> {
   /**
-   * The command gets SIGTERM when only this fraction of the session timeout is still safe. A client
-   * that has to replace a silent server still has about a third, and keeps its command.
+   * The command gets SIGTERM when the session is safe for only a fifth of its timeout. A failover
+   * from a silent server leaves about a third, so it does not end the command.
    */
   private static final int NOTICE_DIVISOR = 5;
 
@@ -39,7 +39,7 @@ public abstract class SupervisingCommand implements Callable<Integer> {
 
   private final QuorateCommand quorate;
   private final String name;
-  public final StopSignal stop;
+  protected final StopSignal stop;
 
   @Parameters(
       index = "1..*",
@@ -68,27 +68,36 @@ public abstract class SupervisingCommand implements Callable<Integer> {
   /**
    * @param name names the client, and begins each message
    */
-  public SupervisingCommand(QuorateCommand quorate, String name) {
+  protected SupervisingCommand(QuorateCommand quorate, String name) {
     this.quorate = quorate;
     this.name = name;
     this.stop = quorate.context().stop();
   }
 
-  public QuorateClient connect() throws InterruptedException {
+  @Override
+  public final Integer call() throws IOException, InterruptedException {
+    Watchdog.requireSupport();
+    return supervise();
+  }
+
+  /** Connects, runs the command, and returns the exit code. */
+  protected abstract int supervise() throws IOException, InterruptedException;
+
+  protected QuorateClient connect() throws InterruptedException {
     return quorate.client.connect(
         QuorateClient.builder(quorate.client.servers()).clientName(name).sessionTimeout(session));
   }
 
-  public Duration grace() {
+  protected Duration grace() {
     return grace;
   }
 
-  public void report(String message) {
+  protected void report(String message) {
     quorate.context().err().println(name + ": " + TextTable.printable(message));
   }
 
   /** Starts the command without a grant. */
-  public ChildProcess startCommand() throws IOException {
+  protected ChildProcess startCommand() throws IOException {
     return new ChildProcess(command, Map.of(), Daemons.END, null, stop);
   }
 
@@ -100,7 +109,7 @@ public abstract class SupervisingCommand implements Callable<Integer> {
    * @param recalled whether to give the grant up for another client
    * @return the exit code; empty if the command did not begin, or was ended because of the grant
    */
-  public OptionalInt runHolding(
+  protected OptionalInt runHolding(
       Grant grant, String what, String variable, BooleanSupplier recalled, Daemons daemons)
       throws IOException, InterruptedException {
     while (grant.isHeld() && isAtRisk(grant) && !stop.isRequested()) {
@@ -146,7 +155,7 @@ public abstract class SupervisingCommand implements Callable<Integer> {
   }
 
   /** Ends the command, or the processes that it has left behind, and returns its exit code. */
-  public int finish(ChildProcess child) throws IOException, InterruptedException {
+  protected int finish(ChildProcess child) throws IOException, InterruptedException {
     if (child.isAlive()) {
       child.end(grace);
     } else if (child.hasLeftovers()) {
@@ -159,12 +168,12 @@ public abstract class SupervisingCommand implements Callable<Integer> {
   }
 
   /** Returns the exit code of a service. As in systemd, a requested SIGTERM is no failure. */
-  public int ofService(int exitCode) {
+  protected int ofService(int exitCode) {
     return stop.isRequested() && exitCode == ENDED_BY_SIGTERM ? ExitCodes.OK : exitCode;
   }
 
   /** Waits briefly for a write, and reports if the servers have not confirmed it. */
-  public void awaitBriefly(CompletableFuture<?> write, String what) throws InterruptedException {
+  protected void awaitBriefly(CompletableFuture<?> write, String what) throws InterruptedException {
     try {
       write.get(LAST_WRITE.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {

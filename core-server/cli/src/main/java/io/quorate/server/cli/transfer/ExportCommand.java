@@ -45,7 +45,7 @@ public final class ExportCommand implements Callable<Integer> {
   private String root = "";
 
   /** The exported ancestors of the present znode whose list is not open, the nearest first. */
-  private final Deque<String> guarded = new ArrayDeque<>();
+  private final Deque<String> restricted = new ArrayDeque<>();
 
   private long exported;
   private long ephemerals;
@@ -129,14 +129,14 @@ public final class ExportCommand implements Callable<Integer> {
    * An import inherits a missing list. So the open list is left out unless the parent has another.
    */
   private boolean needsList(String path, List<Acl> acl) {
-    while (!guarded.isEmpty() && !path.startsWith(ZnodePath.child(guarded.getFirst(), ""))) {
-      guarded.pop();
+    while (!restricted.isEmpty() && !path.startsWith(ZnodePath.child(restricted.getFirst(), ""))) {
+      restricted.pop();
     }
     if (!acl.equals(Acl.OPEN)) {
-      guarded.push(path);
+      restricted.push(path);
       return true;
     }
-    return !guarded.isEmpty() && guarded.getFirst().equals(ZnodePath.parent(path));
+    return !restricted.isEmpty() && restricted.getFirst().equals(ZnodePath.parent(path));
   }
 
   /** A list with masked hashes would lock its users out after an import. */

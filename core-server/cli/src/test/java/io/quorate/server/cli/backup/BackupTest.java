@@ -14,6 +14,7 @@ import io.quorate.data.Zxid;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.backup.SavedState;
 import io.quorate.server.cli.CommandRun;
+import io.quorate.server.cli.FileAssertions;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.embedded.CertificateAuthority;
 import io.quorate.server.node.CapturedState;
@@ -24,7 +25,6 @@ import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -181,8 +181,7 @@ class BackupTest extends BackupFixture {
 
     run(OK, "backup", url(2) + "," + url, path("backup"), "--tls", ops); // there is no server 2
     run(OK, "restore", path("backup"), "--dry-run");
-    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
-        .isEqualTo("rw-------");
+    FileAssertions.assertPrivate(file);
     stopAll();
     assertThat(Files.readAllLines(directory.resolve("audit")))
         .filteredOn(line -> line.contains("\"operation\":\"backup\""))

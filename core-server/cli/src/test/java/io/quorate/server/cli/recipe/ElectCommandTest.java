@@ -13,11 +13,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Goal: {@code quorate elect} runs its command only while it leads, also beside Java leaders. */
 @Tag("slow")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux can supervise a command")
 class ElectCommandTest extends ProgramFixture {
-  private static final Duration PATIENCE = EmbeddedEnsemble.PATIENCE;
+  private static final Duration TIMEOUT = EmbeddedEnsemble.PATIENCE;
   private static final String WORK =
       "echo $$ >pid; echo $QUORATE_FENCING_TOKEN >>tokens; exec sleep 600";
 
@@ -31,7 +34,7 @@ class ElectCommandTest extends ProgramFixture {
     CommandRun run;
     long earlier;
     try (LeaderLatch java = quorate.leader(path, "java").start()) {
-      earlier = java.await(PATIENCE).fencingToken();
+      earlier = java.await(TIMEOUT).fencingToken();
       run =
           begin(
               "elect " + path + " --id script",
@@ -65,7 +68,7 @@ class ElectCommandTest extends ProgramFixture {
       assertThat(participants().get(0).id()).isNotEqualTo("java");
       touch("go");
 
-      assertThat(atElection).succeedsWithin(PATIENCE).isEqualTo(List.of("begin", "term", "end"));
+      assertThat(atElection).succeedsWithin(TIMEOUT).isEqualTo(List.of("begin", "term", "end"));
     }
     assertThat(awaitLines("log", 4)).endsWith("begin");
   }
@@ -89,7 +92,7 @@ class ElectCommandTest extends ProgramFixture {
   @Test
   void stoppedCandidate_leaves_andNeverRunsItsCommand() throws InterruptedException {
     try (LeaderLatch java = quorate.leader(path, "java").start()) {
-      java.await(PATIENCE);
+      java.await(TIMEOUT);
       CommandRun run = begin("elect " + path, WORK);
       Await.until("a second candidate", () -> participants().size() == 2);
 

@@ -29,6 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * Goal: {@code quorate lock} runs its command only while it holds the lock. Method: real processes
@@ -37,6 +39,7 @@ import org.junit.jupiter.api.TestInstance;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux can supervise a command")
 class LockCommandTest {
   private EmbeddedEnsemble ensemble;
   private QuorateClient client;

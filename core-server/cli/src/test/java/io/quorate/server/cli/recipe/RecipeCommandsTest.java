@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 @QuorateEnsemble(servers = 1)
 @Tag("slow")
 class RecipeCommandsTest {
-  private static final Duration PATIENCE = EmbeddedEnsemble.PATIENCE;
+  private static final Duration TIMEOUT = EmbeddedEnsemble.PATIENCE;
 
   private final EmbeddedEnsemble ensemble;
   private final Quorate ann;
@@ -65,7 +65,7 @@ class RecipeCommandsTest {
   void locks_listsEachKind_andNamesWhatItCannotRead() throws InterruptedException {
     long token = ann.lock("/all/z/lock").acquire().fencingToken();
     enqueue(bob.lock("/all/z/lock"), "/all/z/lock", 2);
-    ann.leader("/all/election", "a").start().await(PATIENCE);
+    ann.leader("/all/election", "a").start().await(TIMEOUT);
     ann.semaphore("/all/pool", 3).permits(2).acquire();
     bob.semaphore("/all/pool", 3).acquire();
     ann.readWriteLock("/all/rw").readLock().acquire();
@@ -127,7 +127,7 @@ class RecipeCommandsTest {
   @Test
   void commandsOnAParent_nameTheRecipesBelowIt() throws InterruptedException {
     ann.lock("/parent/lock").acquire();
-    ann.leader("/parent/election", "a").start().await(PATIENCE);
+    ann.leader("/parent/election", "a").start().await(TIMEOUT);
     succeed("queue", "put", "/parent/queue", "item");
     succeed("config", "set", "/parent/config", "value");
 
@@ -220,7 +220,7 @@ class RecipeCommandsTest {
 
   @Test
   void lockOnThePathOfAnElection_waitsForTheLeader() throws InterruptedException {
-    ann.leader("/billing", "a").start().await(PATIENCE);
+    ann.leader("/billing", "a").start().await(TIMEOUT);
 
     var script = run("lock", "--wait", "0s", "/billing", "--", "true");
 
@@ -289,7 +289,7 @@ class RecipeCommandsTest {
   @Test
   void textFromZnodes_cannotControlTheTerminal() throws InterruptedException {
     String hostile = "\033[2J\u009b1m\nforged\u202e";
-    ann.leader("/hostile/election", hostile).start().await(PATIENCE);
+    ann.leader("/hostile/election", hostile).start().await(TIMEOUT);
     ann.queue("/hostile/queue", Codec.TEXT).put(hostile);
     succeed("config", "set", "/hostile/config", "harmless");
     succeed("config", "set", "/hostile/config", hostile);
@@ -307,7 +307,7 @@ class RecipeCommandsTest {
 
   @Test
   void leader_isListedAndDeposed() throws InterruptedException {
-    ann.leader("/leaders/eu/billing", "a").start().await(PATIENCE);
+    ann.leader("/leaders/eu/billing", "a").start().await(TIMEOUT);
     LeaderLatch second = bob.leader("/leaders/eu/billing", "b").start();
     ann.lock("/leaders/lock").acquire();
     ensemble.await("both", () -> who("/leaders/eu/billing").size() == 2);
@@ -316,7 +316,7 @@ class RecipeCommandsTest {
         .hasLineCount(2)
         .containsPattern("\n/leaders/eu/billing +a +\\d+ +b\n");
     assertThat(succeed("leader", "depose", "/leaders/eu/billing")).isEqualTo("asked a\n");
-    second.await(PATIENCE);
+    second.await(TIMEOUT);
     assertThat(run("leader", "depose", "/leaders/none").exitCode()).isEqualTo(ExitCodes.FAILED);
     assertThat(run("leader", "depose", "/leaders/none").err()).contains("nobody leads");
     assertThat(run("leader", "depose", "/leaders/lock").err()).contains("nobody leads");
@@ -342,7 +342,7 @@ class RecipeCommandsTest {
     String first = succeed("queue", "put", "/mail", "one").strip();
     String second = succeed("queue", "put", "/mail", "two").strip();
     for (String expected : List.of("one", "two")) {
-      try (Item<String> item = queue.poll(PATIENCE)) {
+      try (Item<String> item = queue.poll(TIMEOUT)) {
         assertThat(item.value()).isEqualTo(expected);
         item.retry("no such user");
       }
@@ -363,9 +363,9 @@ class RecipeCommandsTest {
 
   @Test
   void service_showsHealthAndUnreadableInstances() throws InterruptedException {
-    ann.register("pay", Instance.at("a", 80).id("1").zone("eu")).start().await(PATIENCE);
+    ann.register("pay", Instance.at("a", 80).id("1").zone("eu")).start().await(TIMEOUT);
     Instance failing = Instance.at("b", 81).id("2").health(Health.DEGRADED).draining(true);
-    bob.register("pay", failing).start().await(PATIENCE);
+    bob.register("pay", failing).start().await(TIMEOUT);
     succeed("create", "-p", "/services/shop/broken", "no JSON");
 
     assertThat(succeed("service", "ls"))

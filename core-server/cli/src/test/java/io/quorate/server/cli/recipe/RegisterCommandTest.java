@@ -26,11 +26,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goal: {@code quorate register} offers an instance only while its program can take calls. */
 @Tag("slow")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux can supervise a command")
 class RegisterCommandTest extends ProgramFixture {
   private static final String SERVE = "echo $$ >pid; exec sleep 600";
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.server.backup.LastBackup;
 import io.quorate.server.cli.CommandRun;
+import io.quorate.server.cli.FileAssertions;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.config.ConfigParser;
 import io.quorate.server.config.Environment;
@@ -19,7 +20,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.time.Instant;
@@ -67,8 +67,7 @@ class InitCommandTest {
     }
     try (Stream<Path> files = Files.walk(root)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
-            .isEqualTo("rw-------");
+        FileAssertions.assertPrivate(file);
       }
     }
     assertThat(run("init n1").err()).contains("is not empty");

@@ -108,7 +108,7 @@ class ShellTest {
 
   @Test
   @Tag("slow")
-  @EnabledOnOs(OS.LINUX)
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "script of util-linux provides the terminal")
   void top_endsWithQ_andRestoresTheTerminal(@TempDir Path home) throws Exception {
     try (Terminal terminal = new Terminal(home, "top", "--connect", ensemble.connectString())) {
       terminal.expect("Press q to quit.");
@@ -144,7 +144,7 @@ class ShellTest {
   }
 
   @Test
-  @EnabledOnOs(OS.LINUX) // script of util-linux provides the terminal
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "script of util-linux provides the terminal")
   void terminal_completesInterruptsAndKeepsAHistory(@TempDir Path home) throws Exception {
     QuorateClient client = ensemble.client("test");
     client.create("/many", null);

@@ -12,11 +12,14 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goal: all commands that run a program treat its processes by the same rules. */
 @Tag("slow")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux can supervise a command")
 class ChildProcessTest extends ProgramFixture {
   /** Starts a grandchild, and a daemon whose parent has exited. */
   private static final String FAMILY =
@@ -104,7 +107,7 @@ class ChildProcessTest extends ProgramFixture {
     List<ProcessHandle> helpers;
     try (Watchdog watchdog = Watchdog.start("")) {
       Process command = watchdog.prepare(new ProcessBuilder("sh", "-c", "sleep 1.2; exit 7"));
-      watchdog.guard(command, Duration.ofSeconds(1));
+      watchdog.begin(command, Duration.ofSeconds(1));
       watchdog.killAfter(Duration.ofMinutes(10));
 
       assertThat(exitCode(command)).isEqualTo(7);
@@ -135,8 +138,7 @@ class ChildProcessTest extends ProgramFixture {
     assertThat(commands).allMatch(command -> lines(command + "-signal").contains("term"));
   }
 
-  /** The process used to exit after five seconds, whatever the grace time. */
-  @Tag("long")
+  /** The grace time can exceed the five seconds that other commands have to close. */
   @ParameterizedTest
   @ValueSource(strings = {"lock", "elect", "register"})
   void longGraceTime_isGranted(String command) throws Exception {

@@ -1,0 +1,39 @@
+# shellcheck shell=sh
+# Reads the process id of a command, lets the command begin, and then reads deadlines in seconds.
+# It kills the command at the last deadline, or when its input ends. It stops each process before
+# it searches for the children, so that no new ones escape.
+#
+# SIGUSR1 cancels a timer. The timer still waits for its sleep, because nobody reaps orphans in a
+# container whose first process is a JVM.
+trap '' HUP INT PIPE QUIT TERM TSTP
+mark=$1
+end_children() {
+  for stat in /proc/[0-9]*/stat; do
+    read -r line <"$stat" || continue
+    # shellcheck disable=SC2086 # splits the fields
+    set -- "$1" ${line##*) }
+    [ "$3" != "$1" ] || (end "${line%% *}")
+  done
+}
+end() {
+  kill -STOP "$1" || return
+  end_children "$1"
+  kill -KILL "$1"
+}
+end_command() {
+  end "$command"
+  [ -z "$mark" ] || for file in $(grep -l "$mark" /proc/[0-9]*/environ); do
+    file=${file#/proc/}
+    end "${file%/*}"
+  done
+}
+read -r command && [ "$command" != ended ] || exit
+echo ready
+timer=
+while read -r seconds || { end_command; seconds=ended; }; do
+  [ -z "$timer" ] || kill -USR1 "$timer"
+  [ "$seconds" != ended ] || break
+  (trap exit USR1; sleep "$seconds"; trap '' USR1; end_command) >/dev/null &
+  timer=$!
+done
+[ -z "$timer" ] || end_children $$
