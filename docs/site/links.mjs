@@ -8,7 +8,7 @@ export function deadLinks(site) {
   for (const file of [...files].filter((name) => name.endsWith('.html'))) {
     // Generators quote each attribute and escape the bracket in text, so patterns can find the tags.
     const tags = fs.readFileSync(path.join(site, file), 'utf8').match(/<[a-z][^>]*>/g)?.join('') ?? '';
-    const values = (pattern) => [...tags.matchAll(pattern)].map(([, value]) => unescape(value));
+    const values = (pattern) => [...tags.matchAll(pattern)].map(([, value]) => decodeEntities(value));
     pages.set(file, { anchors: new Set(values(/\sid="([^"]*)"/g)), links: new Set(values(/\s(?:href|src)="([^"]*)"/g)) });
   }
   const dead = [];
@@ -25,6 +25,6 @@ export function deadLinks(site) {
   return dead;
 }
 
-function unescape(html) {
+function decodeEntities(html) {
   return html.replaceAll('&lt;', '<').replaceAll('&gt;', '>').replaceAll('&amp;', '&');
 }

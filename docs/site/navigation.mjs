@@ -25,8 +25,9 @@ export function navigation(pages) {
     if (line.startsWith('## ')) {
       sections.push({ text: line.slice(3), collapsed: sections.length > 2, items: [] });
     } else if (target) {
-      const { items } = sections.at(-1);
-      (indent ? (items.at(-1).items ??= []) : items).push(item(text, target));
+      const parent = indent ? sections.at(-1).items.at(-1) : sections.at(-1);
+      parent.items ??= [];
+      parent.items.push(item(text, target));
     }
   }
   for (const file of fs.readdirSync('docs', { recursive: true })) {

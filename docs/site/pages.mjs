@@ -4,7 +4,7 @@ import path from 'node:path';
 export const OPENAPI = 'core-server/http/src/main/resources/io/quorate/server/http/openapi.json';
 
 /** Matches a code block, a code span, or the target of a link, which is the only group. */
-const LINK = /^ *```[^]*?^ *```|`[^`\n]*`|(?<=]\()([^)\s]+)(?=\))/gm;
+const LINK = /^ *```[\s\S]*?^ *```|`[^`\n]*`|(?<=]\()([^)\s]+)(?=\))/gm;
 const LANGUAGES = { java: 'java', json: 'json', mjs: 'js', proto: 'proto', py: 'python', sh: 'sh', xml: 'xml', yaml: 'yaml' };
 
 /** Writes the sources of the site: the README, and every file of the repository that its links lead to. */
@@ -64,7 +64,8 @@ function read(file) {
 function source(file) {
   const language = LANGUAGES[path.extname(file).slice(1)] ?? 'text';
   const fence = '`'.repeat(5);
-  return `---\nsearch: false\naside: false\n---\n# ${path.basename(file)}\n\n\`${file}\`\n\n${fence}${language}\n${read(file)}${fence}\n`;
+  const settings = '---\nsearch: false\naside: false\n---';
+  return `${settings}\n# ${path.basename(file)}\n\n\`${file}\`\n\n${fence}${language}\n${read(file)}${fence}\n`;
 }
 
 function listing(directory) {
@@ -88,7 +89,8 @@ function operations({ info, paths }) {
   }
   return `# HTTP reference
 
-${info.description} Begin with the [guide](http-api.md), or download <a href="/openapi/openapi.json" download>openapi.json</a>.
+${info.description}
+Begin with the [guide](http-api.md), or download <a href="/openapi/openapi.json" download>openapi.json</a>.
 
 ${[...sections.values()].join('')}`;
 }

@@ -91,8 +91,9 @@ export class Quorate {
     try {
       return await use(lease);
     } finally {
+      // After a failure, the lease ends by itself.
       await this.call('/v1/leases/revoke', { lease: lease.lease }, { timeout: lease.ttlMillis / 3 })
-        .catch(() => {}); // the lease also ends by itself
+        .catch(() => {});
     }
   }
 

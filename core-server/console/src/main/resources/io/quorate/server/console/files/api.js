@@ -28,7 +28,7 @@ let serverMillis = Date.now();
 
 export function update(changes) {
   Object.assign(shared, changes);
-  subscribers.forEach((notify) => notify());
+  for (const notify of subscribers) notify();
 }
 
 export function useShared() {
@@ -53,7 +53,7 @@ document.addEventListener('visibilitychange', () => !document.hidden && !shared.
 
 export function queryOf(parameters) {
   const given = Object.entries(parameters).filter(([, value]) => (value ?? '') !== '');
-  return given.length === 0 ? '' : '?' + new URLSearchParams(given).toString().replaceAll('%2F', '/');
+  return given.length === 0 ? '' : `?${new URLSearchParams(given).toString().replaceAll('%2F', '/')}`;
 }
 
 function setOffline(offline) {
@@ -84,7 +84,7 @@ export async function call(method, body, authorization = shared.authorization) {
   // Only these decide, or one failing method would switch the page off and on in a loop.
   const isProbe = method === 'me' || method === 'overview';
   try {
-    const response = await fetch('console/api/' + method, { ...options, signal: AbortSignal.timeout(TIMEOUT_MILLIS) });
+    const response = await fetch(`console/api/${method}`, { ...options, signal: AbortSignal.timeout(TIMEOUT_MILLIS) });
     if (!response.ok) return await problemOf(response, isProbe);
     const result = await response.json();
     if (method.startsWith('v1/')) return { data: result };
@@ -94,7 +94,7 @@ export async function call(method, body, authorization = shared.authorization) {
   } catch {
     if (isProbe) setOffline(true);
     const unknown = method.startsWith('v1/') ? ' It may have made the change.' : '';
-    return { problem: 'This server does not answer.' + unknown, transient: true };
+    return { problem: `This server does not answer.${unknown}`, transient: true };
   }
 }
 

@@ -88,7 +88,7 @@ function SignIn({ me }) {
     event.preventDefault();
     const { user, secret } = Object.fromEntries(new FormData(event.currentTarget));
     // Only this request may carry an unchecked password, because each failure delays further logins.
-    const authorization = user ? 'Basic ' + toBase64(user + ':' + secret) : 'Bearer ' + secret;
+    const authorization = user ? `Basic ${toBase64(`${user}:${secret}`)}` : `Bearer ${secret}`;
     const { data, problem } = await call('me', null, authorization);
     if (data) update({ me: data, authorization, editing: null });
     setProblem(problem);
@@ -178,9 +178,9 @@ function App() {
     </main>
     <footer>
       <ul aria-label="The meaning of the colors">
-        ${Object.entries(COLORS).map(([tone, meaning]) => html`<li><span class=${'dot ' + tone} />${meaning}</li>`)}
+        ${Object.entries(COLORS).map(([tone, meaning]) => html`<li><span class=${`dot ${tone}`} />${meaning}</li>`)}
       </ul>
-      ${me && html`<p>Server ${me.server}${me.identities.map((identity) => ' · ' + identity)}</p>`}
+      ${me && html`<p>Server ${me.server}${me.identities.map((identity) => ` · ${identity}`)}</p>`}
     </footer>
   </div>`;
 }

@@ -15,7 +15,7 @@ const connected = (show) => ({ connection }) => (connection ? show(connection) :
 
 export function Clients({ parameters, overview }) {
   const result = useApi('sessions', parameters, LIST_EVERY_MILLIS);
-  const servers = [['', 'All servers'], ...(overview.data?.servers ?? []).map(({ id }) => [String(id), 'Server ' + id])];
+  const servers = [['', 'All servers'], ...(overview.data?.servers ?? []).map(({ id }) => [String(id), `Server ${id}`])];
   return html`<${Heading} title="Clients">
       <${Filters} view="clients" parameters=${parameters} fields=${[['q', 'Name, identity or id'], ['address', 'Address'], ['server', 'Server', servers]]} />
     <//>
@@ -50,7 +50,7 @@ export function Clients({ parameters, overview }) {
 export function Client({ parameters: { id } }) {
   const result = useApi('session', { id });
   const name = result.data?.session.name;
-  return html`<${Heading} title=${name || 'Session ' + id} parent=${[to('clients'), 'Clients']}>
+  return html`<${Heading} title=${name || `Session ${id}`} parent=${[to('clients'), 'Clients']}>
       ${name && html`<a class="quiet" href=${to('clients', { q: name })}>All sessions with this name</a>`}
     <//>
     <${Loaded} result=${result}>${({ session: { timeoutMillis, connection }, owned, watches, truncated }) => html`

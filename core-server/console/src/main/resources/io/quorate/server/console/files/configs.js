@@ -41,13 +41,13 @@ function Versions({ config: { path, version: current, versions } }) {
     ${shown.map(({ version, timeMillis, change, difference, data }) => html`<details key=${version} open=${version === current || undefined}>
       <summary>
         <strong>Version ${version}${version === current && ' (current)'}</strong>
-        <span class="note">${timeMillis > 0 && html` <${Ago} millis=${timeMillis} />`}${change?.name && ', by ' + change.name}</span>
+        <span class="note">${timeMillis > 0 && html` <${Ago} millis=${timeMillis} />`}${change?.name && `, by ${change.name}`}</span>
         ${hasPreview(change) && html`<div class="data"><${Replaced} ...${change} /></div>`}
       </summary>
       ${(difference || !hasPreview(change)) && html`<${Difference} lines=${difference} />`}
       ${change && html`<${Note}>Written at ${clock(timeMillis)} by <${Actor} row=${change} /> from ${change.address}.<//>`}
       ${version !== current && data != null && html`<p>
-        <${EditButton} edit=${{ title: 'Roll back to version ' + version, action: 'SET', path, data }}>Roll back to version ${version}<//>
+        <${EditButton} edit=${{ title: `Roll back to version ${version}`, action: 'SET', path, data }}>Roll back to version ${version}<//>
       </p>`}
     </details>`)}
     ${pager}

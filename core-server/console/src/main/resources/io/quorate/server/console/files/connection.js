@@ -27,7 +27,7 @@ export function Age({ overview }) {
   const state = useShared();
   const age = useAge();
   const tone = state.offline || overview.problem ? 'bad' : isOld(state, overview) ? '' : 'good';
-  return age && html`<span class="age"><span class=${'dot ' + tone} />${state.paused ? 'Paused, updated' : 'Updated'} ${age} ago</span>`;
+  return age && html`<span class="age"><span class=${`dot ${tone}`} />${state.paused ? 'Paused, updated' : 'Updated'} ${age} ago</span>`;
 }
 
 /**
@@ -64,12 +64,14 @@ export function Outage({ overview, problem }) {
   const age = useAge();
   const known = useRef(new Map()); // a server that is silent now may answer the browser
   const servers = overview.data?.servers ?? [];
-  servers.filter((server) => server.report?.console).forEach((server) => known.current.set(server.id, server));
+  for (const server of servers) {
+    if (server.report?.console) known.current.set(server.id, server);
+  }
   const own = ownOf(overview, me);
   const others = servers.filter(({ id }) => id !== me?.server && known.current.has(id)).map(({ id }) => known.current.get(id));
-  const name = me ? 'Server ' + me.server : 'The server';
+  const name = me ? `Server ${me.server}` : 'The server';
 
-  const failure = offline ? name + ' does not answer.' : me ? overview.problem : problem;
+  const failure = offline ? `${name} does not answer.` : me ? overview.problem : problem;
   if (failure) {
     return html`<div class="outage">
       <${Icon} name="bad" />

@@ -60,7 +60,7 @@ export function EditDialog({ edit }) {
     event?.preventDefault();
     const request = {
       action: edit.action,
-      path: creates ? (edit.path === '/' ? '' : edit.path) + '/' + draft.name : edit.path,
+      path: creates ? `${edit.path === '/' ? '' : edit.path}/${draft.name}` : edit.path,
       data: edit.asks ? toBase64(hasCrLf ? draft.text.replace(/\r?\n/g, '\r\n') : draft.text) : edit.data,
     };
     const { data, problem } = await call('preview', request);

@@ -53,9 +53,9 @@ function Numbers({ locks, rows }) {
   const spans = longestFirst(rows.flatMap((row) => row.spans));
   return html`<${Tiles} tiles=${[
     { label: 'Locks in use', value: number(locks.length), note: count(locks.reduce((sum, lock) => sum + lock.holders, 0), 'holder') },
-    { label: 'Waiters', value: number(contended.reduce((sum, lock) => sum + lock.waiters, 0)), note: 'for ' + count(contended.length, 'lock') },
+    { label: 'Waiters', value: number(contended.reduce((sum, lock) => sum + lock.waiters, 0)), note: `for ${count(contended.length, 'lock')}` },
     { label: 'Longest wait now', value: first ? timeOf(first.request) : '–', note: first?.lock.path, tone: first?.lock.blocks ? 'weak' : '' },
-    { label: 'Median hold', value: spans.length > 0 ? lengthOf(spans[spans.length >> 1]) : '–', note: 'of ' + count(spans.length, 'grant') },
+    { label: 'Median hold', value: spans.length > 0 ? lengthOf(spans[spans.length >> 1]) : '–', note: `of ${count(spans.length, 'grant')}` },
   ]} />`;
 }
 
@@ -82,7 +82,7 @@ const Owners = ({ requests, total }) => html`${
 function timeOf({ holds, heldSinceMillis, requestedMillis }) {
   if (!requestedMillis) return 'unknown';
   if (!holds) return since(requestedMillis);
-  return heldSinceMillis ? since(heldSinceMillis) : 'at most ' + since(requestedMillis);
+  return heldSinceMillis ? since(heldSinceMillis) : `at most ${since(requestedMillis)}`;
 }
 
 export function Lock({ parameters, view }) {
@@ -115,11 +115,11 @@ function Present({ lock }) {
       {
         label: leads ? 'Leader' : 'Holder',
         value: holder ? html`<${ClientLink} id=${holder.owner.session} name=${holder.owner.name} />` : 'nobody',
-        note: lock.holders > 1 ? `and ${number(lock.holders - 1)} more` : address && 'at ' + address,
+        note: lock.holders > 1 ? `and ${number(lock.holders - 1)} more` : address && `at ${address}`,
       },
-      { label: leads ? 'Has led for' : 'Held for', value: holder ? timeOf(holder) : '–', note: holder?.heldSinceMillis > 0 && 'since ' + clock(holder.heldSinceMillis) },
+      { label: leads ? 'Has led for' : 'Held for', value: holder ? timeOf(holder) : '–', note: holder?.heldSinceMillis > 0 && `since ${clock(holder.heldSinceMillis)}` },
       { label: 'Fencing token', value: html`<span class="token">${holder?.owner.token || '–'}</span>` },
-      { label: leads ? 'Next in line' : 'Waiters', value: number(lock.waiters), note: waiter && 'the first for ' + timeOf(waiter), tone: lock.blocks ? 'weak' : '' },
+      { label: leads ? 'Next in line' : 'Waiters', value: number(lock.waiters), note: waiter && `the first for ${timeOf(waiter)}`, tone: lock.blocks ? 'weak' : '' },
     ]} />`;
 }
 

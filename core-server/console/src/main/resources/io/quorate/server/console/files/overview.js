@@ -65,7 +65,7 @@ function Numbers({ overview: { servers, sessions, znodes, warnings, leader }, su
 }
 
 const memoryShare = (report) => (report.memoryBudgetBytes > 0 ? report.stateBytes / report.memoryBudgetBytes : 0);
-const percent = (share) => (share < 0.01 ? '< 1%' : Math.floor(100 * share) + '%');
+const percent = (share) => (share < 0.01 ? '< 1%' : `${Math.floor(100 * share)}%`);
 
 function showServers() {
   const table = document.querySelector('.servers');
@@ -81,13 +81,13 @@ function Attention({ warnings, summary: { data, problem }, old }) {
     ...(data?.findings ?? []).map(({ kind, path, severe, text, next, sinceMillis }) => ({
       key: kind + path + next,
       severe,
-      text: html`<a class="path" href=${toRecipe(kind, path)}>${path}</a> ${text}${sinceMillis > 0 && ' for ' + since(sinceMillis)}.`,
+      text: html`<a class="path" href=${toRecipe(kind, path)}>${path}</a> ${text}${sinceMillis > 0 && ` for ${since(sinceMillis)}`}.`,
       next,
       link: html`<a class="quiet" href=${to(RECIPES[kind].list)}>${RECIPES[kind].title}</a>`,
     })),
   ].sort((one, other) => other.severe - one.severe);
   const [shown, pager] = usePages(all, [8, 4]);
-  const gaps = problem ? ['Locks, services, configuration and queues were not checked. ' + problem] : (data?.gaps ?? []);
+  const gaps = problem ? [`Locks, services, configuration and queues were not checked. ${problem}`] : (data?.gaps ?? []);
   const row = (tone, text, next, link, key) => html`<li key=${key} class=${tone}>
     <${Icon} name=${tone} /><div><p><strong>${text}</strong></p> <p class="note">${next}</p></div>${link}
   </li>`;
@@ -153,15 +153,15 @@ function Chart({ field, servers }) {
   const format = (value) => (value == null ? '–' : value < 10 ? value.toFixed(1) : number(value));
 
   useEffect(() => {
-    const axis = { stroke: css('--muted'), grid: { stroke: css('--line'), width: 1 }, ticks: { show: false }, font: '11px ' + css('--sans')() };
+    const axis = { stroke: css('--muted'), grid: { stroke: css('--line'), width: 1 }, ticks: { show: false }, font: `11px ${css('--sans')()}` };
     const size = () => ({ width: box.current?.clientWidth ?? 0, height: CHART_HEIGHT });
     plot.current = new uPlot({
       ...size(),
       cursor: { drag: { x: false }, y: false },
-      scales: { y: { range: (chart, min, max) => [0, Math.max(1, (max ?? 0) * 1.1)] } },
+      scales: { y: { range: (_chart, _min, max) => [0, Math.max(1, (max ?? 0) * 1.1)] } },
       axes: [{ ...axis, size: 24, space: 70, values: '{HH}:{mm}', incrs: [60, 120, 300] }, { ...axis, size: 44 }],
       legend: { show: false },
-      series: [{}, ...ids.map((id, index) => ({ stroke: css('--plot'), fill: css('--plot-area'), dash: dashOf(index).map((length) => length * devicePixelRatio), width: 1.25, points: { show: false } }))],
+      series: [{}, ...ids.map((_id, index) => ({ stroke: css('--plot'), fill: css('--plot-area'), dash: dashOf(index).map((length) => length * devicePixelRatio), width: 1.25, points: { show: false } }))],
     }, [[], ...ids.map(() => [])], box.current);
     const observer = new ResizeObserver(() => plot.current.setSize(size()));
     observer.observe(box.current);

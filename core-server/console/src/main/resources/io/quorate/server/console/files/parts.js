@@ -43,7 +43,7 @@ export const since = (millis) => duration(now() - millis);
 /** Adds the day unless it is today, because the journal of a quiet ensemble reaches back for weeks. */
 export function clock(millis) {
   const date = new Date(millis);
-  const day = date.toDateString() === new Date(now()).toDateString() ? '' : date.toLocaleDateString('en-GB', { day: 'numeric', month: 'short' }) + ', ';
+  const day = date.toDateString() === new Date(now()).toDateString() ? '' : `${date.toLocaleDateString('en-GB', { day: 'numeric', month: 'short' })}, `;
   return day + date.toLocaleTimeString('en-GB');
 }
 
@@ -52,7 +52,7 @@ export const Ago = ({ millis }) =>
 
 // ---- links
 
-export const to = (view, parameters = {}) => '#/' + view + queryOf(parameters);
+export const to = (view, parameters = {}) => `#/${view}${queryOf(parameters)}`;
 
 export const parentOf = (path) => path.slice(0, path.lastIndexOf('/')) || '/';
 
@@ -90,7 +90,7 @@ const ICONS = {
 export const Icon = ({ name }) => html`<svg class="icon" viewBox="0 0 20 20" aria-hidden="true"><path d=${ICONS[name]} /></svg>`;
 
 /** The tones are those of the key in the navigation: good, weak, bad, holds and changed. */
-export const Badge = ({ tone = '', children }) => html`<span class=${'badge ' + tone}>${children}</span>`;
+export const Badge = ({ tone = '', children }) => html`<span class=${`badge ${tone}`}>${children}</span>`;
 
 /** The top of a view. The parent is [address, text] of the list that it belongs to. */
 export const Heading = ({ title, parent, isPath, badge, children }) => html`<div class="heading">
@@ -107,7 +107,7 @@ export const Section = ({ title, tools, children }) =>
 export const Note = ({ children }) => html`<p class="note">${children}</p>`;
 
 export const Notice = ({ tone = '', children }) =>
-  html`<div class=${'notice ' + tone}><${Icon} name=${tone || 'unknown'} /><p>${children}</p></div>`;
+  html`<div class=${`notice ${tone}`}><${Icon} name=${tone || 'unknown'} /><p>${children}</p></div>`;
 
 /** Says why a list may lack entries. */
 export const Gaps = ({ gaps }) => gaps.length > 0 && html`<${Notice}><strong>This is incomplete.</strong> ${gaps.join(' ')}<//>`;
@@ -120,7 +120,7 @@ export const Empty = ({ icon, title, code, children }) => html`<div class="empty
 /** Tiles are { label, value, note, tone, href }. The tone belongs to the note. */
 export const Tiles = ({ tiles }) => html`<div class="tiles">
   ${tiles.map(({ label, value, note, tone = '', href }) => html`<${href ? 'a' : 'div'} class="tile" href=${href}>
-    <span class="label">${label}</span> <strong>${value}</strong> ${note && html`<span class=${'state ' + tone}>${note}</span>`}
+    <span class="label">${label}</span> <strong>${value}</strong> ${note && html`<span class=${`state ${tone}`}>${note}</span>`}
   <//>`)}
 </div>`;
 
@@ -212,7 +212,7 @@ export function Difference({ lines }) {
   const tags = { '-': 'del', '+': 'ins' };
   const shown = lines.filter((line, index) => index > 0 || !line.startsWith('@@'));
   return html`<pre class="difference" tabindex="0">
-    ${shown.map((line) => html`<${tags[line[0]] ?? 'span'}>${line.startsWith('@@') ? '⋯' : line[0] + ' ' + line.slice(1)}<//>`)}
+    ${shown.map((line) => html`<${tags[line[0]] ?? 'span'}>${line.startsWith('@@') ? '⋯' : `${line[0]} ${line.slice(1)}`}<//>`)}
   </pre>`;
 }
 

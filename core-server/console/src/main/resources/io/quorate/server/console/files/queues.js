@@ -25,7 +25,7 @@ export const Queue = ({ parameters }) => html`<${RecipeDetail} kind="QUEUE" para
 
 const Items = ({ queue: { path, ready, inFlight, delayed, dead, oldest, deadLetters } }) => html`
   <${Tiles} tiles=${[
-    { label: 'Ready', value: number(ready), note: oldest && 'the oldest for ' + since(oldest.sinceMillis) },
+    { label: 'Ready', value: number(ready), note: oldest && `the oldest for ${since(oldest.sinceMillis)}` },
     { label: 'In flight', value: number(inFlight) },
     { label: 'Delayed', value: number(delayed) },
     { label: 'Dead letters', value: number(dead), note: dead > 0 && 'to requeue or delete', tone: 'weak' },
@@ -44,6 +44,6 @@ const Items = ({ queue: { path, ready, inFlight, delayed, dead, oldest, deadLett
         <${EditButton} edit=${{ title: 'Requeue', action: 'REQUEUE', path: item.path }}>Requeue<//>${' '}
         <${EditButton} edit=${{ title: 'Delete', action: 'DELETE', path: item.path }}>Delete<//>`, 'short wide'],
     ].filter(Boolean)} />
-    ${dead > deadLetters.length && html`<${Note}>These are the first ${deadLetters.length}. <${TreeLink} path=${path + '/dead'} /><//>`}
+    ${dead > deadLetters.length && html`<${Note}>These are the first ${deadLetters.length}. <${TreeLink} path=${`${path}/dead`} /><//>`}
     ${dead > 0 && html`<${EditHint}>requeue or delete them<//>`}
   <//>`;

@@ -12,7 +12,7 @@ function optionsOf({ recipes, clients, znodes }) {
     ...clients.map(({ name, session, sessions }) => ({
       icon: 'clients',
       text: name || session,
-      where: sessions === 1 ? 'Clients' : 'Clients, ' + count(sessions, 'session'),
+      where: sessions === 1 ? 'Clients' : `Clients, ${count(sessions, 'session')}`,
       href: sessions === 1 ? to('client', { id: session }) : to('clients', { q: name }),
     })),
     ...znodes.map(({ path }) => ({ icon: 'tree', text: path, where: 'Tree', href: to('tree', { path }) })),
@@ -40,7 +40,7 @@ export function SearchBox() {
     const timer = setTimeout(setQ, TYPING_MILLIS, text.trim());
     return () => clearTimeout(timer);
   }, [text]);
-  useEffect(() => document.getElementById('match-' + active)?.scrollIntoView({ block: 'nearest' }), [active]);
+  useEffect(() => document.getElementById(`match-${active}`)?.scrollIntoView({ block: 'nearest' }), [active]);
   useEffect(() => {
     function shortcut(event) {
       if (event.key === '/' && !event.ctrlKey && !event.metaKey && !event.target.closest('input, textarea, select, dialog')) {
@@ -68,19 +68,19 @@ export function SearchBox() {
   }
 
   const status = problem ?? (!data ? 'Loading…'
-    : data.gaps.length > 0 ? 'This search is incomplete. ' + data.gaps.join(' ')
-    : options.length === 0 ? 'Nothing matches.' : count(options.length, 'result') + '.');
+    : data.gaps.length > 0 ? `This search is incomplete. ${data.gaps.join(' ')}`
+    : options.length === 0 ? 'Nothing matches.' : `${count(options.length, 'result')}.`);
   return html`<div class="search" role="search">
     <${Icon} name="search" />
     <input ref=${input} role="combobox" aria-label="Search paths, clients and services" placeholder="Search paths, clients and services"
       aria-keyshortcuts="/" aria-autocomplete="list" aria-controls="matches" aria-expanded=${isOpen && options.length > 0}
-      aria-activedescendant=${isOpen && options[active] ? 'match-' + active : undefined}
+      aria-activedescendant=${isOpen && options[active] ? `match-${active}` : undefined}
       autocomplete="off" spellcheck=${false} maxlength="256" value=${text} onInput=${(event) => setText(event.target.value)}
       onKeyDown=${press} onFocus=${() => setFocused(true)} onBlur=${() => setFocused(false)} />
     <kbd aria-hidden="true">/</kbd>
     <div class="matches" hidden=${!isOpen} onMouseDown=${(event) => event.preventDefault()}>
       <ul id="matches" role="listbox" aria-label="Results" hidden=${options.length === 0}>
-        ${options.map((option, index) => html`<li id=${'match-' + index} role="option" aria-selected=${index === active} onClick=${() => open(option)}>
+        ${options.map((option, index) => html`<li id=${`match-${index}`} role="option" aria-selected=${index === active} onClick=${() => open(option)}>
           <${Icon} name=${option.icon} /><span class="path"><${Marked} text=${option.text} wanted=${q} /></span> <span class="note">${option.where}</span>
         </li>`)}
       </ul>

@@ -18,7 +18,7 @@ const PADDING_PIXELS = 4;
 /** Readers and the holders of permits may overlap. */
 const isShared = (span) => span.mode !== '' && span.mode !== 'write';
 
-export const modeOf = (mode) => mode && (isNaN(mode) ? mode : count(Number(mode), 'permit'));
+export const modeOf = (mode) => mode && (Number.isNaN(Number(mode)) ? mode : count(Number(mode), 'permit'));
 
 /** Puts spans that overlap, such as those of readers, into different levels. */
 function inLevels(spans) {
@@ -94,7 +94,7 @@ export function Timeline({ chart: { fromMillis, rows, elections }, locks, kind }
   const endMillis = now();
   const startMillis = Math.max(fromMillis, Math.min(endMillis - SHOWN_MILLIS_MIN, ...all.map((span) => span.fromMillis)));
   const share = (millis) => Math.min(1, Math.max(0, (millis - startMillis) / (endMillis - startMillis)));
-  const place = (from, until) => ({ left: 100 * share(from) + '%', width: 100 * (share(until) - share(from)) + '%' });
+  const place = (from, until) => ({ left: `${100 * share(from)}%`, width: `${100 * (share(until) - share(from))}%` });
   const step = 1000 * (TICK_SECONDS.find((seconds) => width * share(startMillis + 1000 * seconds) >= TICK_PIXELS_MIN) ?? TICK_SECONDS.at(-1));
   const ticks = [];
   for (let millis = endMillis; millis >= startMillis; millis -= step) ticks.push(millis);
@@ -118,7 +118,7 @@ export function Timeline({ chart: { fromMillis, rows, elections }, locks, kind }
     const tone = span.toMillis ? '' : blocking.has(row.path) ? 'weak' : 'holds';
     return html`<a class=${`span ${tone} ${isShared(span) ? 'shared' : ''} ${pointed === name ? 'pointed' : ''}`} tabindex="-1"
       href=${session ? to('client', { id: session }) : undefined}
-      title=${`${name}: ${span.mode && modeOf(span.mode) + ', '}${lengthOf(span)}, token ${token || 'unknown'}`}
+      title=${`${name}: ${span.mode && `${modeOf(span.mode)}, `}${lengthOf(span)}, token ${token || 'unknown'}`}
       onPointerEnter=${() => setPointed(name)} onPointerLeave=${() => setPointed()}
       style=${{ ...place(from, until), '--level': span.level }}>${labelOf(name || session, modeOf(span.mode), width * (share(until) - share(from)))}</a>`;
   }
@@ -132,10 +132,10 @@ export function Timeline({ chart: { fromMillis, rows, elections }, locks, kind }
         ${sharer && html`<span class="note">${sharer.mode === 'read' ? 'readers share it' : 'semaphore'}</span>`}
       </div>`}
       <div class="track" aria-hidden="true" style=${{ '--levels': 1 + Math.max(...spans.map((span) => span.level)) }}>
-        ${ticks.map((millis) => html`<span class="tick" style=${{ left: 100 * share(millis) + '%' }} />`)}
+        ${ticks.map((millis) => html`<span class="tick" style=${{ left: `${100 * share(millis)}%` }} />`)}
         ${row.knownFromMillis > startMillis && html`<span class="unrecorded" title="Not recorded" style=${place(startMillis, row.knownFromMillis)} />`}
         ${spans.map((span) => bar(row, span))}
-        ${marks.map((election) => html`<span class="election" title=${election.text} style=${{ left: 100 * share(election.timeMillis) + '%' }} />`)}
+        ${marks.map((election) => html`<span class="election" title=${election.text} style=${{ left: `${100 * share(election.timeMillis)}%` }} />`)}
       </div>
     </div>`;
   });
@@ -146,7 +146,7 @@ export function Timeline({ chart: { fromMillis, rows, elections }, locks, kind }
       <div class="row" aria-hidden="true">
         <div class="axis" ref=${axis}>
           ${ticks.filter((millis) => width * share(millis) > TICK_PIXELS_MIN / 3).map((millis) =>
-            html`<span style=${{ left: 100 * share(millis) + '%' }}>${millis === endMillis ? clock(millis) : tickLabel(endMillis - millis, step)}</span>`)}
+            html`<span style=${{ left: `${100 * share(millis)}%` }}>${millis === endMillis ? clock(millis) : tickLabel(endMillis - millis, step)}</span>`)}
         </div>
       </div>
       ${pager}

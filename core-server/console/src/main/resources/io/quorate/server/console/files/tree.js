@@ -15,7 +15,7 @@ const ITEM = '[role=treeitem]';
 
 function lineOf(path) {
   const names = path.split('/').filter(Boolean).slice(0, LEVELS_OPENED_MAX);
-  return ['/', ...names.map((name, index) => '/' + names.slice(0, index + 1).join('/'))];
+  return ['/', ...names.map((_name, index) => `/${names.slice(0, index + 1).join('/')}`)];
 }
 
 export function Tree({ parameters }) {
@@ -155,7 +155,7 @@ function Details({ znode: { row, stat, value, acl, quotas, owner, ownerName, rec
       ['Subtree', `${count(row.znodes, 'znode')}, ${bytes(row.bytes)}`],
       ['Watched by', html`<${Watchers} path=${path} />`],
       ['Access control list', acl.map(inWords).join('; ')],
-      ...quotas.map((quota) => ['Quota of ' + quota.path, describe(quota)]),
+      ...quotas.map((quota) => [`Quota of ${quota.path}`, describe(quota)]),
     ]} />
     <p class="stat">
       ${['version', 'cversion', 'aversion', 'czxid', 'mzxid', 'pzxid'].map((name) => html`<span>${name} <span class="data">${stat[name]}</span></span> `)}
@@ -167,7 +167,7 @@ function Details({ znode: { row, stat, value, acl, quotas, owner, ownerName, rec
 function inWords(entry) {
   const permissions = { c: 'create', d: 'delete', r: 'read', w: 'write', a: 'administer' };
   const colon = entry.lastIndexOf(':');
-  if (entry.length - colon > Object.keys(permissions).length) return entry.slice(0, colon) + ' may do everything';
+  if (entry.length - colon > Object.keys(permissions).length) return `${entry.slice(0, colon)} may do everything`;
   return `${entry.slice(0, colon)} may ${[...entry.slice(colon + 1)].map((letter) => permissions[letter]).join(', ') || 'do nothing'}`;
 }
 
