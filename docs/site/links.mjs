@@ -3,13 +3,22 @@ import path from 'node:path';
 
 /** Returns a message for each link within a generated site whose file or anchor is missing. */
 export function deadLinks(site) {
-  const files = new Set(fs.readdirSync(site, { recursive: true }).filter((file) => fs.statSync(path.join(site, file)).isFile()));
+  const files = new Set(
+    fs.readdirSync(site, { recursive: true }).filter((file) => fs.statSync(path.join(site, file)).isFile()),
+  );
   const pages = new Map();
   for (const file of [...files].filter((name) => name.endsWith('.html'))) {
     // Generators quote each attribute and escape the bracket in text, so patterns can find the tags.
-    const tags = fs.readFileSync(path.join(site, file), 'utf8').match(/<[a-z][^>]*>/g)?.join('') ?? '';
+    const tags =
+      fs
+        .readFileSync(path.join(site, file), 'utf8')
+        .match(/<[a-z][^>]*>/g)
+        ?.join('') ?? '';
     const values = (pattern) => [...tags.matchAll(pattern)].map(([, value]) => decodeEntities(value));
-    pages.set(file, { anchors: new Set(values(/\sid="([^"]*)"/g)), links: new Set(values(/\s(?:href|src)="([^"]*)"/g)) });
+    pages.set(file, {
+      anchors: new Set(values(/\sid="([^"]*)"/g)),
+      links: new Set(values(/\s(?:href|src)="([^"]*)"/g)),
+    });
   }
   const dead = [];
   for (const [file, { links }] of pages) {

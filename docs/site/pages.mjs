@@ -5,7 +5,16 @@ export const OPENAPI = 'core-server/http/src/main/resources/io/quorate/server/ht
 
 /** Matches a code block, a code span, or the target of a link, which is the only group. */
 const LINK = /^ *```[\s\S]*?^ *```|`[^`\n]*`|(?<=]\()([^)\s]+)(?=\))/gm;
-const LANGUAGES = { java: 'java', json: 'json', mjs: 'js', proto: 'proto', py: 'python', sh: 'sh', xml: 'xml', yaml: 'yaml' };
+const LANGUAGES = {
+  java: 'java',
+  json: 'json',
+  mjs: 'js',
+  proto: 'proto',
+  py: 'python',
+  sh: 'sh',
+  xml: 'xml',
+  yaml: 'yaml',
+};
 
 /** Writes the sources of the site: the README, and every file of the repository that its links lead to. */
 export class Pages {
@@ -43,7 +52,8 @@ export class Pages {
 
   /** Returns the path of a file on the site, and a function that makes its content. */
   #page(file) {
-    const linked = (markdown, from = file) => markdown.replace(LINK, (match, link) => (link ? this.address(from, link) : match));
+    const linked = (markdown, from = file) =>
+      markdown.replace(LINK, (match, link) => (link ? this.address(from, link) : match));
     if (file === OPENAPI) {
       return ['docs/http-reference.md', () => operations(JSON.parse(read(file)))];
     } else if (file.endsWith('.md')) {
@@ -82,9 +92,19 @@ export function title(file) {
 function operations({ info, paths }) {
   const sections = new Map();
   for (const [endpoint, methods] of Object.entries(paths)) {
-    for (const [method, { tags: [tag], operationId, summary }] of Object.entries(methods)) {
+    for (const [
+      method,
+      {
+        tags: [tag],
+        operationId,
+        summary,
+      },
+    ] of Object.entries(methods)) {
       const link = `<a href="/openapi/?tag/${tag}/operation/${operationId}" target="_self">Request and response</a>`;
-      sections.set(tag, `${sections.get(tag) ?? `## ${tag}\n\n`}### ${method.toUpperCase()} ${endpoint}\n\n${summary} ${link}\n\n`);
+      sections.set(
+        tag,
+        `${sections.get(tag) ?? `## ${tag}\n\n`}### ${method.toUpperCase()} ${endpoint}\n\n${summary} ${link}\n\n`,
+      );
     }
   }
   return `# HTTP reference

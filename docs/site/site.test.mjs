@@ -28,10 +28,17 @@ test('each kind of dead link is reported, and no other link', () => {
   write({
     'index.html': '<h1 id="top">A link in text: href="/missing"</h1><img src="missing.png">',
     'docs/picture.svg': '',
-    'docs/page.html': `<h1 id="&lt;init&gt;()"></h1>${[...dead, ...alive].map((link) => `<a href="${link}"></a>`).join('')}`,
+    'docs/page.html': `<h1 id="&lt;init&gt;()"></h1>${[...dead, ...alive]
+      .map((link) => `<a href="${link}"></a>`)
+      .join('')}`,
   });
 
-  assert.deepEqual(deadLinks('.').map((message) => message.match(/to (.*), which/)[1]).sort(), [...dead, 'missing.png'].sort());
+  assert.deepEqual(
+    deadLinks('.')
+      .map((message) => message.match(/to (.*), which/)[1])
+      .sort(),
+    [...dead, 'missing.png'].sort(),
+  );
 });
 
 test('a link to a missing file is a problem, except in code', () => {

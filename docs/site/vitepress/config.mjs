@@ -1,7 +1,10 @@
 import sidebar from './sidebar.json';
 
 // Most readers search for a task, so the internals come last. VitePress sends the function to the browser as text.
-const internals = sidebar.at(-1).items.flatMap((item) => [item, ...(item.items ?? [])]).map(({ link }) => link.replace(/md$/, 'html'));
+const internals = sidebar
+  .at(-1)
+  .items.flatMap((item) => [item, ...(item.items ?? [])])
+  .map(({ link }) => link.replace(/md$/, 'html'));
 const lastPages = JSON.stringify([...internals, '/CHANGELOG']);
 const boostDocument = new Function('id', `return ${lastPages}.some((page) => id.startsWith(page)) ? 0.1 : 1`);
 
@@ -16,7 +19,13 @@ export default {
   vite: { build: { chunkSizeWarningLimit: 4096 } },
   markdown: {
     // The pages must look the same in a checkout: GitHub's anchors, and no special meaning for braces.
-    anchor: { slugify: (heading) => heading.toLowerCase().replace(/[^\p{L}\p{N}_ -]/gu, '').replaceAll(' ', '-') },
+    anchor: {
+      slugify: (heading) =>
+        heading
+          .toLowerCase()
+          .replace(/[^\p{L}\p{N}_ -]/gu, '')
+          .replaceAll(' ', '-'),
+    },
     attrs: { disable: true },
     languageAlias: { haproxy: 'nginx' },
     config(markdown) {

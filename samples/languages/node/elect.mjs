@@ -5,7 +5,8 @@ const owner = process.argv[2];
 const quorate = new Quorate();
 
 async function lead(term) {
-  while (!term.recalled) { // "quorate leader depose" recalls the leader
+  while (!term.recalled) {
+    // "quorate leader depose" recalls the leader
     const timeout = term.remaining();
     console.log(`exporting with token ${term.fencingToken}`);
     const write = { path: '/billing/exporter', value: owner, guard: term.guard };

@@ -35,8 +35,10 @@ export class Quorate {
     for (let sent = performance.now(); sent < end; sent = performance.now()) {
       const index = this.#current;
       const limit = Math.min(wait + Math.min(2000, timeout / 3), end - sent);
-      const [status, reply] = await this.#send(this.#servers[index], endpoint, body, headers, limit)
-        .catch((error) => [503, error.message]);
+      const [status, reply] = await this.#send(this.#servers[index], endpoint, body, headers, limit).catch((error) => [
+        503,
+        error.message,
+      ]);
       if (![502, 503, 504].includes(status)) {
         const answer = JSON.parse(reply);
         if (status !== 200) throw new Problem(answer.code, answer.detail);
@@ -92,8 +94,7 @@ export class Quorate {
       return await use(lease);
     } finally {
       // After a failure, the lease ends by itself.
-      await this.call('/v1/leases/revoke', { lease: lease.lease }, { timeout: lease.ttlMillis / 3 })
-        .catch(() => {});
+      await this.call('/v1/leases/revoke', { lease: lease.lease }, { timeout: lease.ttlMillis / 3 }).catch(() => {});
     }
   }
 

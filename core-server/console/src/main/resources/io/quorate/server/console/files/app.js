@@ -47,7 +47,13 @@ const VIEWS = new Map([
   ['change', [Change, 'changes']],
 ]);
 
-const COLORS = { good: 'Healthy', weak: 'Needs attention', bad: 'Failed or unsafe', holds: 'Holds or leads', changed: 'New value' };
+const COLORS = {
+  good: 'Healthy',
+  weak: 'Needs attention',
+  bad: 'Failed or unsafe',
+  holds: 'Holds or leads',
+  changed: 'New value',
+};
 
 function useAddress() {
   const [hash, setHash] = useState(location.hash);
@@ -96,11 +102,14 @@ function SignIn({ me }) {
   return html`<${Heading} title="Sign in" />
     <section class="narrow">
       <form class="stacked" onSubmit=${submit}>
-        <p>${me.identities.length > 0 && !me.mayView
-          ? `${me.identities.join(', ')} does not have the role viewer. An admin can add it to auth.viewers.`
-          : 'Use a password or a token of this ensemble. You need the role viewer, or operator to edit.'}</p>
+        <p>${
+          me.identities.length > 0 && !me.mayView
+            ? `${me.identities.join(', ')} does not have the role viewer. An admin can add it to auth.viewers.`
+            : 'Use a password or a token of this ensemble. You need the role viewer, or operator to edit.'
+        }</p>
         <label>User (empty for a token) <input name="user" autocomplete="username" /></label>
-        <label>Password or token <input name="secret" type="password" autocomplete="current-password" required /></label>
+        <label>Password or token <input name="secret" type="password"
+          autocomplete="current-password" required /></label>
         ${problem && html`<p class="problem" role="alert">${problem}</p>`}
         <button class="primary">Sign in</button>
       </form>
@@ -108,17 +117,27 @@ function SignIn({ me }) {
 }
 
 function Navigation({ tab, overview, summary }) {
-  const tallies = Object.fromEntries(Object.entries(summary?.tallies ?? {}).map(([kind, tally]) => [RECIPES[kind].list, tally]));
+  const tallies = Object.fromEntries(
+    Object.entries(summary?.tallies ?? {}).map(([kind, tally]) => [RECIPES[kind].list, tally]),
+  );
   if (overview) {
     tallies.clients = { recipes: overview.sessions };
-    tallies[''] = { findings: overview.warnings.length + Object.values(tallies).reduce((sum, each) => sum + (each.findings ?? 0), 0) };
+    tallies[''] = {
+      findings: overview.warnings.length + Object.values(tallies).reduce((sum, each) => sum + (each.findings ?? 0), 0),
+    };
   }
   return html`<nav aria-label="Views">
-    ${Object.entries(TABS).map(([each, title]) => html`<a href=${to(each)} class=${each === 'clients' ? 'apart' : ''} aria-current=${each === tab ? 'page' : undefined}>
+    ${Object.entries(TABS).map(
+      ([each, title]) => html`<a href=${to(each)} class=${each === 'clients' ? 'apart' : ''}
+        aria-current=${each === tab ? 'page' : undefined}>
       <${Icon} name=${each} /><span class="name">${title}</span>
-      ${tallies[each]?.findings > 0 && html`<span class="flag" title="Needs attention"><span class="hidden">, needs attention</span></span>`}
+      ${
+        tallies[each]?.findings > 0 &&
+        html`<span class="flag" title="Needs attention"><span class="hidden">, needs attention</span></span>`
+      }
       ${tallies[each]?.recipes >= 0 && html`<span class="count">${number(tallies[each].recipes)}</span>`}
-    </a>`)}
+    </a>`,
+    )}
   </nav>`;
 }
 
@@ -155,24 +174,35 @@ function App() {
     </div>
     <header>
       ${me?.mayView && html`<${SearchBox} />`}
-      ${me && html`<div class="tools">
+      ${
+        me &&
+        html`<div class="tools">
         <${Age} overview=${overview} />
-        ${me.mayView && html`<button onClick=${() => update({ paused: !paused, revision: revision + (paused ? 1 : 0) })}>
+        ${
+          me.mayView &&
+          html`<button onClick=${() => update({ paused: !paused, revision: revision + (paused ? 1 : 0) })}>
           ${paused ? 'Resume' : 'Pause'}
-        </button>`}
+        </button>`
+        }
         <${EditingSwitch} />
-        ${authorization
-          ? html`<button onClick=${() => update({ me: null, authorization: null, editing: null })}>Sign out</button>`
-          : me.mayView && !me.mayEdit && html`<button onClick=${() => setSignsIn(true)}>Sign in</button>`}
-      </div>`}
+        ${
+          authorization
+            ? html`<button onClick=${() => update({ me: null, authorization: null, editing: null })}>Sign out</button>`
+            : me.mayView && !me.mayEdit && html`<button onClick=${() => setSignsIn(true)}>Sign in</button>`
+        }
+      </div>`
+      }
     </header>
     <main ref=${main} tabindex="-1">
       <p class=${announcement ? 'announcement' : 'hidden'} role="status">${announcement}</p>
       <${Outage} overview=${overview} problem=${problem} />
       ${!me && !problem && html`<p class="note loading">Loading…</p>`}
-      ${me && (me.mayView && !signsIn
-        ? html`<${View} key=${page} parameters=${parameters} view=${name} overview=${overview} summary=${summary} />`
-        : html`<${SignIn} me=${me} />`)}
+      ${
+        me &&
+        (me.mayView && !signsIn
+          ? html`<${View} key=${page} parameters=${parameters} view=${name} overview=${overview} summary=${summary} />`
+          : html`<${SignIn} me=${me} />`)
+      }
       <p class="held" aria-hidden="true">Updates pause while you are in this list.</p>
       ${edit && html`<${EditDialog} edit=${edit} />`}
     </main>

@@ -1,10 +1,40 @@
 // The journal: who changed what and when.
 import { useApi } from './api.js';
-import { Ago, Badge, ClientLink, Difference, EditButton, EditHint, Facts, Filters, Heading, Loaded, Notice, Section, Table, TreeLink, clock, html, to } from './parts.js';
+import {
+  Ago,
+  Badge,
+  ClientLink,
+  Difference,
+  EditButton,
+  EditHint,
+  Facts,
+  Filters,
+  Heading,
+  Loaded,
+  Notice,
+  Section,
+  Table,
+  TreeLink,
+  clock,
+  html,
+  to,
+} from './parts.js';
 
-const OPERATIONS = [['', 'All operations'], ...['create', 'set', 'delete', 'setAcl', 'setExpiry'].map((name) => [name, name])];
-const PERIODS = [['', 'Whole journal'], ['5', 'Last 5 minutes'], ['60', 'Last hour'], ['360', 'Last 6 hours']];
-const TRAFFIC = [['', 'Without lock and queue traffic'], ['shown', 'With lock and queue traffic'], ['aliases', 'With traffic and lock aliases']];
+const OPERATIONS = [
+  ['', 'All operations'],
+  ...['create', 'set', 'delete', 'setAcl', 'setExpiry'].map((name) => [name, name]),
+];
+const PERIODS = [
+  ['', 'Whole journal'],
+  ['5', 'Last 5 minutes'],
+  ['60', 'Last hour'],
+  ['360', 'Last 6 hours'],
+];
+const TRAFFIC = [
+  ['', 'Without lock and queue traffic'],
+  ['shown', 'With lock and queue traffic'],
+  ['aliases', 'With traffic and lock aliases'],
+];
 const RECENT_MAX = 8;
 const RECENT_EVERY_MILLIS = 4000;
 
@@ -24,8 +54,14 @@ export function Changes({ parameters }) {
       <section class="journal"><${Rows} rows=${rows} pageSizes=${[25, 10]} /></section>
       <${Truncation} millis=${truncatedAtMillis} />
       <p class="buttons">
-        ${parameters.before && html`<a class="button" href=${to('changes', { ...parameters, before: '' })}>Newest changes</a>`}
-        ${more && html`<a class="button" href=${to('changes', { ...parameters, before: rows.at(-1).zxid })}>Older changes</a>`}
+        ${
+          parameters.before &&
+          html`<a class="button" href=${to('changes', { ...parameters, before: '' })}>Newest changes</a>`
+        }
+        ${
+          more &&
+          html`<a class="button" href=${to('changes', { ...parameters, before: rows.at(-1).zxid })}>Older changes</a>`
+        }
       </p>`}<//>`;
 }
 
@@ -39,25 +75,36 @@ export function RecentChanges({ filter }) {
   <//>`;
 }
 
-const Truncation = ({ millis }) => millis > 0 && html`<${Notice}>
+const Truncation = ({ millis }) =>
+  millis > 0 &&
+  html`<${Notice}>
   The journal begins <${Ago} millis=${millis} />. It has dropped older changes to stay within journal.bytes.max.
 <//>`;
 
 function Rows({ rows, pageSizes }) {
   return html`<div class="changes"><${Table} rows=${rows} pageSizes=${pageSizes} empty="The journal has no such change."
     rowClass=${(row) => (row.path ? '' : 'event')} id=${(row) => row.zxid + row.operation + row.path} columns=${[
-      ['Time', (row) => html`<time title=${new Date(row.timeMillis).toString()}>${clock(row.timeMillis)}</time>`, 'short time'],
+      [
+        'Time',
+        (row) => html`<time title=${new Date(row.timeMillis).toString()}>${clock(row.timeMillis)}</time>`,
+        'short time',
+      ],
       ['Operation', (row) => html`<${Badge}>${row.operation}<//>`, 'short'],
-      ['Change', (row) => html`
+      [
+        'Change',
+        (row) => html`
         ${row.path && html`<a class="path" href=${to('change', { zxid: row.zxid, path: row.path })}>${row.path}</a>`}
-        <div class=${row.path ? 'data what' : 'what'}>${summaryOf(row)}</div>`, 'wide change'],
+        <div class=${row.path ? 'data what' : 'what'}>${summaryOf(row)}</div>`,
+        'wide change',
+      ],
       ['Client', (row) => row.path && html`<${Actor} row=${row} />`, 'name'],
     ]} /></div>`;
 }
 
 export function Actor({ row: { session, name, identities } }) {
   const names = identities.filter((identity) => identity !== 'super:'); // the servers' own mark for an admin
-  return html`<${ClientLink} id=${session} name=${session ? name : 'the servers'} />${names.length > 0 && ` (${names.join(', ')})`}`;
+  return html`<${ClientLink} id=${session} name=${session ? name : 'the servers'} />
+  ${names.length > 0 && ` (${names.join(', ')})`}`;
 }
 
 /** Shows the lines that a write has removed and added. Either side can be empty. */
@@ -69,13 +116,17 @@ function summaryOf(row) {
   const { operation, detail, before, after } = row;
   if (operation === 'gap') return GAP;
   if (operation !== 'set') return detail || (operation === 'create' ? after : before);
-  return before != null && before === after ? after : html`<${Replaced} before=${before ?? 'unknown'} after=${after ?? 'unknown'} />`;
+  return before != null && before === after
+    ? after
+    : html`<${Replaced} before=${before ?? 'unknown'} after=${after ?? 'unknown'} />`;
 }
 
 export function Change({ parameters: { zxid, path } }) {
   const result = useApi('change', { zxid, path }, 0);
-  return html`<${Heading} title=${path} isPath parent=${[to('changes'), 'Changes']} badge=${result.data && html`<${Badge}>${result.data.row.operation}<//>`}>
-      <a class="quiet" href=${to('changes', { path, traffic: 'shown' })}>All changes of this path</a><${TreeLink} path=${path} />
+  return html`<${Heading} title=${path} isPath parent=${[to('changes'), 'Changes']}
+    badge=${result.data && html`<${Badge}>${result.data.row.operation}<//>`}>
+      <a class="quiet" href=${to('changes', { path, traffic: 'shown' })}>
+        All changes of this path</a><${TreeLink} path=${path} />
     <//>
     <${Loaded} result=${result}>${({ row, difference, oldData }) => html`
       <section><${Facts} facts=${[
@@ -85,9 +136,18 @@ export function Change({ parameters: { zxid, path } }) {
         ['Zxid', row.zxid],
         ['Detail', row.detail],
       ]} /></section>
-      ${['create', 'set', 'delete'].includes(row.operation) && html`<${Section} title="Difference" tools=${row.operation === 'set' && oldData != null && html`
-        <${EditButton} edit=${{ title: 'Restore the old data', action: 'SET', path, data: oldData }}>Restore the old data<//>`}>
+      ${
+        ['create', 'set', 'delete'].includes(row.operation) &&
+        html`<${Section} title="Difference" tools=${
+          row.operation === 'set' &&
+          oldData != null &&
+          html`
+        <${EditButton} edit=${{ title: 'Restore the old data', action: 'SET', path, data: oldData }}>
+          Restore the old data
+        <//>`
+        }>
         <${Difference} lines=${difference} />
         ${row.operation === 'set' && oldData != null && html`<${EditHint}>restore the old data<//>`}
-      <//>`}`}<//>`;
+      <//>`
+      }`}<//>`;
 }

@@ -1,7 +1,28 @@
 // The sessions of the ensemble, grouped by client, and one session.
 import { useApi } from './api.js';
 import { RecentChanges } from './changes.js';
-import { Ago, Badge, ClientLink, Empty, Facts, Filters, Heading, Loaded, Note, Notice, RecipeLink, Section, Table, TreeLink, count, duration, html, number, parentOf, to } from './parts.js';
+import {
+  Ago,
+  Badge,
+  ClientLink,
+  Empty,
+  Facts,
+  Filters,
+  Heading,
+  Loaded,
+  Note,
+  Notice,
+  RecipeLink,
+  Section,
+  Table,
+  TreeLink,
+  count,
+  duration,
+  html,
+  number,
+  parentOf,
+  to,
+} from './parts.js';
 
 /** The list needs the connections of all servers, so it is loaded less often than other views. */
 const LIST_EVERY_MILLIS = 10_000;
@@ -11,40 +32,63 @@ const NAMELESS = '(no name)';
 /** The client is disconnected, or its server has not answered. */
 const UNKNOWN = 'unknown';
 
-const connected = (show) => ({ connection }) => (connection ? show(connection) : '');
+const connected =
+  (show) =>
+  ({ connection }) =>
+    connection ? show(connection) : '';
 
 export function Clients({ parameters, overview }) {
   const result = useApi('sessions', parameters, LIST_EVERY_MILLIS);
-  const servers = [['', 'All servers'], ...(overview.data?.servers ?? []).map(({ id }) => [String(id), `Server ${id}`])];
+  const servers = [
+    ['', 'All servers'],
+    ...(overview.data?.servers ?? []).map(({ id }) => [String(id), `Server ${id}`]),
+  ];
   return html`<${Heading} title="Clients">
-      <${Filters} view="clients" parameters=${parameters} fields=${[['q', 'Name, identity or id'], ['address', 'Address'], ['server', 'Server', servers]]} />
+      <${Filters} view="clients" parameters=${parameters}
+        fields=${[['q', 'Name, identity or id'], ['address', 'Address'], ['server', 'Server', servers]]} />
     <//>
-    <${Loaded} result=${result}>${({ total, matching, clients, sessions }) => (total === 0
-      ? html`<section><${Empty} icon="clients" title="No client is connected." code="quorate shell">
+    <${Loaded} result=${result}>${({ total, matching, clients, sessions }) =>
+      total === 0
+        ? html`<section><${Empty} icon="clients" title="No client is connected." code="quorate shell">
           Each connected client has a session, which appears here. Open one:
         <//></section>`
-      : html`
-      <${Section} title="Clients with the most sessions" tools=${html`<span class="note">${matching < total && `${number(matching)} of `}${count(total, 'session')}</span>`}>
-        <${Table} rows=${clients} id=${(client) => client.name + client.address + client.protocol} pageSizes=${[10, 5]} empty="No client matches." columns=${[
-          ['Client', ({ name, address }) => html`<a href=${to('clients', { q: name, address })}>${name || NAMELESS}</a>`],
-          ['Sessions', (client) => number(client.sessions), 'number'],
-          ['Address', (client) => client.address || UNKNOWN],
-          ['Protocol', (client) => client.protocol, 'extra'],
-          ['Watches', (client) => number(client.watches), 'number extra'],
-          ['Requests', (client) => number(client.requests), 'number'],
-        ]} />
+        : html`
+      <${Section} title="Clients with the most sessions"
+        tools=${html`<span class="note">
+          ${matching < total && `${number(matching)} of `}${count(total, 'session')}
+        </span>`}>
+        <${Table} rows=${clients} id=${(client) => client.name + client.address + client.protocol} pageSizes=${[10, 5]}
+          empty="No client matches." columns=${[
+            [
+              'Client',
+              ({ name, address }) => html`<a href=${to('clients', { q: name, address })}>${name || NAMELESS}</a>`,
+            ],
+            ['Sessions', (client) => number(client.sessions), 'number'],
+            ['Address', (client) => client.address || UNKNOWN],
+            ['Protocol', (client) => client.protocol, 'extra'],
+            ['Watches', (client) => number(client.watches), 'number extra'],
+            ['Requests', (client) => number(client.requests), 'number'],
+          ]} />
       <//>
       <${Section} title="Sessions with the most requests">
-        <${Table} rows=${sessions} id=${(session) => session.id} pageSizes=${[10, 5]} empty="No session matches." columns=${[
-          ['Session', ({ id, name }) => html`<${ClientLink} id=${id} name=${name || NAMELESS} /> <span class="data note">${id}</span>`],
-          ['Address', ({ connection }) => connection?.address ?? UNKNOWN],
-          ['Server', connected((connection) => connection.server), 'number'],
-          ['Connected', connected((connection) => html`<${Ago} millis=${connection.sinceMillis} />`), 'extra'],
-          ['Watches', connected((connection) => number(connection.watches)), 'number extra'],
-          ['Requests', connected((connection) => number(connection.requests)), 'number'],
-        ]} />
-        ${matching > sessions.length && html`<${Note}>Use the filter to find the other ${number(matching - sessions.length)}.<//>`}
-      <//>`)}<//>`;
+        <${Table} rows=${sessions} id=${(session) => session.id} pageSizes=${[10, 5]} empty="No session matches."
+          columns=${[
+            [
+              'Session',
+              ({ id, name }) =>
+                html`<${ClientLink} id=${id} name=${name || NAMELESS} /> <span class="data note">${id}</span>`,
+            ],
+            ['Address', ({ connection }) => connection?.address ?? UNKNOWN],
+            ['Server', connected((connection) => connection.server), 'number'],
+            ['Connected', connected((connection) => html`<${Ago} millis=${connection.sinceMillis} />`), 'extra'],
+            ['Watches', connected((connection) => number(connection.watches)), 'number extra'],
+            ['Requests', connected((connection) => number(connection.requests)), 'number'],
+          ]} />
+        ${
+          matching > sessions.length &&
+          html`<${Note}>Use the filter to find the other ${number(matching - sessions.length)}.<//>`
+        }
+      <//>`}<//>`;
 }
 
 export function Client({ parameters: { id } }) {
@@ -56,20 +100,32 @@ export function Client({ parameters: { id } }) {
     <${Loaded} result=${result}>${({ session: { timeoutMillis, connection }, owned, watches, truncated }) => html`
       <section><${Facts} facts=${[
         ['Session', html`<span class="data">${id}</span>`],
-        ['Address', connection ? html`<a href=${to('clients', { address: connection.address })}>${connection.address}</a>` : UNKNOWN],
+        [
+          'Address',
+          connection
+            ? html`<a href=${to('clients', { address: connection.address })}>${connection.address}</a>`
+            : UNKNOWN,
+        ],
         ['Protocol', connection?.protocol],
         ['Identities', connection?.identities.join(', ')],
-        ['Connected', connection && html`to <a href=${to('clients', { server: connection.server })}>server ${connection.server}</a>, <${Ago} millis=${connection.sinceMillis} />`],
+        [
+          'Connected',
+          connection &&
+            html`to <a href=${to('clients', { server: connection.server })}>
+              server ${connection.server}</a>, <${Ago} millis=${connection.sinceMillis} />`,
+        ],
         ['Requests', connection && number(connection.requests)],
         ['Timeout', duration(timeoutMillis)],
       ]} /></section>
       ${truncated && html`<${Notice}>Some paths are left out, because they are too many or too long.<//>`}
       <div class="halves">
         <${Section} title="Locks and ephemeral znodes">
-          <${Table} rows=${owned} id=${(each) => each.path} pageSizes=${[10, 4]} columns=${[['This session', (each) => html`<${Owned} ...${each} />`]]} />
+          <${Table} rows=${owned} id=${(each) => each.path} pageSizes=${[10, 4]}
+            columns=${[['This session', (each) => html`<${Owned} ...${each} />`]]} />
         <//>
         <${Section} title="Watches">
-          <${Table} rows=${watches} id=${(path) => path} pageSizes=${[10, 4]} columns=${[['Path', (path) => html`<${Znode} path=${path} />`]]} />
+          <${Table} rows=${watches} id=${(path) => path} pageSizes=${[10, 4]}
+            columns=${[['Path', (path) => html`<${Znode} path=${path} />`]]} />
         <//>
       </div>`}<//>
     <${RecentChanges} filter=${{ who: id }} />`;
@@ -77,6 +133,8 @@ export function Client({ parameters: { id } }) {
 
 const Znode = ({ path }) => html`<span class="path">${path}</span> <${TreeLink} path=${path} />`;
 
-const Owned = ({ role, recipe, path }) => (role
-  ? html`<${Badge} tone=${role === 'holds' || role === 'leads' ? 'holds' : ''}>${role}<//> <${RecipeLink} kind=${recipe} path=${parentOf(path)} />`
-  : html`<${Badge}>owns<//> <${Znode} path=${path} />`);
+const Owned = ({ role, recipe, path }) =>
+  role
+    ? html`<${Badge} tone=${role === 'holds' || role === 'leads' ? 'holds' : ''}>
+      ${role}<//> <${RecipeLink} kind=${recipe} path=${parentOf(path)} />`
+    : html`<${Badge}>owns<//> <${Znode} path=${path} />`;

@@ -12,7 +12,8 @@ const ownOf = (overview, me) => overview.data?.servers.find((server) => server.i
 const isCutOff = (overview, me) => ownOf(overview, me)?.report.status.serving === false;
 
 /** Whether the page may differ from the ensemble. Then it shows nothing as healthy. */
-export const isOld = ({ offline, paused, me }, overview) => offline || paused || Boolean(overview.problem) || isCutOff(overview, me);
+export const isOld = ({ offline, paused, me }, overview) =>
+  offline || paused || Boolean(overview.problem) || isCutOff(overview, me);
 
 function useAge() {
   const [, tick] = useReducer((count) => count + 1, 0);
@@ -27,7 +28,12 @@ export function Age({ overview }) {
   const state = useShared();
   const age = useAge();
   const tone = state.offline || overview.problem ? 'bad' : isOld(state, overview) ? '' : 'good';
-  return age && html`<span class="age"><span class=${`dot ${tone}`} />${state.paused ? 'Paused, updated' : 'Updated'} ${age} ago</span>`;
+  return (
+    age &&
+    html`<span class="age">
+      <span class=${`dot ${tone}`} />${state.paused ? 'Paused, updated' : 'Updated'} ${age} ago
+    </span>`
+  );
 }
 
 /**
@@ -40,7 +46,8 @@ function consoleOf(server, own) {
   const isBeside = hostOf(server) === hostOf(own) || [server, own].map(hostOf).every(isLoopback);
   if (local && !(isBeside && isDirect && isLoopback(location.hostname))) return null;
   const hasSameAddress = host === own.report.console?.host; // quorate init gives each local server its own
-  const name = (local && hasSameAddress) || (!host && isBeside && isDirect) ? location.hostname : host || hostOf(server);
+  const name =
+    (local && hasSameAddress) || (!host && isBeside && isDirect) ? location.hostname : host || hostOf(server);
   const scheme = { OFF: 'http:', REQUIRED: 'https:' }[tls] ?? location.protocol;
   return `${scheme}//${name.includes(':') && !name.startsWith('[') ? `[${name}]` : name}:${port}/${location.hash}`;
 }
@@ -51,9 +58,11 @@ function Others({ servers, own }) {
     ${servers.map((server) => {
       const address = consoleOf(server, own);
       const { port } = server.report.console;
-      return html`<li>${address
-        ? html`<a class="button" href=${address} title=${address}>Open server ${server.id}</a>`
-        : html`Server ${server.id} needs a tunnel to port ${port} of ${hostOf(server)}.`}</li>`;
+      return html`<li>${
+        address
+          ? html`<a class="button" href=${address} title=${address}>Open server ${server.id}</a>`
+          : html`Server ${server.id} needs a tunnel to port ${port} of ${hostOf(server)}.`
+      }</li>`;
     })}
   </ul>`;
 }
@@ -68,7 +77,9 @@ export function Outage({ overview, problem }) {
     if (server.report?.console) known.current.set(server.id, server);
   }
   const own = ownOf(overview, me);
-  const others = servers.filter(({ id }) => id !== me?.server && known.current.has(id)).map(({ id }) => known.current.get(id));
+  const others = servers
+    .filter(({ id }) => id !== me?.server && known.current.has(id))
+    .map(({ id }) => known.current.get(id));
   const name = me ? `Server ${me.server}` : 'The server';
 
   const failure = offline ? `${name} does not answer.` : me ? overview.problem : problem;
@@ -83,12 +94,15 @@ export function Outage({ overview, problem }) {
       <button onClick=${reload}>Try now</button>
     </div>`;
   }
-  return isCutOff(overview, me) && html`<div class="outage">
+  return (
+    isCutOff(overview, me) &&
+    html`<div class="outage">
     <${Icon} name="bad" />
     <div>
       <p role="alert"><strong>${name} does not serve clients.</strong></p>
       <p>This page shows its last state, which may be old. The reason: ${own.report.status.reason}.</p>
     </div>
     <${Others} servers=${others} own=${own} />
-  </div>`;
+  </div>`
+  );
 }

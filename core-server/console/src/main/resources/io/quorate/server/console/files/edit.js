@@ -24,7 +24,9 @@ export function EditingSwitch() {
   }
   if (!me.mayEdit) return null;
   return editing
-    ? html`<button class="editing" onClick=${() => update({ editing: null })}>Stop editing (until ${clock(editing.untilMillis).slice(-8, -3)})</button>`
+    ? html`<button class="editing" onClick=${() => update({ editing: null })}>
+      Stop editing (until ${clock(editing.untilMillis).slice(-8, -3)})
+    </button>`
     : html`<button onClick=${enable}>Enable editing</button>`;
 }
 
@@ -91,17 +93,23 @@ export function EditDialog({ edit }) {
   return html`<dialog ref=${dialog} aria-labelledby="edit-title" onClose=${() => update({ edit: null })}>
     <h2 id="edit-title">${edit.title} <span class="path">${previewed?.path ?? edit.path}</span></h2>
     ${problem && html`<p class="problem" role="alert">${problem}</p>`}
-    ${previewed
-      ? html`<${Difference} lines=${previewed.difference} />
+    ${
+      previewed
+        ? html`<${Difference} lines=${previewed.difference} />
           <p class="buttons">
             ${cancel}
             ${edit.asks && html`<button onClick=${() => setPreviewed(null)}>Back</button>`}
             <button class="primary" disabled=${busy} onClick=${apply}>Apply</button>
           </p>`
-      : html`<form class="stacked" onSubmit=${preview}>
+        : html`<form class="stacked" onSubmit=${preview}>
           ${creates && html`<label>Name <input required value=${draft.name} onInput=${typed('name')} /></label>`}
-          ${edit.asks && html`<label>Data <textarea rows="12" spellcheck=${false} value=${draft.text} onInput=${typed('text')} /></label>`}
+          ${
+            edit.asks &&
+            html`<label>Data <textarea rows="12" spellcheck=${false} value=${draft.text}
+              onInput=${typed('text')} /></label>`
+          }
           <p class="buttons">${cancel}<button class="primary">Show the difference</button></p>
-        </form>`}
+        </form>`
+    }
   </dialog>`;
 }

@@ -1,6 +1,20 @@
 // Locks, semaphores and elections. They all consist of holders and waiters.
 import { useApi } from './api.js';
-import { Badge, ClientLink, Empty, Filters, Notice, Section, Table, Tiles, clock, count, html, number, since } from './parts.js';
+import {
+  Badge,
+  ClientLink,
+  Empty,
+  Filters,
+  Notice,
+  Section,
+  Table,
+  Tiles,
+  clock,
+  count,
+  html,
+  number,
+  since,
+} from './parts.js';
 import { RecipeDetail, RecipeList, pathColumn, pathOf } from './recipes.js';
 import { LongestHold, Timeline, lengthOf, longestFirst, modeOf } from './timeline.js';
 
@@ -10,8 +24,11 @@ const NAMED_MAX = 3;
 
 const holdersOf = (lock) => lock.requests.filter((request) => request.holds);
 const waitersOf = (lock) => lock.requests.filter((request) => !request.holds);
-const periodField = (usual) =>
-  ['minutes', 'Period of the timeline', Object.entries(PERIODS).map(([minutes, text]) => [Number(minutes) === usual ? '' : minutes, text])];
+const periodField = (usual) => [
+  'minutes',
+  'Period of the timeline',
+  Object.entries(PERIODS).map(([minutes, text]) => [Number(minutes) === usual ? '' : minutes, text]),
+];
 
 export const Locks = ({ parameters }) => html`<${List} kind="LOCK" parameters=${parameters} minutes=${1}
   headings=${['Who held which lock', 'Held now', 'Lock', 'Holder', 'Held for', 'Waiters, in order']}
@@ -21,25 +38,31 @@ export const Locks = ({ parameters }) => html`<${List} kind="LOCK" parameters=${
 
 export const Leaders = ({ parameters }) => html`<${List} kind="ELECTION" parameters=${parameters} minutes=${60}
   headings=${['Who led when', 'Leaders now', 'Election', 'Leader', 'Has led for', 'Next in line']}
-  empty=${html`<${Empty} icon="leaders" title="No client takes part in an election." code=${'quorate.leader("/leaders/billing", "billing-1").start();'}>
+  empty=${html`<${Empty} icon="leaders" title="No client takes part in an election."
+  code=${'quorate.leader("/leaders/billing", "billing-1").start();'}>
     An election appears when its first candidate starts:
   <//>`} />`;
 
 function List({ kind, parameters, minutes, headings: [past, present, recipe, holder, time, waiters], empty }) {
   const urgency = (lock) => 2 * (lock.warnings.length > 0) + lock.blocks;
-  return html`<${RecipeList} kind=${kind} parameters=${parameters} defaults=${{ minutes }} fields=${[periodField(minutes)]}>
+  return html`<${RecipeList} kind=${kind} parameters=${parameters} defaults=${{ minutes }}
+    fields=${[periodField(minutes)]}>
     ${({ locks, timeline }, noMatch) => html`
       ${kind === 'LOCK' && timeline.rows.length > 0 && html`<${Numbers} locks=${locks} rows=${timeline.rows} />`}
-      ${timeline.rows.length > 0 && html`<${Section} title=${past}><${Timeline} chart=${timeline} locks=${locks} kind=${kind} /><//>`}
+      ${
+        timeline.rows.length > 0 &&
+        html`<${Section} title=${past}><${Timeline} chart=${timeline} locks=${locks} kind=${kind} /><//>`
+      }
       <${Section} title=${present}>
-        <${Table} rows=${locks.toSorted((one, other) => urgency(other) - urgency(one))} id=${pathOf} empty=${noMatch || empty} columns=${[
-          pathColumn(recipe, kind),
-          ['State', (lock) => html`<${State} lock=${lock} />`],
-          [holder, (lock) => html`<${Owners} requests=${holdersOf(lock)} total=${lock.holders} />`],
-          [time, (lock) => holdersOf(lock).slice(0, 1).map(timeOf), 'short'],
-          ['Fencing token', (lock) => holdersOf(lock)[0]?.owner.token, 'data short extra'],
-          [waiters, (lock) => html`<${Owners} requests=${waitersOf(lock)} total=${lock.waiters} />`, 'wide'],
-        ]} />
+        <${Table} rows=${locks.toSorted((one, other) => urgency(other) - urgency(one))} id=${pathOf}
+          empty=${noMatch || empty} columns=${[
+            pathColumn(recipe, kind),
+            ['State', (lock) => html`<${State} lock=${lock} />`],
+            [holder, (lock) => html`<${Owners} requests=${holdersOf(lock)} total=${lock.holders} />`],
+            [time, (lock) => holdersOf(lock).slice(0, 1).map(timeOf), 'short'],
+            ['Fencing token', (lock) => holdersOf(lock)[0]?.owner.token, 'data short extra'],
+            [waiters, (lock) => html`<${Owners} requests=${waitersOf(lock)} total=${lock.waiters} />`, 'wide'],
+          ]} />
       <//>`}
   <//>`;
 }
@@ -48,35 +71,70 @@ function List({ kind, parameters, minutes, headings: [past, present, recipe, hol
 function Numbers({ locks, rows }) {
   const contended = locks.filter((lock) => lock.waiters > 0);
   const [first] = contended
-    .flatMap((lock) => waitersOf(lock).filter((request) => request.requestedMillis).map((request) => ({ lock, request })))
+    .flatMap((lock) =>
+      waitersOf(lock)
+        .filter((request) => request.requestedMillis)
+        .map((request) => ({ lock, request })),
+    )
     .sort((one, other) => one.request.requestedMillis - other.request.requestedMillis);
   const spans = longestFirst(rows.flatMap((row) => row.spans));
   return html`<${Tiles} tiles=${[
-    { label: 'Locks in use', value: number(locks.length), note: count(locks.reduce((sum, lock) => sum + lock.holders, 0), 'holder') },
-    { label: 'Waiters', value: number(contended.reduce((sum, lock) => sum + lock.waiters, 0)), note: `for ${count(contended.length, 'lock')}` },
-    { label: 'Longest wait now', value: first ? timeOf(first.request) : '–', note: first?.lock.path, tone: first?.lock.blocks ? 'weak' : '' },
-    { label: 'Median hold', value: spans.length > 0 ? lengthOf(spans[spans.length >> 1]) : '–', note: `of ${count(spans.length, 'grant')}` },
+    {
+      label: 'Locks in use',
+      value: number(locks.length),
+      note: count(
+        locks.reduce((sum, lock) => sum + lock.holders, 0),
+        'holder',
+      ),
+    },
+    {
+      label: 'Waiters',
+      value: number(contended.reduce((sum, lock) => sum + lock.waiters, 0)),
+      note: `for ${count(contended.length, 'lock')}`,
+    },
+    {
+      label: 'Longest wait now',
+      value: first ? timeOf(first.request) : '–',
+      note: first?.lock.path,
+      tone: first?.lock.blocks ? 'weak' : '',
+    },
+    {
+      label: 'Median hold',
+      value: spans.length > 0 ? lengthOf(spans[spans.length >> 1]) : '–',
+      note: `of ${count(spans.length, 'grant')}`,
+    },
   ]} />`;
 }
 
 function State({ lock }) {
   const holders = holdersOf(lock);
   const [tone, text] =
-    lock.warnings.length > 0 ? ['bad', 'unsafe']
-    : lock.delayedUntilMillis ? ['weak', 'lock delay']
-    : lock.blocks ? ['weak', 'long wait']
-    : holders.length === 0 ? ['', 'free']
-    : holders.every((holder) => holder.idle) ? ['', 'idle']
-    : ['holds', lock.kind === 'ELECTION' ? 'elected' : 'held'];
+    lock.warnings.length > 0
+      ? ['bad', 'unsafe']
+      : lock.delayedUntilMillis
+        ? ['weak', 'lock delay']
+        : lock.blocks
+          ? ['weak', 'long wait']
+          : holders.length === 0
+            ? ['', 'free']
+            : holders.every((holder) => holder.idle)
+              ? ['', 'idle']
+              : ['holds', lock.kind === 'ELECTION' ? 'elected' : 'held'];
   return html`<${Badge} tone=${tone}>${text}<//>`;
 }
 
-const Owner = ({ request: { owner, mode, library } }) => html`<${ClientLink} id=${owner.session} name=${owner.name} />${
-  (mode || library !== 'Quorate') && html`<span class="note"> ${[modeOf(mode), library !== 'Quorate' && library].filter(Boolean).join(', ')}</span>`}`;
+const Owner = ({ request: { owner, mode, library } }) =>
+  html`<${ClientLink} id=${owner.session} name=${owner.name} />${
+    (mode || library !== 'Quorate') &&
+    html`<span class="note"> ${[modeOf(mode), library !== 'Quorate' && library].filter(Boolean).join(', ')}</span>`
+  }`;
 
-const Owners = ({ requests, total }) => html`${
-  requests.slice(0, NAMED_MAX).map((request, index) => html`${index > 0 && ', '}<${Owner} request=${request} />`)}${
-  total > NAMED_MAX && ` and ${number(total - NAMED_MAX)} more`}`;
+const Owners = ({ requests, total }) =>
+  html`${requests
+    .slice(0, NAMED_MAX)
+    .map((request, index) => html`${index > 0 && ', '}<${Owner} request=${request} />`)}${
+    total > NAMED_MAX && ` and ${number(total - NAMED_MAX)} more`
+  }`;
 
 /** If the journal does not reach back to the grant, the time of the request is an upper limit. */
 function timeOf({ holds, heldSinceMillis, requestedMillis }) {
@@ -88,15 +146,19 @@ function timeOf({ holds, heldSinceMillis, requestedMillis }) {
 export function Lock({ parameters, view }) {
   const kind = view === 'leader' ? 'ELECTION' : 'LOCK';
   const minutes = kind === 'LOCK' ? 5 : 60;
-  const period = html`<${Filters} view=${view} parameters=${parameters} kept=${{ path: parameters.path }} fields=${[periodField(minutes)]} />`;
+  const period = html`<${Filters} view=${view} parameters=${parameters} kept=${{ path: parameters.path }}
+    fields=${[periodField(minutes)]} />`;
   return html`<${RecipeDetail} kind=${kind} parameters=${{ minutes, ...parameters }} tools=${period}
     badge=${({ locks: [lock] }) => lock && html`<${Badge}>${KINDS[lock.kind]}<//><${State} lock=${lock} />`}>
     ${({ locks: [lock], timeline }) => html`
       ${lock ? html`<${Present} lock=${lock} />` : html`<${Notice}>No client holds this path or waits for it now.<//>`}
-      ${timeline.rows.length > 0 && html`<${Section} title=${kind === 'LOCK' ? 'Who held it' : 'Who led when'}>
+      ${
+        timeline.rows.length > 0 &&
+        html`<${Section} title=${kind === 'LOCK' ? 'Who held it' : 'Who led when'}>
         <${LongestHold} spans=${timeline.rows[0].spans} />
         <${Timeline} chart=${timeline} locks=${lock ? [lock] : []} />
-      <//>`}
+      <//>`
+      }
       ${lock && html`<${Requests} lock=${lock} />`}`}
   <//>`;
 }
@@ -104,22 +166,35 @@ export function Lock({ parameters, view }) {
 function Present({ lock }) {
   const [holder] = holdersOf(lock);
   const leads = lock.kind === 'ELECTION';
-  const address = useApi(holder?.owner.session ? 'session' : null, { id: holder?.owner.session }, 0).data?.session.connection?.address;
+  const address = useApi(holder?.owner.session ? 'session' : null, { id: holder?.owner.session }, 0).data?.session
+    .connection?.address;
   const [waiter] = waitersOf(lock);
   return html`
     ${lock.warnings.slice(0, NAMED_MAX).map((warning) => html`<${Notice} tone="bad">${warning}<//>`)}
-    ${lock.delayedUntilMillis > 0 && html`<${Notice} tone="weak">
+    ${
+      lock.delayedUntilMillis > 0 &&
+      html`<${Notice} tone="weak">
       The last holder was lost. The lock delay keeps the others out until ${clock(lock.delayedUntilMillis)}.
-    <//>`}
+    <//>`
+    }
     <${Tiles} tiles=${[
       {
         label: leads ? 'Leader' : 'Holder',
         value: holder ? html`<${ClientLink} id=${holder.owner.session} name=${holder.owner.name} />` : 'nobody',
         note: lock.holders > 1 ? `and ${number(lock.holders - 1)} more` : address && `at ${address}`,
       },
-      { label: leads ? 'Has led for' : 'Held for', value: holder ? timeOf(holder) : '–', note: holder?.heldSinceMillis > 0 && `since ${clock(holder.heldSinceMillis)}` },
+      {
+        label: leads ? 'Has led for' : 'Held for',
+        value: holder ? timeOf(holder) : '–',
+        note: holder?.heldSinceMillis > 0 && `since ${clock(holder.heldSinceMillis)}`,
+      },
       { label: 'Fencing token', value: html`<span class="token">${holder?.owner.token || '–'}</span>` },
-      { label: leads ? 'Next in line' : 'Waiters', value: number(lock.waiters), note: waiter && `the first for ${timeOf(waiter)}`, tone: lock.blocks ? 'weak' : '' },
+      {
+        label: leads ? 'Next in line' : 'Waiters',
+        value: number(lock.waiters),
+        note: waiter && `the first for ${timeOf(waiter)}`,
+        tone: lock.blocks ? 'weak' : '',
+      },
     ]} />`;
 }
 
@@ -131,7 +206,10 @@ function roleOf({ idle, holds, candidate }) {
 const Requests = ({ lock }) => html`<${Section} title="Requests, in order">
   <${Table} rows=${lock.requests} id=${(request) => request.owner.token} columns=${[
     ['Client', (request, index) => html`<span class="place note">${index + 1}</span><${Owner} request=${request} />`],
-    ['State', (request) => html`<${Badge} tone=${request.holds && !request.idle ? 'holds' : ''}>${roleOf(request)}<//>`],
+    [
+      'State',
+      (request) => html`<${Badge} tone=${request.holds && !request.idle ? 'holds' : ''}>${roleOf(request)}<//>`,
+    ],
     ['For', timeOf],
     ['Fencing token', (request) => request.owner.token, 'data extra'],
     ['Session', (request) => request.owner.session, 'data extra'],

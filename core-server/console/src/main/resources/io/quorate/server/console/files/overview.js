@@ -1,7 +1,28 @@
 // A few numbers, everything that needs attention, the servers and their load.
 import { now, shared } from './api.js';
 import { isOld } from './connection.js';
-import { Ago, Badge, Heading, Icon, Loaded, Note, RECIPES, Section, Table, Tiles, bytes, count, duration, html, number, since, to, toRecipe, useIsPhone, usePages } from './parts.js';
+import {
+  Ago,
+  Badge,
+  Heading,
+  Icon,
+  Loaded,
+  Note,
+  RECIPES,
+  Section,
+  Table,
+  Tiles,
+  bytes,
+  count,
+  duration,
+  html,
+  number,
+  since,
+  to,
+  toRecipe,
+  useIsPhone,
+  usePages,
+} from './parts.js';
 
 const { useEffect, useRef, useState } = preactHooks;
 
@@ -27,7 +48,9 @@ const CHARTS = {
 export function Overview({ overview, summary }) {
   const old = isOld(shared, overview);
   const { data } = overview;
-  return html`<${Heading} title="Overview">${data && html`<p class="note">${old && data.leader >= 0 && 'Last known: '}${sentence(data)}</p>`}<//>
+  return html`<${Heading} title="Overview">
+    ${data && html`<p class="note">${old && data.leader >= 0 && 'Last known: '}${sentence(data)}</p>`}
+  <//>
     <${Loaded} result=${{ data }}>${() => html`
       <${Numbers} overview=${data} summary=${summary} old=${old} />
       <${Attention} warnings=${data.warnings} summary=${summary} old=${old} />
@@ -48,16 +71,35 @@ function Numbers({ overview: { servers, sessions, znodes, warnings, leader }, su
   const tone = warnings.some((each) => each.severe) ? 'bad' : warnings.length > 0 ? 'weak' : 'good';
   const ofRecipes = (kind) => {
     const tally = summary.data?.tallies[kind];
-    const tile = { label: RECIPES[kind].title, href: to(RECIPES[kind].list), value: tally ? number(tally.recipes) : '–' };
+    const tile = {
+      label: RECIPES[kind].title,
+      href: to(RECIPES[kind].list),
+      value: tally ? number(tally.recipes) : '–',
+    };
     if (tally?.findings > 0) return { ...tile, tone: 'weak', note: count(tally.findings, 'warning') };
     if (old) return { ...tile, note: 'last known' };
-    return { ...tile, note: !tally || summary.problem ? 'not checked' : summary.data.gaps.length > 0 ? 'partly checked' : 'no warnings' };
+    return {
+      ...tile,
+      note: !tally || summary.problem ? 'not checked' : summary.data.gaps.length > 0 ? 'partly checked' : 'no warnings',
+    };
   };
   return html`<${Tiles} tiles=${[
     // The servers that this one cannot reach may have a quorum of their own.
     old && (leader >= 0 || reports.length < servers.length)
-      ? { label: 'Servers in service', value: 'unknown', note: leader >= 0 ? `last known: ${serving} of ${servers.length}` : `${reports.length} of ${servers.length} reached` }
-      : { label: 'Servers in service', value: `${serving} of ${servers.length}`, tone, note: tone === 'good' ? 'healthy' : count(warnings.length, 'warning') },
+      ? {
+          label: 'Servers in service',
+          value: 'unknown',
+          note:
+            leader >= 0
+              ? `last known: ${serving} of ${servers.length}`
+              : `${reports.length} of ${servers.length} reached`,
+        }
+      : {
+          label: 'Servers in service',
+          value: `${serving} of ${servers.length}`,
+          tone,
+          note: tone === 'good' ? 'healthy' : count(warnings.length, 'warning'),
+        },
     { label: 'Clients', value: number(sessions), note: `${number(writes)} writes/s`, href: to('clients') },
     ...['LOCK', 'SERVICE', 'QUEUE'].map(ofRecipes),
     { label: 'Memory', value: percent(memory), note: count(znodes, 'znode'), href: to('largest', { by: 'bytes' }) },
@@ -76,29 +118,44 @@ function showServers() {
 function Attention({ warnings, summary: { data, problem }, old }) {
   const all = [
     ...warnings.map(({ server, severe, text, next }) => ({
-      key: server + next, severe, text, next, link: html`<button class="quiet" onClick=${showServers}>Servers</button>`,
+      key: server + next,
+      severe,
+      text,
+      next,
+      link: html`<button class="quiet" onClick=${showServers}>Servers</button>`,
     })),
     ...(data?.findings ?? []).map(({ kind, path, severe, text, next, sinceMillis }) => ({
       key: kind + path + next,
       severe,
-      text: html`<a class="path" href=${toRecipe(kind, path)}>${path}</a> ${text}${sinceMillis > 0 && ` for ${since(sinceMillis)}`}.`,
+      text: html`<a class="path" href=${toRecipe(kind, path)}>
+        ${path}</a> ${text}${sinceMillis > 0 && ` for ${since(sinceMillis)}`}.`,
       next,
       link: html`<a class="quiet" href=${to(RECIPES[kind].list)}>${RECIPES[kind].title}</a>`,
     })),
   ].sort((one, other) => other.severe - one.severe);
   const [shown, pager] = usePages(all, [8, 4]);
-  const gaps = problem ? [`Locks, services, configuration and queues were not checked. ${problem}`] : (data?.gaps ?? []);
+  const gaps = problem
+    ? [`Locks, services, configuration and queues were not checked. ${problem}`]
+    : (data?.gaps ?? []);
   const row = (tone, text, next, link, key) => html`<li key=${key} class=${tone}>
     <${Icon} name=${tone} /><div><p><strong>${text}</strong></p> <p class="note">${next}</p></div>${link}
   </li>`;
   return html`<${Section} title=${html`Needs attention ${all.length > 0 && html`<${Badge}>${all.length}<//>`}`}>
     <ul class="findings">
       ${shown.map(({ severe, text, next, link, key }) => row(severe ? 'bad' : 'weak', text, next, link, key))}
-      ${old
-        ? row('unknown', 'The present state is unknown.', 'This page shows old data.')
-        : gaps.length > 0
-          ? row('unknown', 'This check is incomplete.', gaps.join(' '))
-          : data && all.length === 0 && row('good', 'Nothing needs attention.', 'The servers, locks, services, configurations and queues were checked.')}
+      ${
+        old
+          ? row('unknown', 'The present state is unknown.', 'This page shows old data.')
+          : gaps.length > 0
+            ? row('unknown', 'This check is incomplete.', gaps.join(' '))
+            : data &&
+              all.length === 0 &&
+              row(
+                'good',
+                'Nothing needs attention.',
+                'The servers, locks, services, configurations and queues were checked.',
+              )
+      }
     </ul>
     ${!data && !problem && html`<p class="note loading">Loading…</p>`}
     ${pager}
@@ -106,22 +163,46 @@ function Attention({ warnings, summary: { data, problem }, old }) {
 }
 
 function Servers({ servers }) {
-  const reported = (show) => ({ report, id }) => (report ? show(report, id) : '');
+  const reported =
+    (show) =>
+    ({ report, id }) =>
+      report ? show(report, id) : '';
   const tone = ({ report }) => (!report?.status.serving ? 'bad' : report.status.role === 'leader' ? 'holds' : '');
-  const election = servers.map((server) => server.report).filter((report) => report?.election)
+  const election = servers
+    .map((server) => server.report)
+    .filter((report) => report?.election)
     .sort((one, other) => other.electionMillis - one.electionMillis || other.election.length - one.election.length)[0];
-  return html`<div class="servers" tabindex="-1"><${Table} rows=${servers} id=${(server) => server.id} pageSizes=${[20, 3]} columns=${[
-      ['Server', ({ id, address }) => html`<strong class="place">${id}</strong> <span class="note">${address}</span>`, 'short'],
+  return html`<div class="servers" tabindex="-1">
+    <${Table} rows=${servers} id=${(server) => server.id} pageSizes=${[20, 3]} columns=${[
+      [
+        'Server',
+        ({ id, address }) => html`<strong class="place">${id}</strong> <span class="note">${address}</span>`,
+        'short',
+      ],
       ['Role', (server) => html`<${Badge} tone=${tone(server)}>${server.role}<//>`],
       ['Lag', lag],
-      ['Memory', reported((report) => report.memoryBudgetBytes > 0 && `${bytes(report.stateBytes)} of ${bytes(report.memoryBudgetBytes)}`), 'number'],
+      [
+        'Memory',
+        reported(
+          (report) =>
+            report.memoryBudgetBytes > 0 && `${bytes(report.stateBytes)} of ${bytes(report.memoryBudgetBytes)}`,
+        ),
+        'number',
+      ],
       ['Disk free', reported((report) => (report.usableBytes < 0 ? 'unknown' : bytes(report.usableBytes))), 'number'],
-      ['Connections', reported(({ status }, id) => html`<a href=${to('clients', { server: id })}>${number(status.connections)}</a>`), 'number'],
+      [
+        'Connections',
+        reported(({ status }, id) => html`<a href=${to('clients', { server: id })}>${number(status.connections)}</a>`),
+        'number',
+      ],
       ['Watches', reported(({ status }) => number(status.watches)), 'number extra'],
       ['Up for', reported(({ status }) => duration(status.uptimeMillis)), 'number'],
       ['Release', reported((report) => report.release), 'extra'],
     ]} /></div>
-    ${election && html`<${Note}>The last election, <${Ago} millis=${election.electionMillis} />: ${election.election}.<//>`}`;
+    ${
+      election &&
+      html`<${Note}>The last election, <${Ago} millis=${election.electionMillis} />: ${election.election}.<//>`
+    }`;
 }
 
 function lag({ behind, lagMillis, lags, report }) {
@@ -138,7 +219,9 @@ function Load({ servers }) {
   </select>`;
   return html`<${Section} title="Load" tools=${isPhone && choice}>
     <div class="charts">
-      ${(isPhone ? [chosen] : Object.keys(CHARTS)).map((field) => html`<${Chart} key=${field} field=${field} servers=${servers} />`)}
+      ${(isPhone ? [chosen] : Object.keys(CHARTS)).map(
+        (field) => html`<${Chart} key=${field} field=${field} servers=${servers} />`,
+      )}
     </div>
   <//>`;
 }
@@ -153,16 +236,37 @@ function Chart({ field, servers }) {
   const format = (value) => (value == null ? '–' : value < 10 ? value.toFixed(1) : number(value));
 
   useEffect(() => {
-    const axis = { stroke: css('--muted'), grid: { stroke: css('--line'), width: 1 }, ticks: { show: false }, font: `11px ${css('--sans')()}` };
+    const axis = {
+      stroke: css('--muted'),
+      grid: { stroke: css('--line'), width: 1 },
+      ticks: { show: false },
+      font: `11px ${css('--sans')()}`,
+    };
     const size = () => ({ width: box.current?.clientWidth ?? 0, height: CHART_HEIGHT });
-    plot.current = new uPlot({
-      ...size(),
-      cursor: { drag: { x: false }, y: false },
-      scales: { y: { range: (_chart, _min, max) => [0, Math.max(1, (max ?? 0) * 1.1)] } },
-      axes: [{ ...axis, size: 24, space: 70, values: '{HH}:{mm}', incrs: [60, 120, 300] }, { ...axis, size: 44 }],
-      legend: { show: false },
-      series: [{}, ...ids.map((_id, index) => ({ stroke: css('--plot'), fill: css('--plot-area'), dash: dashOf(index).map((length) => length * devicePixelRatio), width: 1.25, points: { show: false } }))],
-    }, [[], ...ids.map(() => [])], box.current);
+    plot.current = new uPlot(
+      {
+        ...size(),
+        cursor: { drag: { x: false }, y: false },
+        scales: { y: { range: (_chart, _min, max) => [0, Math.max(1, (max ?? 0) * 1.1)] } },
+        axes: [
+          { ...axis, size: 24, space: 70, values: '{HH}:{mm}', incrs: [60, 120, 300] },
+          { ...axis, size: 44 },
+        ],
+        legend: { show: false },
+        series: [
+          {},
+          ...ids.map((_id, index) => ({
+            stroke: css('--plot'),
+            fill: css('--plot-area'),
+            dash: dashOf(index).map((length) => length * devicePixelRatio),
+            width: 1.25,
+            points: { show: false },
+          })),
+        ],
+      },
+      [[], ...ids.map(() => [])],
+      box.current,
+    );
     const observer = new ResizeObserver(() => plot.current.setSize(size()));
     observer.observe(box.current);
     return () => {
@@ -177,11 +281,18 @@ function Chart({ field, servers }) {
     const length = Math.ceil(Math.min(CHART_SECONDS, Math.max(CHART_SECONDS_MIN, upSeconds)) / SAMPLE_SECONDS);
     const times = Array.from({ length }, (_, i) => end - (length - 1 - i) * SAMPLE_SECONDS);
     // A sample is the mean of the interval before it.
-    const lineOf = (samples) => times.map((time) => {
-      const sample = samples.find((each) => each.timeMillis >= time * 1000);
-      return sample && sample.timeMillis - time * 1000 < SAMPLE_SECONDS * 1000 + sample.pauseMillis ? sample[field] : null;
-    });
-    servers.filter(({ report }) => report).forEach(({ id, report }) => { lastSamples.current[id] = report.vitals?.samples; });
+    const lineOf = (samples) =>
+      times.map((time) => {
+        const sample = samples.find((each) => each.timeMillis >= time * 1000);
+        return sample && sample.timeMillis - time * 1000 < SAMPLE_SECONDS * 1000 + sample.pauseMillis
+          ? sample[field]
+          : null;
+      });
+    servers
+      .filter(({ report }) => report)
+      .forEach(({ id, report }) => {
+        lastSamples.current[id] = report.vitals?.samples;
+      });
     plot.current.setData([times, ...ids.map((id) => lineOf(lastSamples.current[id] ?? []))]);
   }, [servers]);
 
@@ -189,10 +300,14 @@ function Chart({ field, servers }) {
     <figcaption>${CHARTS[field]}</figcaption>
     <div ref=${box} class="plot" aria-hidden="true" />
     <p class="legend">
-      ${servers.map(({ id, report }, index) => html`<span>
-        <svg class="line" viewBox="0 0 18 2" aria-hidden="true"><path d="M0 1h18" stroke-dasharray=${dashOf(index).join(' ')} /></svg>
+      ${servers.map(
+        ({ id, report }, index) => html`<span>
+        <svg class="line" viewBox="0 0 18 2" aria-hidden="true">
+          <path d="M0 1h18" stroke-dasharray=${dashOf(index).join(' ')} />
+        </svg>
         <span class="hidden">Server </span>${id}: <strong>${format(report?.vitals?.samples.at(-1)?.[field])}</strong>
-      </span>`)}
+      </span>`,
+      )}
     </p>
   </figure>`;
 }

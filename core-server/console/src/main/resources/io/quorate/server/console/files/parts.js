@@ -43,12 +43,17 @@ export const since = (millis) => duration(now() - millis);
 /** Adds the day unless it is today, because the journal of a quiet ensemble reaches back for weeks. */
 export function clock(millis) {
   const date = new Date(millis);
-  const day = date.toDateString() === new Date(now()).toDateString() ? '' : `${date.toLocaleDateString('en-GB', { day: 'numeric', month: 'short' })}, `;
+  const day =
+    date.toDateString() === new Date(now()).toDateString()
+      ? ''
+      : `${date.toLocaleDateString('en-GB', { day: 'numeric', month: 'short' })}, `;
   return day + date.toLocaleTimeString('en-GB');
 }
 
 export const Ago = ({ millis }) =>
-  html`<time datetime=${new Date(millis).toISOString()} title=${new Date(millis).toString()}>${since(millis)} ago</time>`;
+  html`<time datetime=${new Date(millis).toISOString()} title=${new Date(millis).toString()}>
+    ${since(millis)} ago
+  </time>`;
 
 // ---- links
 
@@ -87,7 +92,8 @@ const ICONS = {
   open: 'M6 8l4 4 4-4',
 };
 
-export const Icon = ({ name }) => html`<svg class="icon" viewBox="0 0 20 20" aria-hidden="true"><path d=${ICONS[name]} /></svg>`;
+export const Icon = ({ name }) =>
+  html`<svg class="icon" viewBox="0 0 20 20" aria-hidden="true"><path d=${ICONS[name]} /></svg>`;
 
 /** The tones are those of the key in the navigation: good, weak, bad, holds and changed. */
 export const Badge = ({ tone = '', children }) => html`<span class=${`badge ${tone}`}>${children}</span>`;
@@ -110,7 +116,8 @@ export const Notice = ({ tone = '', children }) =>
   html`<div class=${`notice ${tone}`}><${Icon} name=${tone || 'unknown'} /><p>${children}</p></div>`;
 
 /** Says why a list may lack entries. */
-export const Gaps = ({ gaps }) => gaps.length > 0 && html`<${Notice}><strong>This is incomplete.</strong> ${gaps.join(' ')}<//>`;
+export const Gaps = ({ gaps }) =>
+  gaps.length > 0 && html`<${Notice}><strong>This is incomplete.</strong> ${gaps.join(' ')}<//>`;
 
 /** Says how to get data into an empty view. */
 export const Empty = ({ icon, title, code, children }) => html`<div class="empty">
@@ -119,9 +126,12 @@ export const Empty = ({ icon, title, code, children }) => html`<div class="empty
 
 /** Tiles are { label, value, note, tone, href }. The tone belongs to the note. */
 export const Tiles = ({ tiles }) => html`<div class="tiles">
-  ${tiles.map(({ label, value, note, tone = '', href }) => html`<${href ? 'a' : 'div'} class="tile" href=${href}>
-    <span class="label">${label}</span> <strong>${value}</strong> ${note && html`<span class=${`state ${tone}`}>${note}</span>`}
-  <//>`)}
+  ${tiles.map(
+    ({ label, value, note, tone = '', href }) => html`<${href ? 'a' : 'div'} class="tile" href=${href}>
+    <span class="label">
+      ${label}</span> <strong>${value}</strong> ${note && html`<span class=${`state ${tone}`}>${note}</span>`}
+  <//>`,
+  )}
 </div>`;
 
 /** Shows the result of useApi. The child is a function of the data. */
@@ -129,8 +139,16 @@ export function Loaded({ result: { data, problem }, children: show }) {
   const { offline } = useShared();
   if (!data && offline) return html`<${Note}>There is no data yet. It will appear when the server answers.<//>`;
   return html`
-    ${problem && !offline && html`<p class="problem" role="alert">${problem}${data && ' The page shows the last known state.'}</p>`}
-    ${data ? html`<div class=${problem ? 'loaded old' : 'loaded'}>${show(data)}</div>` : !problem && html`<p class="note loading">Loading…</p>`}`;
+    ${
+      problem &&
+      !offline &&
+      html`<p class="problem" role="alert">${problem}${data && ' The page shows the last known state.'}</p>`
+    }
+    ${
+      data
+        ? html`<div class=${problem ? 'loaded old' : 'loaded'}>${show(data)}</div>`
+        : !problem && html`<p class="note loading">Loading…</p>`
+    }`;
 }
 
 export function useIsPhone() {
@@ -150,7 +168,9 @@ export function usePages(items, [wide, narrow]) {
   const last = Math.max(0, Math.ceil(items.length / size) - 1);
   const page = Math.min(wanted, last);
   const shown = items.slice(page * size, (page + 1) * size);
-  const pager = last > 0 && html`<div class="pager">
+  const pager =
+    last > 0 &&
+    html`<div class="pager">
     <span aria-live="polite">${page * size + 1}–${page * size + shown.length} of ${items.length}</span>
     <button aria-disabled=${page === 0} onClick=${() => setWanted(Math.max(0, page - 1))}>Previous</button>
     <button aria-disabled=${page === last} onClick=${() => setWanted(Math.min(last, page + 1))}>Next</button>
@@ -168,16 +188,23 @@ export function Table({ rows, columns, id, empty = 'None.', rowClass = () => '',
   return html`<table>
     <thead><tr>${columns.map(([heading, , type]) => html`<th scope="col" class=${type}>${heading}</th>`)}</tr></thead>
     <tbody>
-      ${shown.map((row, index) => html`<tr key=${id ? id(row) : index} class=${rowClass(row)}>
-        ${columns.map(([heading, cell, type]) => html`<td class=${type} data-heading=${heading}><div>${cell(row, first + index)}</div></td>`)}
-      </tr>`)}
+      ${shown.map(
+        (row, index) => html`<tr key=${id ? id(row) : index} class=${rowClass(row)}>
+        ${columns.map(
+          ([heading, cell, type]) =>
+            html`<td class=${type} data-heading=${heading}><div>${cell(row, first + index)}</div></td>`,
+        )}
+      </tr>`,
+      )}
     </tbody>
   </table>${pager}`;
 }
 
 /** Facts are [name, value]. Those without a value are left out. */
 export const Facts = ({ facts }) => html`<dl>
-  ${facts.filter(([, value]) => value || value === 0).map(([name, value]) => html`<div key=${name}><dt>${name}</dt><dd>${value}</dd></div>`)}
+  ${facts
+    .filter(([, value]) => value || value === 0)
+    .map(([name, value]) => html`<div key=${name}><dt>${name}</dt><dd>${value}</dd></div>`)}
 </dl>`;
 
 /** A form whose fields become the address of a view. Fields are [name, label, optional choices]. */
@@ -186,14 +213,19 @@ export function Filters({ view, parameters, fields, kept = {} }) {
     event.preventDefault();
     location.hash = to(view, { ...kept, ...Object.fromEntries(new FormData(event.currentTarget)) });
   }
-  return html`<form class="filters" onSubmit=${submit} onChange=${(event) => event.target.matches('select') && submit(event)}>
-    ${fields.map(([name, label, choices]) => html`<label key=${name}><span class="hidden">${label}</span>
-      ${choices
-        ? html`<select name=${name} value=${parameters[name] ?? ''}>
+  return html`<form class="filters" onSubmit=${submit}
+    onChange=${(event) => event.target.matches('select') && submit(event)}>
+    ${fields.map(
+      ([name, label, choices]) => html`<label key=${name}><span class="hidden">${label}</span>
+      ${
+        choices
+          ? html`<select name=${name} value=${parameters[name] ?? ''}>
             ${choices.map(([value, text]) => html`<option value=${value}>${text}</option>`)}
           </select>`
-        : html`<${Field} name=${name} label=${label} value=${parameters[name] ?? ''} />`}
-    </label>`)}
+          : html`<${Field} name=${name} label=${label} value=${parameters[name] ?? ''} />`
+      }
+    </label>`,
+    )}
     <button class="hidden" tabindex="-1">Filter</button>
   </form>`;
 }
@@ -212,7 +244,9 @@ export function Difference({ lines }) {
   const tags = { '-': 'del', '+': 'ins' };
   const shown = lines.filter((line, index) => index > 0 || !line.startsWith('@@'));
   return html`<pre class="difference" tabindex="0">
-    ${shown.map((line) => html`<${tags[line[0]] ?? 'span'}>${line.startsWith('@@') ? '⋯' : `${line[0]} ${line.slice(1)}`}<//>`)}
+    ${shown.map(
+      (line) => html`<${tags[line[0]] ?? 'span'}>${line.startsWith('@@') ? '⋯' : `${line[0]} ${line.slice(1)}`}<//>`,
+    )}
   </pre>`;
 }
 

@@ -22,12 +22,15 @@ export function RecipeList({ kind, parameters, defaults, fields = [], children: 
 export function RecipeDetail({ kind, parameters, tools, badge, children: show }) {
   const { list, title } = RECIPES[kind];
   const result = useApi('recipe', { ...parameters, kind });
-  return html`<${Heading} title=${parameters.path} isPath parent=${[to(list), title]} badge=${result.data && badge?.(result.data)}>
+  return html`<${Heading} title=${parameters.path} isPath parent=${[to(list), title]}
+    badge=${result.data && badge?.(result.data)}>
       ${tools}<${TreeLink} path=${parameters.path} />
     <//>
     <${Loaded} result=${result}>${show}<//>`;
 }
 
 export const Missing = ({ kind, noun }) => html`<section>
-  <${Empty} icon=${RECIPES[kind].list} title=${`There is no ${noun} at this path.`}>It was deleted, or you may not read it.<//>
+  <${Empty} icon=${RECIPES[kind].list} title=${`There is no ${noun} at this path.`}>
+    It was deleted, or you may not read it.
+  <//>
 </section>`;

@@ -8,7 +8,12 @@ const TYPING_MILLIS = 200;
 
 function optionsOf({ recipes, clients, znodes }) {
   return [
-    ...recipes.map(({ kind, path }) => ({ icon: RECIPES[kind].list, text: path, where: RECIPES[kind].title, href: toRecipe(kind, path) })),
+    ...recipes.map(({ kind, path }) => ({
+      icon: RECIPES[kind].list,
+      text: path,
+      where: RECIPES[kind].title,
+      href: toRecipe(kind, path),
+    })),
     ...clients.map(({ name, session, sessions }) => ({
       icon: 'clients',
       text: name || session,
@@ -21,7 +26,9 @@ function optionsOf({ recipes, clients, znodes }) {
 
 function Marked({ text, wanted }) {
   const at = text.toLowerCase().indexOf(wanted.toLowerCase());
-  return at < 0 ? text : html`${text.slice(0, at)}<strong>${text.slice(at, at + wanted.length)}</strong>${text.slice(at + wanted.length)}`;
+  return at < 0
+    ? text
+    : html`${text.slice(0, at)}<strong>${text.slice(at, at + wanted.length)}</strong>${text.slice(at + wanted.length)}`;
 }
 
 export function SearchBox() {
@@ -43,7 +50,12 @@ export function SearchBox() {
   useEffect(() => document.getElementById(`match-${active}`)?.scrollIntoView({ block: 'nearest' }), [active]);
   useEffect(() => {
     function shortcut(event) {
-      if (event.key === '/' && !event.ctrlKey && !event.metaKey && !event.target.closest('input, textarea, select, dialog')) {
+      if (
+        event.key === '/' &&
+        !event.ctrlKey &&
+        !event.metaKey &&
+        !event.target.closest('input, textarea, select, dialog')
+      ) {
         event.preventDefault();
         input.current.focus();
       }
@@ -67,22 +79,37 @@ export function SearchBox() {
     event.preventDefault();
   }
 
-  const status = problem ?? (!data ? 'Loading…'
-    : data.gaps.length > 0 ? `This search is incomplete. ${data.gaps.join(' ')}`
-    : options.length === 0 ? 'Nothing matches.' : `${count(options.length, 'result')}.`);
+  const status =
+    problem ??
+    (!data
+      ? 'Loading…'
+      : data.gaps.length > 0
+        ? `This search is incomplete. ${data.gaps.join(' ')}`
+        : options.length === 0
+          ? 'Nothing matches.'
+          : `${count(options.length, 'result')}.`);
   return html`<div class="search" role="search">
     <${Icon} name="search" />
-    <input ref=${input} role="combobox" aria-label="Search paths, clients and services" placeholder="Search paths, clients and services"
-      aria-keyshortcuts="/" aria-autocomplete="list" aria-controls="matches" aria-expanded=${isOpen && options.length > 0}
+    <input ref=${input} role="combobox" aria-label="Search paths, clients and services"
+      placeholder="Search paths, clients and services"
+      aria-keyshortcuts="/" aria-autocomplete="list" aria-controls="matches"
+      aria-expanded=${isOpen && options.length > 0}
       aria-activedescendant=${isOpen && options[active] ? `match-${active}` : undefined}
-      autocomplete="off" spellcheck=${false} maxlength="256" value=${text} onInput=${(event) => setText(event.target.value)}
+      autocomplete="off" spellcheck=${false} maxlength="256" value=${text}
+      onInput=${(event) => setText(event.target.value)}
       onKeyDown=${press} onFocus=${() => setFocused(true)} onBlur=${() => setFocused(false)} />
     <kbd aria-hidden="true">/</kbd>
     <div class="matches" hidden=${!isOpen} onMouseDown=${(event) => event.preventDefault()}>
       <ul id="matches" role="listbox" aria-label="Results" hidden=${options.length === 0}>
-        ${options.map((option, index) => html`<li id=${`match-${index}`} role="option" aria-selected=${index === active} onClick=${() => open(option)}>
-          <${Icon} name=${option.icon} /><span class="path"><${Marked} text=${option.text} wanted=${q} /></span> <span class="note">${option.where}</span>
-        </li>`)}
+        ${options.map(
+          (option, index) => html`<li id=${`match-${index}`} role="option" aria-selected=${index === active}
+            onClick=${() => open(option)}>
+          <${Icon} name=${option.icon} />
+          <span class="path"><${Marked} text=${option.text} wanted=${q} /></span> <span class="note">
+            ${option.where}
+          </span>
+        </li>`,
+        )}
       </ul>
       <p class="note" role="status">${isOpen && status}</p>
     </div>

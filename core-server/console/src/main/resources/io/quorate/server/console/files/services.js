@@ -10,21 +10,33 @@ const isUnhealthy = ({ count, health }) => count === 0 || Object.keys(health).so
 function HealthCounts({ service: { count, health } }) {
   if (count === 0) return html`<${Badge} tone="weak">no instance<//>`;
   const unchecked = Object.values(health).reduce((rest, instances) => rest - instances, count);
-  return html`${Object.entries(health).map(([state, instances]) => html`<${Badge} tone=${TONES[state]}>${instances} ${state.toLowerCase()}<//> `)}
+  return html`${Object.entries(health).map(
+    ([state, instances]) => html`<${Badge} tone=${TONES[state]}>${instances} ${state.toLowerCase()}<//> `,
+  )}
     ${unchecked > 0 && html`<${Badge}>${number(unchecked)} not checked<//>`}`;
 }
 
 export const Services = ({ parameters }) => html`<${RecipeList} kind="SERVICE" parameters=${parameters}>
   ${({ services }, noMatch) => html`<${Section}>
-    <${Table} rows=${services.toSorted((one, other) => isUnhealthy(other) - isUnhealthy(one))} id=${pathOf} pageSizes=${[20, 8]}
-      empty=${noMatch || html`<${Empty} icon="services" title="No service is registered." code=${'quorate.register("payments", Instance.at(host, 8080)).start();'}>
+    <${Table} rows=${services.toSorted((one, other) => isUnhealthy(other) - isUnhealthy(one))} id=${pathOf}
+      pageSizes=${[20, 8]}
+      empty=${
+        noMatch ||
+        html`<${Empty} icon="services" title="No service is registered."
+          code=${'quorate.register("payments", Instance.at(host, 8080)).start();'}>
         A service appears when its first instance registers, also through Curator or Spring Cloud:
-      <//>`}
+      <//>`
+      }
       columns=${[
         pathColumn('Service', 'SERVICE'),
         ['Health', (service) => html`<${HealthCounts} service=${service} />`, 'wide'],
-        ['Instances', ({ count, instances }) =>
-          instances.map(({ instance }) => instance.id).join(', ') + (count > instances.length ? ` and ${number(count - instances.length)} more` : ''), 'wide'],
+        [
+          'Instances',
+          ({ count, instances }) =>
+            instances.map(({ instance }) => instance.id).join(', ') +
+            (count > instances.length ? ` and ${number(count - instances.length)} more` : ''),
+          'wide',
+        ],
       ]} />
   <//>`}
 <//>`;
@@ -46,13 +58,27 @@ const Instances = ({ service: { path, count, instances } }) => html`
   <${Section} title="Instances">
     <${Table} rows=${instances} id=${pathOf} pageSizes=${[20, 4]} empty="No instance is registered now." columns=${[
       ['Instance', ({ instance, session }) => html`<${ClientLink} id=${session} name=${instance.id} />`],
-      ['Health', ({ instance: { health, draining } }) => html`<${Badge} tone=${TONES[health]}>${health.toLowerCase()}<//> ${draining && html`<${Badge}>draining<//>`}`],
+      [
+        'Health',
+        ({ instance: { health, draining } }) =>
+          html`<${Badge} tone=${TONES[health]}>${health.toLowerCase()}<//> ${draining && html`<${Badge}>draining<//>`}`,
+      ],
       ['Zone', ({ instance }) => instance.zone],
       ['Weight', ({ instance }) => instance.weight, 'number'],
       ['Address', ({ instance }) => `${instance.scheme}://${instance.host}:${instance.port}`, 'data wide'],
-      ['Attributes', ({ instance }) => Object.entries(instance.attributes).map((pair) => pair.join('=')).join(', '), 'wide'],
+      [
+        'Attributes',
+        ({ instance }) =>
+          Object.entries(instance.attributes)
+            .map((pair) => pair.join('='))
+            .join(', '),
+        'wide',
+      ],
       ['Registered', (member) => html`<${Ago} millis=${member.sinceMillis} />`, 'extra'],
     ]} />
-    ${count > instances.length && html`<${Note}>The table and the numbers above cover only ${instances.length} of ${number(count)} instances.<//>`}
+    ${
+      count > instances.length &&
+      html`<${Note}>The table and the numbers above cover only ${instances.length} of ${number(count)} instances.<//>`
+    }
     <${Note}>Watched by <${Watchers} path=${path} />.<//>
   <//>`;

@@ -23,12 +23,14 @@ export const modeOf = (mode) => mode && (Number.isNaN(Number(mode)) ? mode : cou
 /** Puts spans that overlap, such as those of readers, into different levels. */
 function inLevels(spans) {
   const ends = [];
-  return spans.toSorted((one, other) => one.fromMillis - other.fromMillis).map((span) => {
-    const free = ends.findIndex((end) => end <= span.fromMillis);
-    const level = Math.min(free < 0 ? ends.length : free, LEVELS_MAX - 1);
-    ends[level] = span.toMillis || Infinity;
-    return { ...span, level };
-  });
+  return spans
+    .toSorted((one, other) => one.fromMillis - other.fromMillis)
+    .map((span) => {
+      const free = ends.findIndex((end) => end <= span.fromMillis);
+      const level = Math.min(free < 0 ? ends.length : free, LEVELS_MAX - 1);
+      ends[level] = span.toMillis || Infinity;
+      return { ...span, level };
+    });
 }
 
 export function lengthOf(span) {
@@ -39,7 +41,11 @@ export function lengthOf(span) {
 
 /** Uses the unit of the step between two ticks, so that no label is rounded. */
 function tickLabel(agoMillis, stepMillis) {
-  const [millis, unit] = [[3_600_000, 'h'], [60_000, 'min'], [1000, 's']].find(([length]) => stepMillis >= length);
+  const [millis, unit] = [
+    [3_600_000, 'h'],
+    [60_000, 'min'],
+    [1000, 's'],
+  ].find(([length]) => stepMillis >= length);
   return `−${agoMillis / millis} ${unit}`;
 }
 
@@ -48,16 +54,20 @@ function tickLabel(agoMillis, stepMillis) {
  * equal.
  */
 function shortNames(names) {
-  const shorten = (name) => /\bpid (\d+)$/.exec(name)?.[1] ??
+  const shorten = (name) =>
+    /\bpid (\d+)$/.exec(name)?.[1] ??
     (name.match(/\p{L}+|\d+/gu) ?? []).map((word) => (/\d/.test(word) ? word : [...word][0])).join('');
   const groups = Map.groupBy(new Set(names), shorten);
-  return new Map([...groups].filter(([short, all]) => short && all.length === 1).map(([short, [name]]) => [name, short]));
+  return new Map(
+    [...groups].filter(([short, all]) => short && all.length === 1).map(([short, [name]]) => [name, short]),
+  );
 }
 
 const millisOf = (span) => (span.toMillis || now()) - span.fromMillis;
 
 /** Leaves out the spans that began before the journal. */
-export const longestFirst = (spans) => spans.filter((span) => span.fromMillis).sort((one, other) => millisOf(other) - millisOf(one));
+export const longestFirst = (spans) =>
+  spans.filter((span) => span.fromMillis).sort((one, other) => millisOf(other) - millisOf(one));
 
 /** Names the client that held the lock longest. The present holder may not be the cause of long waits. */
 export function LongestHold({ spans }) {
@@ -65,7 +75,8 @@ export function LongestHold({ spans }) {
   if (sorted.length < 3) return null;
   const { owner, fromMillis } = sorted[0];
   return html`<p>
-    <${ClientLink} id=${owner.session} name=${owner.name} /> held it longest, for ${lengthOf(sorted[0])} from ${clock(fromMillis)}.${' '}
+    <${ClientLink} id=${owner.session}
+      name=${owner.name} /> held it longest, for ${lengthOf(sorted[0])} from ${clock(fromMillis)}.${' '}
     The median is ${lengthOf(sorted[sorted.length >> 1])}.
   </p>`;
 }
@@ -87,15 +98,24 @@ export function Timeline({ chart: { fromMillis, rows, elections }, locks, kind }
   const [pointed, setPointed] = useState();
   const [listed, setListed] = useState(false);
   const blocking = new Set(locks.filter((lock) => lock.blocks).map((lock) => lock.path));
-  const [shown, pager] = usePages(rows.toSorted((one, other) => blocking.has(other.path) - blocking.has(one.path)), [8, 4]);
+  const [shown, pager] = usePages(
+    rows.toSorted((one, other) => blocking.has(other.path) - blocking.has(one.path)),
+    [8, 4],
+  );
   const all = rows.flatMap((row) => row.spans.map((span) => ({ ...span, path: row.path })));
 
   // The time before the first span stays out, so that the bars are as wide as possible.
   const endMillis = now();
-  const startMillis = Math.max(fromMillis, Math.min(endMillis - SHOWN_MILLIS_MIN, ...all.map((span) => span.fromMillis)));
+  const startMillis = Math.max(
+    fromMillis,
+    Math.min(endMillis - SHOWN_MILLIS_MIN, ...all.map((span) => span.fromMillis)),
+  );
   const share = (millis) => Math.min(1, Math.max(0, (millis - startMillis) / (endMillis - startMillis)));
   const place = (from, until) => ({ left: `${100 * share(from)}%`, width: `${100 * (share(until) - share(from))}%` });
-  const step = 1000 * (TICK_SECONDS.find((seconds) => width * share(startMillis + 1000 * seconds) >= TICK_PIXELS_MIN) ?? TICK_SECONDS.at(-1));
+  const step =
+    1000 *
+    (TICK_SECONDS.find((seconds) => width * share(startMillis + 1000 * seconds) >= TICK_PIXELS_MIN) ??
+      TICK_SECONDS.at(-1));
   const ticks = [];
   for (let millis = endMillis; millis >= startMillis; millis -= step) ticks.push(millis);
   const marks = elections.filter((election) => election.timeMillis >= startMillis);
@@ -116,26 +136,39 @@ export function Timeline({ chart: { fromMillis, rows, elections }, locks, kind }
     const { name, session, token } = span.owner;
     const [from, until] = [span.fromMillis || row.knownFromMillis, span.toMillis || endMillis];
     const tone = span.toMillis ? '' : blocking.has(row.path) ? 'weak' : 'holds';
-    return html`<a class=${`span ${tone} ${isShared(span) ? 'shared' : ''} ${pointed === name ? 'pointed' : ''}`} tabindex="-1"
+    return html`<a class=${`span ${tone} ${isShared(span) ? 'shared' : ''} ${pointed === name ? 'pointed' : ''}`}
+      tabindex="-1"
       href=${session ? to('client', { id: session }) : undefined}
       title=${`${name}: ${span.mode && `${modeOf(span.mode)}, `}${lengthOf(span)}, token ${token || 'unknown'}`}
       onPointerEnter=${() => setPointed(name)} onPointerLeave=${() => setPointed()}
-      style=${{ ...place(from, until), '--level': span.level }}>${labelOf(name || session, modeOf(span.mode), width * (share(until) - share(from)))}</a>`;
+      style=${{ ...place(from, until), '--level': span.level }}>
+        ${labelOf(name || session, modeOf(span.mode), width * (share(until) - share(from)))}
+      </a>`;
   }
 
   const tracks = shown.map((row) => {
     const spans = inLevels(row.spans);
     const sharer = spans.find(isShared);
     return html`<div class="row" key=${row.path}>
-      ${kind && html`<div class="subject">
+      ${
+        kind &&
+        html`<div class="subject">
         <${RecipeLink} kind=${kind} path=${row.path} />
         ${sharer && html`<span class="note">${sharer.mode === 'read' ? 'readers share it' : 'semaphore'}</span>`}
-      </div>`}
+      </div>`
+      }
       <div class="track" aria-hidden="true" style=${{ '--levels': 1 + Math.max(...spans.map((span) => span.level)) }}>
         ${ticks.map((millis) => html`<span class="tick" style=${{ left: `${100 * share(millis)}%` }} />`)}
-        ${row.knownFromMillis > startMillis && html`<span class="unrecorded" title="Not recorded" style=${place(startMillis, row.knownFromMillis)} />`}
+        ${
+          row.knownFromMillis > startMillis &&
+          html`<span class="unrecorded" title="Not recorded" style=${place(startMillis, row.knownFromMillis)} />`
+        }
         ${spans.map((span) => bar(row, span))}
-        ${marks.map((election) => html`<span class="election" title=${election.text} style=${{ left: `${100 * share(election.timeMillis)}%` }} />`)}
+        ${marks.map(
+          (election) =>
+            html`<span class="election" title=${election.text}
+              style=${{ left: `${100 * share(election.timeMillis)}%` }} />`,
+        )}
       </div>
     </div>`;
   });
@@ -145,28 +178,48 @@ export function Timeline({ chart: { fromMillis, rows, elections }, locks, kind }
       ${tracks}
       <div class="row" aria-hidden="true">
         <div class="axis" ref=${axis}>
-          ${ticks.filter((millis) => width * share(millis) > TICK_PIXELS_MIN / 3).map((millis) =>
-            html`<span style=${{ left: `${100 * share(millis)}%` }}>${millis === endMillis ? clock(millis) : tickLabel(endMillis - millis, step)}</span>`)}
+          ${ticks
+            .filter((millis) => width * share(millis) > TICK_PIXELS_MIN / 3)
+            .map(
+              (millis) =>
+                html`<span style=${{ left: `${100 * share(millis)}%` }}>
+                  ${millis === endMillis ? clock(millis) : tickLabel(endMillis - millis, step)}
+                </span>`,
+            )}
         </div>
       </div>
       ${pager}
     </div>
-    ${listed && html`<${Table} rows=${all.sort((one, other) => other.fromMillis - one.fromMillis)} pageSizes=${[10, 4]} columns=${[
-      ['Path', (span) => span.path, 'data'],
-      ['Client', ({ owner }) => html`<${ClientLink} id=${owner.session} name=${owner.name} />`],
-      all.some(isShared) && ['Mode', (span) => modeOf(span.mode)],
-      ['From', (span) => (span.fromMillis ? clock(span.fromMillis) : 'unknown')],
-      ['For', lengthOf],
-      ['Fencing token', (span) => span.owner.token, 'data extra'],
-    ].filter(Boolean)} />`}
+    ${
+      listed &&
+      html`<${Table} rows=${all.sort((one, other) => other.fromMillis - one.fromMillis)} pageSizes=${[10, 4]}
+        columns=${[
+          ['Path', (span) => span.path, 'data'],
+          ['Client', ({ owner }) => html`<${ClientLink} id=${owner.session} name=${owner.name} />`],
+          all.some(isShared) && ['Mode', (span) => modeOf(span.mode)],
+          ['From', (span) => (span.fromMillis ? clock(span.fromMillis) : 'unknown')],
+          ['For', lengthOf],
+          ['Fencing token', (span) => span.owner.token, 'data extra'],
+        ].filter(Boolean)} />`
+    }
     <div class="legend">
-      ${!listed && html`
+      ${
+        !listed &&
+        html`
         <span><span class="swatch holds" /> ${leads ? 'leads' : 'holds'} now</span>
         ${blocking.size > 0 && html`<span><span class="swatch weak" /> keeps others waiting long</span>`}
         <span><span class="swatch" /> ${leads ? 'led' : 'held'} earlier</span>
         ${all.some(isShared) && html`<span><span class="swatch shared" /> shared, may overlap</span>`}
-        ${[...shortened].sort().slice(0, LEGEND_MAX).map((name) => html`<span class="short-name"><strong>${shorts.get(name)}</strong> ${name}</span>`)}
-        ${marks.slice(0, ELECTIONS_NAMED_MAX).map((election) => html`<span><span class="swatch election" /> ${clock(election.timeMillis)}: ${election.text.split(' (')[0]}</span>`)}`}
+        ${[...shortened]
+          .sort()
+          .slice(0, LEGEND_MAX)
+          .map((name) => html`<span class="short-name"><strong>${shorts.get(name)}</strong> ${name}</span>`)}
+        ${marks.slice(0, ELECTIONS_NAMED_MAX).map(
+          (election) =>
+            html`<span><span class="swatch election" /> ${clock(election.timeMillis)}: ${election.text.split(' (')[0]}
+              </span>`,
+        )}`
+      }
       <button class="quiet" onClick=${() => setListed(!listed)}>${listed ? 'Show as bars' : 'Show as a table'}</button>
     </div>`;
 }

@@ -1,7 +1,29 @@
 // The tree with the selected znode beside it, and the largest subtrees.
 import { useApi } from './api.js';
 import { RecentChanges } from './changes.js';
-import { Ago, Badge, ClientLink, EditButton, Facts, Filters, Heading, Icon, Loaded, Note, RECIPES, Section, Table, bytes, count, html, nameOf, number, parentOf, to, toRecipe } from './parts.js';
+import {
+  Ago,
+  Badge,
+  ClientLink,
+  EditButton,
+  Facts,
+  Filters,
+  Heading,
+  Icon,
+  Loaded,
+  Note,
+  RECIPES,
+  Section,
+  Table,
+  bytes,
+  count,
+  html,
+  nameOf,
+  number,
+  parentOf,
+  to,
+  toRecipe,
+} from './parts.js';
 
 const { useEffect, useRef, useState } = preactHooks;
 
@@ -24,7 +46,8 @@ export function Tree({ parameters }) {
   return html`<${Heading} title="Tree"><a class="quiet" href=${to('largest', { path })}>Largest subtrees</a><//>
     <div class="explorer">
       <section>
-        <${Filters} view="tree" parameters=${parameters} kept=${{ path }} fields=${[['prefix', 'Children that begin with']]} />
+        <${Filters} view="tree" parameters=${parameters} kept=${{ path }}
+          fields=${[['prefix', 'Children that begin with']]} />
         <${Outline} selected=${path} prefix=${parameters.prefix} />
       </section>
       <div key=${path}>
@@ -41,7 +64,8 @@ function Outline({ selected, prefix }) {
   const list = useRef();
   const [open, setOpen] = useState(new Set(lineOf(selected)));
   useEffect(() => setOpen((last) => new Set([...last, ...lineOf(selected)])), [selected]);
-  const toggle = (path) => setOpen((last) => new Set(last.has(path) ? [...last].filter((each) => each !== path) : [...last, path]));
+  const toggle = (path) =>
+    setOpen((last) => new Set(last.has(path) ? [...last].filter((each) => each !== path) : [...last, path]));
 
   function press(event) {
     const items = [...list.current.querySelectorAll(ITEM)];
@@ -55,9 +79,10 @@ function Outline({ selected, prefix }) {
       Home: () => focus(items[0]),
       End: () => focus(items.at(-1)),
       ArrowRight: () => (expanded === 'false' ? toggle(item.dataset.path) : expanded && focus(items[at + 1])),
-      ArrowLeft: () => (expanded === 'true'
-        ? toggle(item.dataset.path)
-        : focus(items.slice(0, at).findLast((each) => Number(each.ariaLevel) < Number(item.ariaLevel)))),
+      ArrowLeft: () =>
+        expanded === 'true'
+          ? toggle(item.dataset.path)
+          : focus(items.slice(0, at).findLast((each) => Number(each.ariaLevel) < Number(item.ariaLevel))),
       Enter: () => item.click(),
     }[event.key];
     if (!action || event.altKey || event.metaKey) return;
@@ -77,20 +102,38 @@ function Item({ row: { path, children, ephemeral, alias, preview }, level, tree 
   useEffect(() => {
     // Only the list scrolls. scrollIntoView would move the page as well.
     const { offsetTop, parentElement: list } = element.current;
-    if (isSelected && (offsetTop < list.scrollTop || offsetTop > list.scrollTop + list.clientHeight - 30)) list.scrollTop = offsetTop - list.clientHeight / 2;
+    if (isSelected && (offsetTop < list.scrollTop || offsetTop > list.scrollTop + list.clientHeight - 30))
+      list.scrollTop = offsetTop - list.clientHeight / 2;
   }, [isSelected]);
   function twist(event) {
     event.stopPropagation();
     tree.toggle(path);
   }
-  return html`<div ref=${element} role="treeitem" aria-level=${level} aria-selected=${isSelected} aria-expanded=${children > 0 ? isOpen : undefined}
-      tabindex=${isSelected || path === '/' ? 0 : -1} data-path=${path} style=${{ '--level': level }} class=${alias ? 'alias' : ''}
-      onClick=${() => { location.hash = to('tree', { path }); }}>
-      <span class="twist" onClick=${twist}>${children > 0 && html`<${Icon} name=${isOpen ? 'open' : 'closed'} />`}</span>
+  return html`<div ref=${element} role="treeitem" aria-level=${level} aria-selected=${isSelected}
+    aria-expanded=${children > 0 ? isOpen : undefined}
+      tabindex=${isSelected || path === '/' ? 0 : -1} data-path=${path} style=${{ '--level': level }}
+      class=${alias ? 'alias' : ''}
+      onClick=${() => {
+        location.hash = to('tree', { path });
+      }}>
+      <span class="twist" onClick=${twist}>
+        ${children > 0 && html`<${Icon} name=${isOpen ? 'open' : 'closed'} />`}
+      </span>
       <span class="path">${nameOf(path) || '/'}</span>${' '}
-      <span class="note">${preview == null ? 'no access' : alias ? 'alias' : ephemeral ? 'ephemeral' : path !== '/' && children > 0 && number(children)}</span>
+      <span class="note">${
+        preview == null
+          ? 'no access'
+          : alias
+            ? 'alias'
+            : ephemeral
+              ? 'ephemeral'
+              : path !== '/' && children > 0 && number(children)
+      }</span>
     </div>
-    ${isOpen && html`<${Branch} key=${isSelected ? tree.prefix : undefined} path=${path} level=${level + 1} tree=${tree} />`}`;
+    ${
+      isOpen &&
+      html`<${Branch} key=${isSelected ? tree.prefix : undefined} path=${path} level=${level + 1} tree=${tree} />`
+    }`;
 }
 
 /** One page of children. The child on the way to the selected znode appears on every page. */
@@ -99,10 +142,14 @@ function Branch({ path, level, tree }) {
   const prefix = path === tree.selected ? tree.prefix : '';
   const { data, problem } = useApi('children', { path, prefix, after: starts.at(-1) }, BRANCH_EVERY_MILLIS);
   const onTheWay = lineOf(tree.selected).find((each) => each !== '/' && parentOf(each) === path);
-  const isElsewhere = onTheWay && data && (data.more || starts.length > 0) && !data.rows.some((row) => row.path === onTheWay);
+  const isElsewhere =
+    onTheWay && data && (data.more || starts.length > 0) && !data.rows.some((row) => row.path === onTheWay);
   const pinned = useApi(isElsewhere ? 'znode' : null, { path: onTheWay }, BRANCH_EVERY_MILLIS).data?.row;
 
-  const line = (text, turn) => html`<div role="treeitem" aria-level=${level} aria-selected="false" tabindex="-1" class=${turn ? 'turn' : 'note'}
+  const line = (
+    text,
+    turn,
+  ) => html`<div role="treeitem" aria-level=${level} aria-selected="false" tabindex="-1" class=${turn ? 'turn' : 'note'}
     style=${{ '--level': level }} onClick=${turn}><span class="twist" />${text}</div>`;
   function turnTo(event, next) {
     // This item vanishes, so the parent takes the focus.
@@ -112,12 +159,18 @@ function Branch({ path, level, tree }) {
   if (!data) return line(problem ?? 'Loading…');
   return html`
     ${starts.length > 0 && line('Previous page', (event) => turnTo(event, starts.slice(0, -1)))}
-    ${[pinned, ...data.rows].filter(Boolean).map((row) => html`<${Item} key=${row.path} row=${row} level=${level} tree=${tree} />`)}
+    ${[pinned, ...data.rows]
+      .filter(Boolean)
+      .map((row) => html`<${Item} key=${row.path} row=${row} level=${level} tree=${tree} />`)}
     ${data.rows.length === 0 && line('No child matches.')}
     ${data.more && line('Next page', (event) => turnTo(event, [...starts, nameOf(data.rows.at(-1).path)]))}`;
 }
 
-export const Data = ({ path, value, children }) => html`<${Section} title=${`Data: ${value.format}, ${bytes(value.bytes)}`}
+export const Data = ({
+  path,
+  value,
+  children,
+}) => html`<${Section} title=${`Data: ${value.format}, ${bytes(value.bytes)}`}
   tools=${html`<${EditData} path=${path} value=${value} />`}>
   ${value.summary && html`<p class="clamped">${value.summary}</p>`}
   <pre tabindex="0">${value.text}</pre>
@@ -126,14 +179,20 @@ export const Data = ({ path, value, children }) => html`<${Section} title=${`Dat
 <//>`;
 
 const EditData = ({ path, value: { isText, data } }) =>
-  isText && data != null && html`<${EditButton} edit=${{ title: 'Edit', action: 'SET', path, data, asks: true }}>Edit data<//>`;
+  isText &&
+  data != null &&
+  html`<${EditButton} edit=${{ title: 'Edit', action: 'SET', path, data, asks: true }}>Edit data<//>`;
 
 export function Watchers({ path }) {
   const watchers = useApi('watchers', { path }, BRANCH_EVERY_MILLIS).data;
   if (!watchers) return 'unknown';
-  return watchers.length === 0 ? 'nobody' : html`${
-    watchers.slice(0, WATCHERS_NAMED_MAX).map((session, index) => html`${index > 0 && ', '}<${ClientLink} id=${session.id} name=${session.name} />`)}${
-    watchers.length > WATCHERS_NAMED_MAX && ' and others'}`;
+  return watchers.length === 0
+    ? 'nobody'
+    : html`${watchers
+        .slice(0, WATCHERS_NAMED_MAX)
+        .map((session, index) => html`${index > 0 && ', '}<${ClientLink} id=${session.id} name=${session.name} />`)}${
+        watchers.length > WATCHERS_NAMED_MAX && ' and others'
+      }`;
 }
 
 function Details({ znode: { row, stat, value, acl, quotas, owner, ownerName, recipe } }) {
@@ -141,13 +200,27 @@ function Details({ znode: { row, stat, value, acl, quotas, owner, ownerName, rec
   const tools = html`<div class="buttons">
     ${recipe && html`<a class="button" href=${toRecipe(recipe, path)}>Show in ${RECIPES[recipe].title}</a>`}
     ${value.bytes === 0 && html`<${EditData} path=${path} value=${value} />`}
-    ${!row.ephemeral && html`<${EditButton} edit=${{ title: 'Create a child', action: 'CREATE', path, asks: true }}>Create a child<//>`}
-    ${row.children === 0 && html`<${EditButton} edit=${{ title: 'Delete', action: 'DELETE', path, leaves: true }}>Delete znode<//>`}
+    ${
+      !row.ephemeral &&
+      html`<${EditButton} edit=${{ title: 'Create a child', action: 'CREATE', path, asks: true }}>Create a child<//>`
+    }
+    ${
+      row.children === 0 &&
+      html`<${EditButton} edit=${{ title: 'Delete', action: 'DELETE', path, leaves: true }}>Delete znode<//>`
+    }
   </div>`;
-  return html`<${Section} title=${html`<span class="path">${path}</span> ${row.alias && html`<${Badge}>alias<//>`}`} tools=${tools}>
+  return html`<${Section} title=${html`<span class="path">${path}</span> ${row.alias && html`<${Badge}>alias<//>`}`}
+    tools=${tools}>
     ${row.alias && html`<${Note}>This znode makes other libraries wait for the request with the number before it.<//>`}
     <${Facts} facts=${[
-      ['Type', owner ? html`ephemeral, owned by <${ClientLink} id=${owner} name=${ownerName} />` : stat.container ? 'container' : 'persistent'],
+      [
+        'Type',
+        owner
+          ? html`ephemeral, owned by <${ClientLink} id=${owner} name=${ownerName} />`
+          : stat.container
+            ? 'container'
+            : 'persistent',
+      ],
       ['Created', stat.createdMillis > 0 && html`<${Ago} millis=${stat.createdMillis} />`],
       ['Modified', row.modifiedMillis > 0 && html`<${Ago} millis=${row.modifiedMillis} />`],
       ['Expires', stat.expiresAtMillis > 0 && new Date(stat.expiresAtMillis).toLocaleString('en-GB')],
@@ -158,7 +231,9 @@ function Details({ znode: { row, stat, value, acl, quotas, owner, ownerName, rec
       ...quotas.map((quota) => [`Quota of ${quota.path}`, describe(quota)]),
     ]} />
     <p class="stat">
-      ${['version', 'cversion', 'aversion', 'czxid', 'mzxid', 'pzxid'].map((name) => html`<span>${name} <span class="data">${stat[name]}</span></span> `)}
+      ${['version', 'cversion', 'aversion', 'czxid', 'mzxid', 'pzxid'].map(
+        (name) => html`<span>${name} <span class="data">${stat[name]}</span></span> `,
+      )}
     </p>
   <//>`;
 }
@@ -168,7 +243,9 @@ function inWords(entry) {
   const permissions = { c: 'create', d: 'delete', r: 'read', w: 'write', a: 'administer' };
   const colon = entry.lastIndexOf(':');
   if (entry.length - colon > Object.keys(permissions).length) return `${entry.slice(0, colon)} may do everything`;
-  return `${entry.slice(0, colon)} may ${[...entry.slice(colon + 1)].map((letter) => permissions[letter]).join(', ') || 'do nothing'}`;
+  return `${entry.slice(0, colon)} may ${
+    [...entry.slice(colon + 1)].map((letter) => permissions[letter]).join(', ') || 'do nothing'
+  }`;
 }
 
 function describe({ limits, znodes, bytes: used }) {
@@ -177,22 +254,35 @@ function describe({ limits, znodes, bytes: used }) {
     limits.bytesHard >= 0 && `${bytes(used)} of ${bytes(limits.bytesHard)}`,
     limits.count >= 0 && `${number(znodes)} of ${count(limits.count, 'znode')} (soft)`,
     limits.bytes >= 0 && `${bytes(used)} of ${bytes(limits.bytes)} (soft)`,
-  ].filter(Boolean).join(', ');
+  ]
+    .filter(Boolean)
+    .join(', ');
 }
 
 /** This view walks over the tree, so it loads only once. */
 export function Largest({ parameters }) {
   const result = useApi('largest', parameters, 0);
   const path = parameters.path ?? '/';
-  return html`<${Heading} title=${html`Largest subtrees below <span class="path">${path}</span>`} parent=${[to('tree', { path }), 'Tree']}>
-      <${Filters} view="largest" parameters=${parameters} kept=${{ path }} fields=${[['by', 'Size', [['', 'By znodes'], ['bytes', 'By bytes of data']]]]} />
+  return html`<${Heading} title=${html`Largest subtrees below <span class="path">${path}</span>`}
+    parent=${[to('tree', { path }), 'Tree']}>
+      <${Filters} view="largest" parameters=${parameters} kept=${{ path }} fields=${[
+        [
+          'by',
+          'Size',
+          [
+            ['', 'By znodes'],
+            ['bytes', 'By bytes of data'],
+          ],
+        ],
+      ]} />
     <//>
     <${Loaded} result=${result}>${({ rows }) => html`<section>
-      <${Table} rows=${rows} id=${(row) => row.path} pageSizes=${[30, 10]} empty="This znode has no subtrees." columns=${[
-        ['Subtree', (row) => html`<a class="path" href=${to('tree', { path: row.path })}>${row.path}</a>`],
-        ['Znodes', (row) => number(row.znodes), 'number'],
-        ['Data', (row) => bytes(row.bytes), 'number'],
-      ]} />
+      <${Table} rows=${rows} id=${(row) => row.path} pageSizes=${[30, 10]} empty="This znode has no subtrees."
+        columns=${[
+          ['Subtree', (row) => html`<a class="path" href=${to('tree', { path: row.path })}>${row.path}</a>`],
+          ['Znodes', (row) => number(row.znodes), 'number'],
+          ['Data', (row) => bytes(row.bytes), 'number'],
+        ]} />
       <${Note}>Measured <${Ago} millis=${result.nowMillis} />. This list does not update itself.<//>
     </section>`}<//>`;
 }
