@@ -93,7 +93,10 @@ class ErrorsTest extends HttpFixture {
     for (Operation operation : Operation.all()) {
       String lease = http.lease();
       for (var field : operation.schema().path("properties").properties()) {
-        for (String value : values) {
+        boolean isText =
+            field.getValue().path("type").asText().equals("string")
+                && !field.getKey().matches("lease|fencingToken|ifRevision|after");
+        for (String value : isText ? values : List.<String>of()) {
           Map<String, Object> fields =
               new HashMap<>(
                   Map.of(
