@@ -24,6 +24,8 @@ public final class QuorateMain {
 
   public static void main(String[] args) {
     disableNameCache();
+    // Netty would initialize the flight recorder at the first connection, on the node thread.
+    System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
     StandardOutput stdout = new StandardOutput();
     PrintStream out = utf8(stdout);
     PrintStream err = utf8(new FileOutputStream(FileDescriptor.err));

@@ -4,6 +4,7 @@ import io.quorate.server.Frontends;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.admin.WebConsole;
 import io.quorate.server.http.HttpApi;
+import io.quorate.server.threads.Lazy;
 import io.quorate.server.threads.Worker;
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.Response;
@@ -32,7 +33,7 @@ public final class Console implements WebConsole {
 
   private final Worker sampler;
   private final Reports reports;
-  private final Api api;
+  private final Lazy<Api> api;
 
   /**
    * The JSON of a successful response.
@@ -50,7 +51,7 @@ public final class Console implements WebConsole {
     LocalNode node = new LocalNode(server);
     LoadHistory history = new LoadHistory();
     reports = new Reports(server, node, history);
-    api = new Api(server, node, reports, http);
+    api = new Lazy<>(() -> new Api(server, node, reports, http));
     sampler.every(Duration.ofMillis(LoadHistory.INTERVAL_MILLIS), () -> history.add(server.load()));
   }
 
@@ -77,7 +78,7 @@ public final class Console implements WebConsole {
       }
       String method = request.path().substring(API.length());
       if (request.method().equals("POST") && Edits.isEndpoint(method)) {
-        return api.edit(method, request);
+        return api.get().edit(method, request);
       }
       Budget budget = new Budget();
       return submit(browsers, () -> call(method, request, budget));
@@ -89,7 +90,7 @@ public final class Console implements WebConsole {
   private Response call(String method, Request request, Budget budget) {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     long startNanos = threads.getCurrentThreadCpuTime();
-    Object data = api.call(method, request, budget);
+    Object data = api.get().call(method, request, budget);
     long cpuMillis = TimeUnit.NANOSECONDS.toMillis(threads.getCurrentThreadCpuTime() - startNanos);
     return Response.ok(
         ConsoleJson.write(new Result(data, System.currentTimeMillis(), cpuMillis * PAUSE_FACTOR)));

@@ -24,6 +24,8 @@ import io.quorate.server.QuorateServer;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.metrics.ServerMeters;
+import io.quorate.server.threads.Lazy;
+import io.quorate.server.threads.Threads;
 import io.quorate.server.transport.EventLoops;
 import io.quorate.server.transport.Unwatched;
 import io.quorate.server.transport.client.Admission;
@@ -34,6 +36,7 @@ import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.Response;
 import io.quorate.server.web.User;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,10 +49,11 @@ import org.jspecify.annotations.Nullable;
 public final class HttpApi implements HttpProtocol {
   private static final long CLOSE_MILLIS_MAX = 1_000;
 
-  private interface Endpoint {
-    /** Returns a future of a {@link Response}, or of a value for its JSON. */
-    CompletableFuture<?> answer(ApiRequest request, Parameters in);
-  }
+  /**
+   * The endpoints load at the first request, or after this time. The start needs the processor
+   * first.
+   */
+  private static final Duration LOAD_DELAY = Duration.ofSeconds(2);
 
   private record Outcome(String operation, int status) {}
 
@@ -57,15 +61,12 @@ public final class HttpApi implements HttpProtocol {
   private final EventLoops loops;
   private final EventLoop loop;
   private final FairScheduler scheduler;
-  private final Description description = new Description();
-  private final LocalClients clients;
+  private final Lazy<LocalClients> clients;
+  private final Lazy<Endpoints> endpoints;
   private final HttpMemory memory;
   private final Pauses pauses;
   private final ServerMeters meters;
   private final ChannelGroup channels;
-
-  /** By the {@code operationId} of the description. */
-  private final Map<String, Endpoint> endpoints = new HashMap<>();
 
   private final Map<Outcome, Counter> counters = new HashMap<>();
 
@@ -77,45 +78,12 @@ public final class HttpApi implements HttpProtocol {
     loop = loops.next();
     channels = new DefaultChannelGroup("HTTP connections", loop, true);
     scheduler = new FairScheduler(loop, server.options().clock());
-    clients = new LocalClients(server, scheduler);
+    clients = new Lazy<>(() -> new LocalClients(server, scheduler));
     memory = new HttpMemory(server.config().client().pendingBytesMax());
     pauses = new Pauses("quorate-" + server.id() + "-http-clock", server.options().clock());
     meters = new ServerMeters(server.options().meters(), server.id());
-
-    Leases leases = new Leases(server, scheduler, clients);
-    endpoints.put("createLease", leases::create);
-    endpoints.put("renewLease", leases::renew);
-    endpoints.put("revokeLease", leases::revoke);
-    Grants locks = Grants.ofLocks(scheduler, clients, leases);
-    endpoints.put("getLock", locks::get);
-    endpoints.put("acquireLock", locks::acquire);
-    endpoints.put("renewLock", locks::renew);
-    endpoints.put("releaseLock", locks::release);
-    Grants elections = Grants.ofElections(scheduler, clients, leases);
-    endpoints.put("getElection", elections::get);
-    endpoints.put("acquireLeadership", elections::acquire);
-    endpoints.put("renewLeadership", elections::renew);
-    endpoints.put("releaseLeadership", elections::release);
-    Configs configs = new Configs(scheduler, clients);
-    endpoints.put("getConfig", configs::get);
-    endpoints.put("setConfig", configs::set);
-    endpoints.put("getHistory", configs::history);
-    Services services = new Services(scheduler, clients, leases);
-    endpoints.put("getServices", services::names);
-    endpoints.put("getInstances", services::instances);
-    endpoints.put("getTargets", services::targets);
-    endpoints.put("register", services::register);
-    endpoints.put("drain", services::drain);
-    endpoints.put("deregister", services::deregister);
-    Znodes znodes = new Znodes(scheduler, clients, leases);
-    endpoints.put("getZnode", znodes::get);
-    endpoints.put("getChildren", znodes::children);
-    endpoints.put("createZnode", znodes::create);
-    endpoints.put("setZnode", znodes::set);
-    endpoints.put("deleteZnode", znodes::delete);
-    endpoints.put("requeue", znodes::requeue);
-    endpoints.put(
-        "getDescription", (request, in) -> completedFuture(Response.ok(description.text())));
+    endpoints = new Lazy<>(() -> new Endpoints(server, scheduler, clients.get()));
+    var unused = Threads.after(loop, LOAD_DELAY, endpoints::get);
   }
 
   /** Lets each server serve the API. */
@@ -137,8 +105,9 @@ public final class HttpApi implements HttpProtocol {
    */
   public QuorateClientBuilder localClient(Identity identity) {
     List<Identity> identities = List.of(identity);
-    return clients.builder(
-        new User(identities, server.config().auth().roleOf(identities), "local"));
+    return clients
+        .get()
+        .builder(new User(identities, server.config().auth().roleOf(identities), "local"));
   }
 
   /** Answers a POST that has arrived at another port. The caller has checked its origin. */
@@ -226,7 +195,7 @@ public final class HttpApi implements HttpProtocol {
   }
 
   private CompletableFuture<Response> answer(ApiRequest request, Runnable check) {
-    Description.Operation operation = description.at(pathOf(request.uri()));
+    Description.Operation operation = endpoints.get().at(pathOf(request.uri()));
     return completedFuture(request)
         .thenRun(check)
         .thenCompose(
@@ -288,9 +257,9 @@ public final class HttpApi implements HttpProtocol {
           "This server requires an identity. Send a token or a password in the header"
               + " Authorization, or use a client certificate.");
     }
-    Endpoint endpoint =
-        Invariant.present(endpoints.get(operation.id()), "an operation has no endpoint");
-    return endpoint
+    return endpoints
+        .get()
+        .of(operation)
         .answer(request.withoutBody(), parametersOf(operation, request))
         .thenApply(
             value -> value instanceof Response whole ? whole : Response.ok(HttpJson.write(value)));
@@ -324,7 +293,7 @@ public final class HttpApi implements HttpProtocol {
 
   /** Returns the method that the operation at a URI has. */
   String methodAt(String uri) {
-    return Invariant.present(description.at(pathOf(uri)), "no such operation").method();
+    return Invariant.present(endpoints.get().at(pathOf(uri)), "no such operation").method();
   }
 
   boolean isClosed() {
@@ -337,7 +306,8 @@ public final class HttpApi implements HttpProtocol {
     closed = true;
     channels.close().awaitUninterruptibly(CLOSE_MILLIS_MAX);
     loop.execute(scheduler::close);
-    loop.submit(clients::close).awaitUninterruptibly(CLOSE_MILLIS_MAX);
+    loop.submit(() -> clients.ifCreated(LocalClients::close))
+        .awaitUninterruptibly(CLOSE_MILLIS_MAX);
     loops.close();
     pauses.close();
   }

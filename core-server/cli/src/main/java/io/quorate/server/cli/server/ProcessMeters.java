@@ -3,6 +3,7 @@ package io.quorate.server.cli.server;
 import com.sun.management.OperatingSystemMXBean;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
@@ -28,10 +29,15 @@ final class ProcessMeters {
 
   private ProcessMeters() {}
 
-  /** Returns a registry with these meters, to which the server adds its own. */
+  /** Returns an empty registry for the meters of the server and of the process. */
   static PrometheusMeterRegistry registry() {
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     registry.config().meterFilter(MeterFilter.deny(id -> MISNAMED.contains(id.getName())));
+    return registry;
+  }
+
+  /** Adds the meters of the process. */
+  static void bindTo(MeterRegistry registry) {
     new JvmMemoryMetrics().bindTo(registry);
     new JvmThreadMetrics().bindTo(registry);
     new ProcessorMetrics().bindTo(registry);
@@ -50,7 +56,6 @@ final class ProcessMeters {
         .register(registry);
     JvmGcMetrics garbage = new JvmGcMetrics(); // listens until the process ends
     garbage.bindTo(registry);
-    return registry;
   }
 
   /** Returns the memory limit of the container, or else the memory of the machine. */

@@ -140,6 +140,7 @@ public final class ServerCommand implements Callable<Integer> {
     context.stop().arm();
     try (QuorateServer server = start(settings, found.needsAdminPort());
         Worker members = new Worker("quorate-" + settings.serverId() + "-members")) {
+      ProcessMeters.bindTo(server.options().meters());
       Supplier<ServerStatus> status =
           () -> server.status().toServerStatus(server.options().clock());
       if (found.dynamicFile() != null) {

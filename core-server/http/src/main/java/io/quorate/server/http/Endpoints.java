@@ -1,0 +1,70 @@
+package io.quorate.server.http;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.quorate.server.QuorateServer;
+import io.quorate.server.base.Invariant;
+import io.quorate.server.web.Response;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The operations of the description, each with the method that answers it. */
+final class Endpoints {
+  interface Endpoint {
+    /** Returns a future of a {@link Response}, or of a value for its JSON. */
+    CompletableFuture<?> answer(ApiRequest request, Parameters in);
+  }
+
+  private final Description description = new Description();
+
+  /** By the {@code operationId} of the description. */
+  private final Map<String, Endpoint> endpoints = new HashMap<>();
+
+  Endpoints(QuorateServer server, FairScheduler scheduler, LocalClients clients) {
+    Leases leases = new Leases(server, scheduler, clients);
+    endpoints.put("createLease", leases::create);
+    endpoints.put("renewLease", leases::renew);
+    endpoints.put("revokeLease", leases::revoke);
+    Grants locks = Grants.ofLocks(scheduler, clients, leases);
+    endpoints.put("getLock", locks::get);
+    endpoints.put("acquireLock", locks::acquire);
+    endpoints.put("renewLock", locks::renew);
+    endpoints.put("releaseLock", locks::release);
+    Grants elections = Grants.ofElections(scheduler, clients, leases);
+    endpoints.put("getElection", elections::get);
+    endpoints.put("acquireLeadership", elections::acquire);
+    endpoints.put("renewLeadership", elections::renew);
+    endpoints.put("releaseLeadership", elections::release);
+    Configs configs = new Configs(scheduler, clients);
+    endpoints.put("getConfig", configs::get);
+    endpoints.put("setConfig", configs::set);
+    endpoints.put("getHistory", configs::history);
+    Services services = new Services(scheduler, clients, leases);
+    endpoints.put("getServices", services::names);
+    endpoints.put("getInstances", services::instances);
+    endpoints.put("getTargets", services::targets);
+    endpoints.put("register", services::register);
+    endpoints.put("drain", services::drain);
+    endpoints.put("deregister", services::deregister);
+    Znodes znodes = new Znodes(scheduler, clients, leases);
+    endpoints.put("getZnode", znodes::get);
+    endpoints.put("getChildren", znodes::children);
+    endpoints.put("createZnode", znodes::create);
+    endpoints.put("setZnode", znodes::set);
+    endpoints.put("deleteZnode", znodes::delete);
+    endpoints.put("requeue", znodes::requeue);
+    endpoints.put(
+        "getDescription", (request, in) -> completedFuture(Response.ok(description.text())));
+  }
+
+  /** Returns the operation at a path; null if there is no such operation. */
+  Description.@Nullable Operation at(String path) {
+    return description.at(path);
+  }
+
+  Endpoint of(Description.Operation operation) {
+    return Invariant.present(endpoints.get(operation.id()), "an operation has no endpoint");
+  }
+}
