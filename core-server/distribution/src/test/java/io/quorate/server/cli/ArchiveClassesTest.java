@@ -30,6 +30,19 @@ class ArchiveClassesTest {
         .contains("picocli.CommandLine source: shared objects file", "ClientIo source")
         .doesNotContain("org.jline", "com.fasterxml");
 
+    // The server stops at once, because its input is empty.
+    String server =
+        "QUORATE_DATA_DIR=data QUORATE_CLIENT_PORT=0 QUORATE_ADMIN_PORT=0 QUORATE_PEER_PORT=0"
+            + " QUORATE_ENSEMBLE_SERVERS=1@127.0.0.1:0 ";
+    assertThat(
+            run(home, server + logged + "server --until-input-ends </dev/null | grep NodeRunner"))
+        .contains("NodeRunner source: shared objects file");
+
+    run(home, "mkdir copy && cp -R bin cds conf lib copy");
+    assertThat(run(home, "cd copy && " + logged + "--version | grep 'java.lang.Object '"))
+        .as("a copy still uses the archive of the JDK")
+        .contains("shared objects file");
+
     Files.setLastModifiedTime(home.resolve("lib/0.jar"), FileTime.fromMillis(0));
     assertThat(run(home, "bin/quorate get --help")).startsWith("Usage:");
   }

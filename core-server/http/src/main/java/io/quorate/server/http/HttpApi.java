@@ -306,7 +306,7 @@ public final class HttpApi implements HttpProtocol {
     closed = true;
     channels.close().awaitUninterruptibly(CLOSE_MILLIS_MAX);
     loop.execute(scheduler::close);
-    loop.submit(() -> clients.ifCreated(LocalClients::close))
+    loop.submit(() -> clients.ifCreated().ifPresent(LocalClients::close))
         .awaitUninterruptibly(CLOSE_MILLIS_MAX);
     loops.close();
     pauses.close();

@@ -9,6 +9,7 @@ import io.quorate.data.Credential;
 import io.quorate.data.Identity;
 import io.quorate.protocol.LogLimit;
 import io.quorate.server.config.AuthConfig;
+import io.quorate.server.threads.Lazy;
 import io.quorate.tls.Reloadable;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,11 +56,15 @@ public final class Logins {
 
   private final LogLimit logLimit = new LogLimit(10, MINUTE_NANOS);
 
-  /**
-   * The number of recent failures by address. Guarded by this. Null until the first failure,
-   * because loading the cache would delay the start of the server.
-   */
-  private @Nullable Cache<String, Integer> failures;
+  /** The number of recent failures by address. */
+  private final Lazy<Cache<String, Integer>> failures =
+      new Lazy<>(
+          () ->
+              Caffeine.newBuilder()
+                  .executor(Runnable::run)
+                  .expireAfterWrite(Duration.ofMinutes(1))
+                  .maximumSize(ADDRESSES_MAX)
+                  .build());
 
   Logins(
       AuthConfig config,
@@ -290,21 +295,16 @@ public final class Logins {
    * Records a failed login, and returns the pause before the next login from this address. A minute
    * without a failure resets the count.
    */
-  synchronized Duration recordFailure(String address) {
-    if (failures == null) {
-      failures =
-          Caffeine.newBuilder()
-              .executor(Runnable::run)
-              .expireAfterWrite(Duration.ofMinutes(1))
-              .maximumSize(ADDRESSES_MAX)
-              .build();
-    }
-    int count = Math.min(FAILURES_COUNTED_MAX, failures.asMap().getOrDefault(address, 0) + 1);
-    failures.put(address, count);
+  Duration recordFailure(String address) {
+    int count =
+        failures
+            .get()
+            .asMap()
+            .merge(address, 1, (before, one) -> Math.min(FAILURES_COUNTED_MAX, before + one));
     return PAUSE_PER_FAILURE.multipliedBy(count);
   }
 
-  private synchronized boolean hasFailedRecently(String address) {
-    return failures != null && failures.getIfPresent(address) != null;
+  private boolean hasFailedRecently(String address) {
+    return failures.ifCreated().map(known -> known.getIfPresent(address)).isPresent();
   }
 }

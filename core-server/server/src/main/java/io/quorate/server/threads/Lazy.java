@@ -1,6 +1,6 @@
 package io.quorate.server.threads;
 
-import java.util.function.Consumer;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,10 +24,8 @@ public final class Lazy<T> {
     return value;
   }
 
-  /** Passes the part to an action, unless it was never used. */
-  public synchronized void ifCreated(Consumer<T> action) {
-    if (value != null) {
-      action.accept(value);
-    }
+  /** Returns the part; empty if it was never used. */
+  public synchronized Optional<T> ifCreated() {
+    return Optional.ofNullable(value);
   }
 }
