@@ -5,10 +5,13 @@ import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.fasterxml.jackson.databind.util.StdConverter;
 import io.quorate.data.ServerStatus;
 import io.quorate.data.Zxid;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.HexFormat;
 
 /**
@@ -18,6 +21,8 @@ public final class Json {
   private static final ObjectMapper MAPPER =
       new ObjectMapper(FlatJson.newFactory())
           .setVisibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
+          .registerModule(
+              new SimpleModule().addSerializer(Instant.class, ToStringSerializer.instance))
           .addMixIn(ServerStatus.class, HexFields.class)
           .addMixIn(ServerStatus.Peer.class, HexFields.class);
 
