@@ -35,7 +35,7 @@ final class AppliedIsCommitted extends Checker {
         "applied 0x%x, which its own disk does not hold",
         zxid);
     boolean right = ghost.digestAt(zxid) == digest;
-    if (!right && machine.wasAltered()) {
+    if (!right && machine.corruption().wasAltered()) {
       altered.add(digest);
     }
     // A snapshot may spread a wrong state if no digest round has detected it yet (ADR 0007).

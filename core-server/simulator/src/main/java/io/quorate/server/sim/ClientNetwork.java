@@ -121,7 +121,7 @@ final class ClientNetwork {
                   endAtClient("connection closed by server");
                 }
               });
-      machine().clientOpened(this);
+      machine().process().clientOpened(this);
       if (!clientOpen) {
         up.end(); // the client has already given up
         return;
@@ -145,9 +145,9 @@ final class ClientNetwork {
       try {
         ClientMessage message = NativeCodec.decodeClient(ByteBuffer.wrap(bytes));
         if (message instanceof ClientMessage.Write write && session != 0) {
-          machine().writeArrived(session, write.number());
+          machine().process().writeArrived(session, write.number());
         }
-        machine().clientReceived(this, message);
+        machine().process().clientReceived(this, message);
       } catch (ProtocolException e) {
         if (client == Stranger.ID) {
           // Like the real transport, reject bad bytes before they reach the node.
@@ -165,7 +165,7 @@ final class ClientNetwork {
         serverOpen = false;
         queued.clear();
         if (machine().incarnation() == serverIncarnation) {
-          machine().clientClosed(this);
+          machine().process().clientClosed(this);
         }
       }
     }
@@ -221,7 +221,7 @@ final class ClientNetwork {
 
     @Override
     public void send(ServerMessage message) {
-      machine().beforeEffect(serverIncarnation);
+      machine().crashes().beforeEffect(serverIncarnation);
       if (message instanceof ServerMessage.SessionOpened opened) {
         session = opened.sessionId();
       } else if (message instanceof ServerMessage.SessionAttached attached) {
@@ -241,7 +241,7 @@ final class ClientNetwork {
 
     @Override
     public void flush() {
-      machine().beforeEffect(serverIncarnation);
+      machine().crashes().beforeEffect(serverIncarnation);
       for (byte[] bytes : queued) {
         if (down != null) {
           down.send(bytes);

@@ -96,7 +96,7 @@ final class FaultInjector {
   /** Stops injecting faults. {@link Simulation} undoes the lasting ones. */
   void stop() {
     stopped = true;
-    simulation.machines().forEach(Machine::alterNoMore);
+    simulation.machines().forEach(one -> one.corruption().alterNoMore());
   }
 
   private void again(Xoshiro256 own, long interval, Runnable fault) {

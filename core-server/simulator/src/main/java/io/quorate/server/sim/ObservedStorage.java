@@ -15,28 +15,35 @@ import org.jspecify.annotations.Nullable;
 final class ObservedStorage implements Storage {
   private final Storage storage;
   private final Machine machine;
+  private final Simulation simulation;
+  private final World world;
 
   ObservedStorage(Storage storage, Machine machine) {
     this.storage = storage;
     this.machine = machine;
+    simulation = machine.simulation();
+    world = machine.world();
   }
 
   @Override
   public Recovered recover(long trustedZxid) {
     Recovered found = storage.recover(trustedZxid);
-    machine.recovered(found);
+    recovered(found);
     return found;
   }
 
   @Override
   public void saveHardState(HardState hardState) {
     storage.saveHardState(hardState);
-    machine.promised(hardState);
+    for (Checker checker : simulation.checkers()) {
+      checker.promised(machine, hardState);
+    }
+    machine.record().promised(hardState);
   }
 
   @Override
   public void append(List<LogEntry> entries) {
-    machine.appending(entries);
+    simulation.ghost().saw(entries);
     storage.append(entries);
     machine.log().wrote(entries);
   }
@@ -44,7 +51,15 @@ final class ObservedStorage implements Storage {
   @Override
   public void sync() {
     storage.sync();
-    machine.synced();
+    machine.log().synced();
+    world
+        .trace()
+        .add(
+            world.now(),
+            Trace.Kind.DURABLE,
+            machine.id(),
+            machine.log().lastZxid(),
+            machine.log().lastHash());
   }
 
   @Override
@@ -54,15 +69,20 @@ final class ObservedStorage implements Storage {
 
   @Override
   public void truncateAfter(long afterZxid, long afterHash) {
-    machine.truncating(afterZxid);
+    machine.crashes().changesHistory(Mark.DEATH_AT_TRUNCATION);
+    machine.record().truncating(afterZxid);
     storage.truncateAfter(afterZxid, afterHash);
-    machine.truncated(afterZxid);
+    world.marks().hit(Mark.TRUNCATION);
+    machine.record().truncated(afterZxid);
+    traceLog("truncated");
   }
 
   @Override
   public void repair(List<LogEntry> entries) {
     storage.repair(entries);
-    machine.repaired(entries);
+    machine.record().repaired(entries);
+    world.marks().hit(Mark.REPAIRED);
+    world.trace().add(world.now(), Trace.Kind.DURABLE, machine.id(), entries.size(), 0, "repaired");
   }
 
   @Override
@@ -77,7 +97,7 @@ final class ObservedStorage implements Storage {
 
   @Override
   public void stageBegin() {
-    machine.staging();
+    machine.disk().staging();
     storage.stageBegin();
   }
 
@@ -98,23 +118,32 @@ final class ObservedStorage implements Storage {
 
   @Override
   public void stageAppend(List<LogEntry> entries) {
-    machine.appending(entries);
+    simulation.ghost().saw(entries);
     storage.stageAppend(entries);
   }
 
   @Override
   public Recovered stageSwitch() {
-    machine.switching();
+    machine.crashes().changesHistory(Mark.DEATH_AT_INSTALLATION);
+    machine.record().switching();
     Recovered installed = storage.stageSwitch();
-    machine.switched(installed);
+    world.marks().hit(Mark.SNAPSHOT_INSTALLED);
+    for (Checker checker : simulation.checkers()) {
+      checker.replacing(machine, installed);
+    }
+    machine.record().switched(installed);
+    traceLog("installed");
     return installed;
   }
 
   @Override
   public long retain(List<Long> pinned) {
-    List<Long> intactBefore = machine.intactSnapshots();
+    List<Long> intactBefore = machine.disk().intactSnapshots();
     long baseZxid = storage.retain(pinned);
-    machine.retained(intactBefore, baseZxid);
+    List<Long> intact = machine.disk().intactSnapshots();
+    for (Checker checker : simulation.checkers()) {
+      checker.retained(machine, intactBefore, intact, baseZxid);
+    }
     return baseZxid;
   }
 
@@ -141,5 +170,28 @@ final class ObservedStorage implements Storage {
   @Override
   public void close() {
     storage.close();
+  }
+
+  private void recovered(Recovered found) {
+    if (machine.record().findsItselfWiped(found)) {
+      return;
+    }
+    for (Checker checker : simulation.checkers()) {
+      checker.recovered(machine, found);
+    }
+    machine.record().recovered(found);
+    traceLog("recovered");
+  }
+
+  private void traceLog(String event) {
+    world
+        .trace()
+        .add(
+            world.now(),
+            Trace.Kind.DURABLE,
+            machine.id(),
+            machine.log().lastZxid(),
+            machine.log().lastHash(),
+            event);
   }
 }

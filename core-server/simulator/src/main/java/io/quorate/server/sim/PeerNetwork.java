@@ -145,7 +145,7 @@ final class PeerNetwork {
       told[side]++;
       queued.get(side).clear();
       world.trace().add(world.now(), Trace.Kind.LINK, ids[side], ids[1 - side], 1);
-      machine(side).linkUp(ids[1 - side]);
+      machine(side).process().linkUp(ids[1 - side]);
       listen(generation, side, 0);
     }
 
@@ -182,7 +182,7 @@ final class PeerNetwork {
       if (up[side]) {
         up[side] = false;
         world.trace().add(world.now(), Trace.Kind.LINK, ids[side], ids[1 - side], 0);
-        machine(side).linkDown(ids[1 - side], reason);
+        machine(side).process().linkDown(ids[1 - side], reason);
       }
       if (pipes[side] != null) {
         pipes[side].end();
@@ -225,7 +225,7 @@ final class PeerNetwork {
 
     private void deliver(int to, byte[] bytes) {
       world.trace().add(world.now(), Trace.Kind.PEER, ids[to], ids[1 - to], bytes.length);
-      machine(to).received(ids[1 - to], bytes);
+      machine(to).process().received(ids[1 - to], bytes);
     }
 
     /** Breaks the connection so that only {@code side} notices. */
@@ -354,7 +354,7 @@ final class PeerNetwork {
 
       @Override
       public void send(int peer, byte[] body) {
-        machine.beforeEffect(incarnation);
+        machine.crashes().beforeEffect(incarnation);
         Link link = links[id][peer];
         int side = link.side(id);
         if (link.up[side] && link.seen[side] == link.told[side]) {

@@ -332,7 +332,7 @@ final class Simulation {
         config.faults().nearLimits()
             || config.diskReserveBytes() > 0
             || operator.hasDemotedLeaderOf(epoch)
-            || machines.stream().anyMatch(Machine::wasAltered);
+            || machines.stream().anyMatch(one -> one.corruption().wasAltered());
     if (!mayChange && (leader == null || leader.status().epoch() != epoch)) {
       throw new Violation(
           "L4 EpochStandsStill", 0, "epoch " + epoch + " ended without a fault: " + describe());
@@ -346,7 +346,7 @@ final class Simulation {
       if (status == null
           || status.connections() > 0
           || status.watches() > 0
-          || machine.hasFilesLeftOpen()) {
+          || machine.disk().hasFilesLeftOpen()) {
         return false;
       }
     }
@@ -423,7 +423,7 @@ final class Simulation {
     } else if (world.now() - alarmSinceNanos > ALARM_NANOS_MAX) {
       alarmSinceNanos = world.now();
       for (Machine machine : machines) {
-        if (machine.isUp() && machine.differs()) {
+        if (machine.isUp() && machine.corruption().differs()) {
           world.marks().hit(Mark.OPERATOR_RESTARTS);
           machine.dieAndRestart(false, random.between(1, 500) * SimConfig.MILLI);
         }
@@ -486,7 +486,7 @@ final class Simulation {
     List<Machine> counted = new ArrayList<>();
     List<Machine> others = new ArrayList<>();
     for (Machine machine : members()) {
-      (machine.counts() && !machine.isAltered() ? counted : others).add(machine);
+      (machine.counts() && !machine.corruption().isAltered() ? counted : others).add(machine);
     }
     int majority = ghost.members().majority();
     for (Machine machine : List.copyOf(counted)) {
@@ -557,11 +557,11 @@ final class Simulation {
 
   private void revive(Machine machine) {
     isolate(machine, Isolation.NONE);
-    machine.disarm();
+    machine.crashes().disarm();
     machine.stayDown(false);
-    machine.wake();
-    machine.healDisk();
-    machine.freeDisk();
+    machine.process().wake();
+    machine.disk().heal();
+    machine.disk().free();
     machine.start();
   }
 
@@ -730,7 +730,7 @@ final class Simulation {
    * majority keeps its data, or, in a run over budget, if one voter does.
    */
   boolean mayLoseDisk(Machine candidate) {
-    if (candidate.hasRot() || candidate.isAltered()) {
+    if (candidate.hasRot() || candidate.corruption().isAltered()) {
       return false;
     }
     if (config.faults().overBudget()) {
@@ -759,14 +759,16 @@ final class Simulation {
    * Whether an operator may ask for this number of voters, given the disks that are currently lost.
    */
   boolean mayHaveVoters(int voters) {
-    return machines.stream().noneMatch(one -> one.isMember() && (one.isAltered() || one.hasRot()))
+    return machines.stream()
+            .noneMatch(one -> one.isMember() && (one.corruption().isAltered() || one.hasRot()))
         && lostDisks(Machine::isVoter) <= (voters - 1) / 2;
   }
 
   private int lostDisks(Predicate<Machine> among) {
     int lost = 0;
     for (Machine machine : machines) {
-      boolean whole = machine.record().isKept() && !machine.hasRot() && !machine.isAltered();
+      boolean whole =
+          machine.record().isKept() && !machine.hasRot() && !machine.corruption().isAltered();
       boolean known =
           machines.stream()
               .noneMatch(other -> other.isVoter() && other.record().disregards(machine.record()));

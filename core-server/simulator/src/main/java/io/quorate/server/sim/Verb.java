@@ -23,18 +23,23 @@ enum Verb {
   CRASH_AT_DISK(
       "server operation unsynced down-millis",
       (run, v) ->
-          server(run, v).dieAtDiskOperation(number(v, 1), Unsynced.parse(v.get(2)), nanos(v, 3))),
+          server(run, v)
+              .crashes()
+              .dieAtDiskOperation(number(v, 1), Unsynced.parse(v.get(2)), nanos(v, 3))),
 
   /** A process dies at a future effect, such as a message or disk work. 0 is the next one. */
   CRASH_AT_EFFECT(
       "server effect unsynced down-millis",
-      (run, v) -> server(run, v).dieAtEffect(number(v, 1), Unsynced.parse(v.get(2)), nanos(v, 3))),
+      (run, v) ->
+          server(run, v)
+              .crashes()
+              .dieAtEffect(number(v, 1), Unsynced.parse(v.get(2)), nanos(v, 3))),
 
   /** A process hands over, moves its clients and ends. */
-  SHUTDOWN("server down-millis", (run, v) -> server(run, v).shutDown(nanos(v, 1))),
+  SHUTDOWN("server down-millis", (run, v) -> server(run, v).process().shutDown(nanos(v, 1))),
 
   /** A process is paused. */
-  PAUSE("server millis", (run, v) -> server(run, v).pause(nanos(v, 1))),
+  PAUSE("server millis", (run, v) -> server(run, v).process().pause(nanos(v, 1))),
 
   /** The connection between two servers is cut. The first server notices first. */
   CUT("server peer", (run, v) -> run.network().cut(number(v, 0), number(v, 1))),
@@ -47,14 +52,14 @@ enum Verb {
       "server by-millis millis",
       (run, v) -> {
         Machine machine = server(run, v);
-        machine.slowDisk(nanos(v, 1));
-        run.world().after(nanos(v, 2), () -> machine.slowDisk(0));
+        machine.disk().slowDown(nanos(v, 1));
+        run.world().after(nanos(v, 2), () -> machine.disk().slowDown(0));
       }),
 
   /** Another program fills a disk for a while and leaves the given number of bytes free. */
   FILL_DISK(
       "server bytes reserve-holds millis",
-      (run, v) -> server(run, v).fillDisk(number(v, 1), yes(v, 2), nanos(v, 3))),
+      (run, v) -> server(run, v).disk().fill(number(v, 1), yes(v, 2), nanos(v, 3))),
 
   /** A server loses its disk, unless too many disks are already lost. */
   WIPE(
@@ -73,7 +78,7 @@ enum Verb {
       (run, v) -> {
         if (run.mayLoseDisk(server(run, v))) {
           Xoshiro256 draw = Xoshiro256.ofSeed(Long.parseLong(v.get(2)));
-          server(run, v).damage(DiskDamage.ofWord(v.get(1)), draw, nanos(v, 3));
+          server(run, v).disk().damage(DiskDamage.ofWord(v.get(1)), draw, nanos(v, 3));
         }
       }),
 
@@ -85,7 +90,7 @@ enum Verb {
       "server down-millis",
       (run, v) -> {
         if (run.mayLoseDisk(server(run, v))) {
-          server(run, v).restoreOldImage(nanos(v, 1));
+          server(run, v).disk().restoreOldImage(nanos(v, 1));
         }
       }),
 
@@ -94,14 +99,15 @@ enum Verb {
       "server operation after",
       (run, v) ->
           server(run, v)
+              .crashes()
               .failAfter(
                   SimDisk.Operation.valueOf(v.get(1).toUpperCase(Locale.ROOT)), number(v, 2))),
 
   /** A process dies now and after each of its next starts, the given number of times. */
-  CRASH_LOOP("server times", (run, v) -> server(run, v).dieAgainAndAgain(number(v, 1))),
+  CRASH_LOOP("server times", (run, v) -> server(run, v).crashes().dieAgainAndAgain(number(v, 1))),
 
   /** A process dies when it next cuts its log or replaces its history. */
-  CRASH_AT_CHANGE("server", (run, v) -> server(run, v).dieAtNextChangeOfHistory()),
+  CRASH_AT_CHANGE("server", (run, v) -> server(run, v).crashes().dieAtNextChangeOfHistory()),
 
   /** A connection of two servers ends, and the second one does not notice. */
   HALF_OPEN("server peer", (run, v) -> run.network().halfOpen(number(v, 0), number(v, 1))),
@@ -146,7 +152,7 @@ enum Verb {
       "server",
       (run, v) -> {
         if (run.mayLoseDisk(server(run, v))) {
-          server(run, v).alterNext();
+          server(run, v).corruption().alterNext();
         }
       }),
 
