@@ -10,27 +10,29 @@ import java.util.Map;
  * the same value at the same version, and each update counts once. At the end, all handles have the
  * last value. Keys that are written together are seen together.
  */
-final class ConfigChecker implements Checker {
+final class ConfigChecker implements HistoryChecker {
   @Override
-  public List<Violation> check(List<Entry> history) {
-    List<Violation> found = new ArrayList<>();
+  public List<HistoryViolation> check(List<Entry> history) {
+    List<HistoryViolation> found = new ArrayList<>();
     Map<String, Entry> last = new HashMap<>();
     Map<String, Entry> known = new HashMap<>();
     for (Entry entry : history) {
       if (entry.kind() == Kind.APPLIED) {
         Entry before = last.put(entry.who() + " " + entry.subject(), entry);
         if (before != null && (before.value() >= entry.value() || before.token() > entry.token())) {
-          found.add(Violation.of("a handle went back", before, entry));
+          found.add(HistoryViolation.of("a handle went back", before, entry));
         }
         Entry other = known.putIfAbsent(entry.subject() + " " + entry.value(), entry);
         if (other != null && !other.text().equals(entry.text())) {
-          found.add(Violation.of("two values in the same place: an update was lost", other, entry));
+          found.add(
+              HistoryViolation.of(
+                  "two values in the same place: an update was lost", other, entry));
         }
       } else if (entry.kind() == Kind.PICTURE) {
         int middle = entry.text().indexOf('=');
         String other = entry.text().substring(middle + 1);
         if (!entry.text().substring(0, Math.max(0, middle)).equals(other)) {
-          found.add(Violation.of("keys written together were seen apart", entry));
+          found.add(HistoryViolation.of("keys written together were seen apart", entry));
         }
       }
     }
@@ -42,7 +44,7 @@ final class ConfigChecker implements Checker {
     return found;
   }
 
-  private static void atTheEnd(Entry committed, List<Entry> history, List<Violation> found) {
+  private static void atTheEnd(Entry committed, List<Entry> history, List<HistoryViolation> found) {
     long updating = 0;
     long updated = 0;
     long refused = 0;
@@ -54,12 +56,12 @@ final class ConfigChecker implements Checker {
       updated += entry.kind() == Kind.UPDATED ? 1 : 0;
       refused += entry.kind() == Kind.UPDATE_REFUSED ? 1 : 0;
       if (entry.kind() == Kind.SETTLED && entry.value() != committed.value()) {
-        found.add(Violation.of("a handle does not have the last value", committed, entry));
+        found.add(HistoryViolation.of("a handle does not have the last value", committed, entry));
       }
     }
     if (committed.value() < updated || committed.value() > updating - refused) {
       found.add(
-          Violation.of(
+          HistoryViolation.of(
               "%d updates were done and %d more may have been, but the value counts %d"
                   .formatted(updated, updating - refused - updated, committed.value()),
               committed));

@@ -9,10 +9,10 @@ import java.util.Map;
  * Checks that no two clients get the same sum or id. The final sum must include all confirmed
  * increments, and may include those with an unknown outcome.
  */
-final class CountChecker implements Checker {
+final class CountChecker implements HistoryChecker {
   @Override
-  public List<Violation> check(List<Entry> history) {
-    List<Violation> found = new ArrayList<>();
+  public List<HistoryViolation> check(List<Entry> history) {
+    List<HistoryViolation> found = new ArrayList<>();
     Map<String, Entry> given = new HashMap<>();
     long done = 0;
     long open = 0;
@@ -28,14 +28,14 @@ final class CountChecker implements Checker {
           Entry before = given.put(entry.subject() + " " + entry.value(), entry);
           if (before != null) {
             found.add(
-                Violation.of(
+                HistoryViolation.of(
                     "%s gave %d twice".formatted(entry.subject(), entry.value()), before, entry));
           }
         }
         case TOTAL -> {
           if (entry.value() < done || entry.value() > done + open) {
             found.add(
-                Violation.of(
+                HistoryViolation.of(
                     "%s is %d, expected %d to %d"
                         .formatted(entry.subject(), entry.value(), done, done + open),
                     entry));

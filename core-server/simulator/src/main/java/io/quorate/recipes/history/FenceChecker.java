@@ -11,10 +11,10 @@ import java.util.function.Predicate;
  * Checks that fenced writes take effect in the order of their tokens. Writes to the external store
  * are compared if one ended before the other began. Guarded writes are compared by zxid.
  */
-final class FenceChecker implements Checker {
+final class FenceChecker implements HistoryChecker {
   @Override
-  public List<Violation> check(List<Entry> history) {
-    List<Violation> found = new ArrayList<>();
+  public List<HistoryViolation> check(List<Entry> history) {
+    List<HistoryViolation> found = new ArrayList<>();
     for (List<Entry> writes : bySubject(history, entry -> entry.kind() == Kind.GUARDED)) {
       writes.sort(Comparator.comparingLong(Entry::value));
       guarded(writes, found);
@@ -39,12 +39,12 @@ final class FenceChecker implements Checker {
     return new ArrayList<>(found.values());
   }
 
-  private static void guarded(List<Entry> writes, List<Violation> found) {
+  private static void guarded(List<Entry> writes, List<HistoryViolation> found) {
     Entry greatest = writes.get(0);
     for (Entry write : writes) {
       if (write.token() < greatest.token()) {
         found.add(
-            Violation.of(
+            HistoryViolation.of(
                 write.subject() + ": a guard let an older token through", greatest, write));
       } else {
         greatest = write;
@@ -52,7 +52,7 @@ final class FenceChecker implements Checker {
     }
   }
 
-  private static void stored(List<Entry> writes, List<Violation> found) {
+  private static void stored(List<Entry> writes, List<HistoryViolation> found) {
     List<Entry> bySending = new ArrayList<>(writes);
     bySending.sort(Comparator.comparingLong(Entry::value));
     int next = 0;
@@ -67,7 +67,7 @@ final class FenceChecker implements Checker {
       }
       if (greatest != null && write.token() < greatest.token()) {
         found.add(
-            Violation.of(
+            HistoryViolation.of(
                 write.subject() + ": the store took an older token after a newer one",
                 greatest,
                 write));

@@ -16,17 +16,17 @@ import org.jspecify.annotations.Nullable;
  * release it or at its safe deadline, whichever comes first. Grants that overlap by this measure
  * really overlapped, but the check can miss other overlaps.
  */
-final class GrantChecker implements Checker {
+final class GrantChecker implements HistoryChecker {
   /** One grant. */
   private static final class Hold {
     private final Entry granted;
-    private final Share share;
+    private final GrantWeight share;
     private @Nullable Entry promise;
     private long endNanos = Long.MAX_VALUE;
 
     Hold(Entry granted) {
       this.granted = granted;
-      this.share = Share.parse(granted.text());
+      this.share = GrantWeight.parse(granted.text());
     }
 
     void promised(Entry entry) {
@@ -45,8 +45,8 @@ final class GrantChecker implements Checker {
   }
 
   @Override
-  public List<Violation> check(List<Entry> history) {
-    List<Violation> found = new ArrayList<>();
+  public List<HistoryViolation> check(List<Entry> history) {
+    List<HistoryViolation> found = new ArrayList<>();
     Map<String, List<Hold>> all = holds(history);
     for (List<Hold> holds : all.values()) {
       overlaps(holds, found);
@@ -61,11 +61,11 @@ final class GrantChecker implements Checker {
   }
 
   /** Checks that no client passed a barrier that was held during its whole wait. */
-  private static void passes(Entry passed, List<Hold> holds, List<Violation> found) {
+  private static void passes(Entry passed, List<Hold> holds, List<HistoryViolation> found) {
     for (Hold hold : holds) {
       if (hold.granted.nanos() < passed.value() && hold.certainEndNanos() > passed.nanos()) {
         found.add(
-            Violation.of(
+            HistoryViolation.of(
                 passed.subject() + " let somebody pass while it was closed",
                 hold.granted,
                 hold.proof(),
@@ -103,7 +103,7 @@ final class GrantChecker implements Checker {
     return all;
   }
 
-  private static void overlaps(List<Hold> holds, List<Violation> found) {
+  private static void overlaps(List<Hold> holds, List<HistoryViolation> found) {
     List<Hold> current = new ArrayList<>();
     for (Hold hold : holds) {
       current.removeIf(other -> other.certainEndNanos() <= hold.granted.nanos());
@@ -114,7 +114,7 @@ final class GrantChecker implements Checker {
         current.forEach(each -> entries.add(each.proof()));
         entries.add(hold.granted);
         found.add(
-            new Violation(
+            new HistoryViolation(
                 "%s was granted at the same time with a weight of %d, at most %d can be"
                     .formatted(hold.granted.subject(), weight, hold.share.capacity()),
                 entries));
@@ -124,7 +124,7 @@ final class GrantChecker implements Checker {
   }
 
   /** Checks that a request which follows another client's grant gets a higher token. */
-  private static void order(List<Hold> holds, List<Violation> found) {
+  private static void order(List<Hold> holds, List<HistoryViolation> found) {
     List<Hold> byWish = new ArrayList<>(holds);
     byWish.sort(Comparator.comparingLong(hold -> hold.granted.value()));
     int next = 0;
@@ -138,7 +138,7 @@ final class GrantChecker implements Checker {
       }
       if (greatest != null && !mayFollow(hold.granted, greatest.granted)) {
         found.add(
-            Violation.of(
+            HistoryViolation.of(
                 hold.granted.subject() + ": a later grant has no greater token",
                 greatest.granted,
                 hold.granted));

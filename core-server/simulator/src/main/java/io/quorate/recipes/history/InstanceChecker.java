@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Checks that at the end every client knows exactly the live instances. */
-final class InstanceChecker implements Checker {
+final class InstanceChecker implements HistoryChecker {
   @Override
-  public List<Violation> check(List<Entry> history) {
-    List<Violation> found = new ArrayList<>();
+  public List<HistoryViolation> check(List<Entry> history) {
+    List<HistoryViolation> found = new ArrayList<>();
     for (Entry live : history) {
       if (live.kind() != Kind.LIVE) {
         continue;
@@ -18,11 +18,12 @@ final class InstanceChecker implements Checker {
         if (seen.kind() == Kind.FOUND
             && seen.subject().equals(live.subject())
             && !seen.text().equals(live.text())) {
-          found.add(Violation.of("a client does not know the instances that live", live, seen));
+          found.add(
+              HistoryViolation.of("a client does not know the instances that live", live, seen));
         }
       }
       if (!told) {
-        found.add(Violation.of("no client said which instances it knows", live));
+        found.add(HistoryViolation.of("no client said which instances it knows", live));
       }
     }
     return found;

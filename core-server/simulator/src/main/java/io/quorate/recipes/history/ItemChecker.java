@@ -11,9 +11,9 @@ import java.util.Map;
  * whose put has an unknown outcome is acknowledged at most once. An item that was not put is never
  * delivered.
  */
-final class ItemChecker implements Checker {
+final class ItemChecker implements HistoryChecker {
   @Override
-  public List<Violation> check(List<Entry> history) {
+  public List<HistoryViolation> check(List<Entry> history) {
     Map<String, List<Entry>> items = new LinkedHashMap<>();
     for (Entry entry : history) {
       switch (entry.kind()) {
@@ -22,34 +22,36 @@ final class ItemChecker implements Checker {
         default -> {}
       }
     }
-    List<Violation> found = new ArrayList<>();
+    List<HistoryViolation> found = new ArrayList<>();
     items.forEach((item, entries) -> check(item, entries, found));
     return found;
   }
 
-  private static void check(String item, List<Entry> entries, List<Violation> found) {
+  private static void check(String item, List<Entry> entries, List<HistoryViolation> found) {
     long acked = count(entries, Kind.ACKED);
     long left = count(entries, Kind.LEFT);
     long dead = count(entries, Kind.DEAD);
     // The outcome is unknown if the client died or lost its session before the answer.
     long unknown = count(entries, Kind.ACKING) - acked - count(entries, Kind.ACK_REFUSED);
     if (acked > 1) {
-      found.add(new Violation("item " + item + " was acknowledged " + acked + " times", entries));
+      found.add(
+          new HistoryViolation("item " + item + " was acknowledged " + acked + " times", entries));
     }
     if (acked > 0 && dead + left > 0) {
-      found.add(new Violation("item " + item + " was acknowledged and is still there", entries));
+      found.add(
+          new HistoryViolation("item " + item + " was acknowledged and is still there", entries));
     }
     if (left > 0) {
-      found.add(new Violation("item " + item + " was left behind", entries));
+      found.add(new HistoryViolation("item " + item + " was left behind", entries));
     }
     boolean wasPut = count(entries, Kind.PUT) > 0;
     if (wasPut && acked + unknown + dead + left == 0) {
-      found.add(new Violation("item " + item + " is lost", entries));
+      found.add(new HistoryViolation("item " + item + " is lost", entries));
     }
     boolean appeared = count(entries, Kind.TAKEN) + dead + left > 0;
     boolean mayBeThere = count(entries, Kind.PUTTING) > count(entries, Kind.PUT_REFUSED);
     if (appeared && !mayBeThere) {
-      found.add(new Violation("item " + item + " appeared, but was not put", entries));
+      found.add(new HistoryViolation("item " + item + " appeared, but was not put", entries));
     }
     deliveries(item, entries, found);
   }
@@ -59,13 +61,14 @@ final class ItemChecker implements Checker {
   }
 
   /** Checks that no token is delivered twice and that no delivery follows the acknowledgement. */
-  private static void deliveries(String item, List<Entry> entries, List<Violation> found) {
+  private static void deliveries(String item, List<Entry> entries, List<HistoryViolation> found) {
     Map<Long, Entry> byToken = new HashMap<>();
     for (Entry entry : entries) {
       if (entry.kind() == Kind.TAKEN) {
         Entry before = byToken.put(entry.token(), entry);
         if (before != null) {
-          found.add(Violation.of("item " + item + " was delivered twice at once", before, entry));
+          found.add(
+              HistoryViolation.of("item " + item + " was delivered twice at once", before, entry));
         }
       }
     }
@@ -73,7 +76,8 @@ final class ItemChecker implements Checker {
       for (Entry taken : byToken.values()) {
         if (acked.kind() == Kind.ACKED && taken.token() > acked.token()) {
           found.add(
-              Violation.of("item " + item + " came again after it was acknowledged", acked, taken));
+              HistoryViolation.of(
+                  "item " + item + " came again after it was acknowledged", acked, taken));
         }
       }
     }

@@ -4,7 +4,7 @@ package io.quorate.recipes.history;
 public enum Kind {
   // ---- locks, permits, titles and items: whatever is granted
 
-  /** The client has received a grant; value: the time of the request, text: {@link Share}. */
+  /** The client has received a grant; value: the time of the request, text: {@link GrantWeight}. */
   GRANTED,
   /** The grant is guaranteed until a deadline; value: the deadline, text: share. */
   SAFE_UNTIL,

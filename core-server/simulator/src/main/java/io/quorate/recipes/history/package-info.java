@@ -3,7 +3,7 @@
  * thread.
  *
  * <p>Start with {@link io.quorate.recipes.history.Entry} and {@link
- * io.quorate.recipes.history.Checker}.
+ * io.quorate.recipes.history.HistoryChecker}.
  */
 @NullMarked
 package io.quorate.recipes.history;

@@ -3,7 +3,7 @@ package io.quorate.recipes.sim;
 import static io.quorate.recipes.history.Entry.CACHED_LOCK;
 
 import io.quorate.recipes.Grant;
-import io.quorate.recipes.history.Share;
+import io.quorate.recipes.history.GrantWeight;
 import io.quorate.recipes.lock.DistributedLock;
 import io.quorate.recipes.lock.LockQueue;
 import java.time.Duration;
@@ -18,13 +18,13 @@ final class CachedLockJob implements Job {
   private static final int WORKERS = 2;
 
   private final ClientContext context;
-  private final Dice dice;
+  private final RandomStream random;
   private final DistributedLock lock;
   private int finished;
 
   CachedLockJob(ClientContext context) {
     this.context = context;
-    this.dice = context.dice("cached lock");
+    this.random = context.random("cached lock");
     this.lock = context.recipes().lock(CACHED_LOCK);
   }
 
@@ -47,15 +47,16 @@ final class CachedLockJob implements Job {
 
   private void next() {
     // The long pauses let the holder become idle.
-    context.after(dice.between(1, dice.oneIn(4) ? 8_000 : 20) * Dice.MILLI, this::wish);
+    context.after(random.between(1, random.oneIn(4) ? 8_000 : 20) * RandomStream.MILLI, this::wish);
   }
 
   private void wish() {
     boolean isLast = context.isSettling();
     Duration patience =
-        isLast ? Duration.ofDays(1) : dice.oneIn(8) ? Duration.ZERO : dice.millis(50, 6_000);
-    long wished = context.judge().nowNanos();
-    CompletableFuture<Grant> asked = (dice.oneIn(12) ? lock : lock.cached()).acquireAsync(patience);
+        isLast ? Duration.ofDays(1) : random.oneIn(8) ? Duration.ZERO : random.millis(50, 6_000);
+    long wished = context.monitor().nowNanos();
+    CompletableFuture<Grant> asked =
+        (random.oneIn(12) ? lock : lock.cached()).acquireAsync(patience);
     context.then(
         asked,
         grant -> work(grant, wished, isLast ? () -> finished++ : this::next),
@@ -63,21 +64,21 @@ final class CachedLockJob implements Job {
           context.failed("acquire", failure);
           next();
         });
-    if (!isLast && dice.oneIn(8)) {
-      context.losePatience(asked, dice);
+    if (!isLast && random.oneIn(8)) {
+      context.losePatience(asked, random);
     }
   }
 
   private void work(Grant grant, long wished, Runnable then) {
-    Held held = new Held(context, CACHED_LOCK, Share.ALL, grant, wished);
+    RecordedGrant held = new RecordedGrant(context, CACHED_LOCK, GrantWeight.ALL, grant, wished);
     held.store();
-    CompletableFuture<Void> step = dice.oneIn(2) ? lookForWaiter(held) : held.guard();
-    long nanos = dice.between(1, dice.oneIn(20) ? 2_000 : 20) * Dice.MILLI;
+    CompletableFuture<Void> step = random.oneIn(2) ? lookForWaiter(held) : held.guard();
+    long nanos = random.between(1, random.oneIn(20) ? 2_000 : 20) * RandomStream.MILLI;
     context.afterwards(step, () -> context.after(nanos, () -> release(held, grant, then)));
   }
 
   /** Events arrive before the answer to a later read, so the cache must know each such waiter. */
-  private CompletableFuture<Void> lookForWaiter(Held held) {
+  private CompletableFuture<Void> lookForWaiter(RecordedGrant held) {
     return context
         .client()
         .childrenAsync(CACHED_LOCK)
@@ -89,21 +90,23 @@ final class CachedLockJob implements Job {
             });
   }
 
-  private void release(Held held, Grant grant, Runnable then) {
+  private void release(RecordedGrant held, Grant grant, Runnable then) {
     context.afterwards(held.release(), then);
     if (grant.isHeld()) {
-      accuse("is still held after its release");
+      report("is still held after its release");
     }
-    if (dice.oneIn(4)) {
+    if (random.oneIn(4)) {
       context.then(
           context.client().multiAsync(grant.guard()),
-          passed -> accuse("has a guard that passes after its release"),
+          passed -> report("has a guard that passes after its release"),
           failure -> {});
     }
   }
 
-  private void accuse(String what) {
-    context.judge().accuse("R31 ReleaseEndsTheGrant", context.program(), CACHED_LOCK + " " + what);
+  private void report(String what) {
+    context
+        .monitor()
+        .report("R31 ReleaseEndsTheGrant", context.program(), CACHED_LOCK + " " + what);
   }
 
   @Override

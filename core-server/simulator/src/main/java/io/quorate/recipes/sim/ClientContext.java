@@ -14,7 +14,7 @@ import io.quorate.client.connection.ClientPlatform;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.history.Kind;
 import io.quorate.recipes.internal.Futures;
-import io.quorate.server.sim.Stage;
+import io.quorate.server.sim.SimEnvironment;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -27,13 +27,13 @@ import java.util.stream.IntStream;
 
 /** One incarnation of a simulated process, with its client and its jobs. */
 final class ClientContext {
-  private final Stage stage;
-  private final Judge judge;
+  private final SimEnvironment environment;
+  private final RecipeMonitor monitor;
   private final int program;
   private final String name;
   private final SimProcess process;
   private final QuorateClient client;
-  private final Dice network;
+  private final RandomStream network;
   private final List<Job> jobs;
   private boolean settling;
   private boolean closing;
@@ -43,24 +43,25 @@ final class ClientContext {
    * @param incarnation counted from 1
    */
   ClientContext(
-      Stage stage,
-      Judge judge,
+      SimEnvironment environment,
+      RecipeMonitor monitor,
       int program,
       int incarnation,
-      Stage.Clock clock,
+      SimEnvironment.Clock clock,
       List<Function<ClientContext, Job>> jobs) {
-    this.stage = stage;
-    this.judge = judge;
+    this.environment = environment;
+    this.monitor = monitor;
     this.program = program;
     this.name = "p" + program + "/" + incarnation;
-    this.process = new SimProcess(stage, program, clock, dice("process"), judge::throwIfAccused);
-    this.network = dice("network");
+    this.process =
+        new SimProcess(environment, program, clock, random("process"), monitor::throwIfViolated);
+    this.network = random("network");
     long origin = clock.nanos();
     String servers =
-        IntStream.rangeClosed(1, stage.servers())
+        IntStream.rangeClosed(1, environment.servers())
             .mapToObj(server -> "server:" + server)
             .collect(Collectors.joining(","));
-    Dice own = dice("client");
+    RandomStream own = random("client");
     this.client =
         ClientSpi.builder(
                 servers,
@@ -70,9 +71,9 @@ final class ClientContext {
                         own.source()::nextLong,
                         process,
                         process.callbacks()))
-            .namespace(Stage.ROOT)
+            .namespace(SimEnvironment.ROOT)
             .clientName(name)
-            .sessionTimeout(Duration.ofMillis(stage.sessionTimeoutMillis()))
+            .sessionTimeout(Duration.ofMillis(environment.sessionTimeoutMillis()))
             .requestTimeout(own.millis(1_000, 15_000))
             .build();
     client.onSessionLost(lost -> note(Kind.SESSION_LOST, "session", lost.sessionId(), 0, ""));
@@ -83,13 +84,13 @@ final class ClientContext {
   /** Creates the znode for guarded writes if it is missing, and starts the jobs. */
   private void found() {
     then(
-        client.createAsync(Held.GUARDED, new byte[0]),
+        client.createAsync(RecordedGrant.GUARDED, new byte[0]),
         made -> jobs.forEach(Job::begin),
         failure -> {
           if (failure instanceof NodeExistsException) {
             jobs.forEach(Job::begin);
           } else {
-            after(100 * Dice.MILLI, this::found);
+            after(100 * RandomStream.MILLI, this::found);
           }
         });
   }
@@ -111,7 +112,7 @@ final class ClientContext {
       closing = true;
       client.spi().executor().execute(client::close);
     } else {
-      stage.after(100 * Dice.MILLI, this::look);
+      environment.after(100 * RandomStream.MILLI, this::look);
     }
   }
 
@@ -134,8 +135,8 @@ final class ClientContext {
     return process;
   }
 
-  Judge judge() {
-    return judge;
+  RecipeMonitor monitor() {
+    return monitor;
   }
 
   int program() {
@@ -159,8 +160,8 @@ final class ClientContext {
     return settling;
   }
 
-  Dice dice(String user) {
-    return new Dice(stage.random(name + "/" + user));
+  RandomStream random(String user) {
+    return new RandomStream(environment.random(name + "/" + user));
   }
 
   /** Runs the task as a callback after a delay on this process's clock. */
@@ -184,9 +185,9 @@ final class ClientContext {
   /**
    * Simulates an impatient caller, which ends the future at a random moment and in a random way.
    */
-  void losePatience(CompletableFuture<?> asked, Dice dice) {
-    long nanos = dice.between(0, (dice.oneIn(2) ? 10 : 300) * Dice.MILLI);
-    boolean cancels = dice.oneIn(2);
+  void losePatience(CompletableFuture<?> asked, RandomStream random) {
+    long nanos = random.between(0, (random.oneIn(2) ? 10 : 300) * RandomStream.MILLI);
+    boolean cancels = random.oneIn(2);
     after(
         nanos,
         () -> {
@@ -202,15 +203,15 @@ final class ClientContext {
 
   /** Delivers a message after a network delay, even if this process dies in the meantime. */
   void network(Runnable arrival) {
-    stage.after(
+    environment.after(
         network.oneIn(10)
-            ? network.between(0, 4_000 * Dice.MILLI)
-            : network.between(0, 5 * Dice.MILLI),
+            ? network.between(0, 4_000 * RandomStream.MILLI)
+            : network.between(0, 5 * RandomStream.MILLI),
         arrival);
   }
 
   void note(Kind kind, String subject, long token, long value, String text) {
-    judge.note(program, name, kind, subject, token, value, text);
+    monitor.note(program, name, kind, subject, token, value, text);
   }
 
   /** Records a failed call, unless the failure is documented. */

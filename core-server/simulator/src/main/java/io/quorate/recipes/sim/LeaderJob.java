@@ -1,7 +1,7 @@
 package io.quorate.recipes.sim;
 
+import io.quorate.recipes.history.GrantWeight;
 import io.quorate.recipes.history.Kind;
-import io.quorate.recipes.history.Share;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.leader.Term;
 import java.time.Duration;
@@ -12,17 +12,17 @@ final class LeaderJob implements Job {
   private static final String PATH = "/leader";
 
   private final ClientContext context;
-  private final Dice dice;
+  private final RandomStream random;
   private final LeaderLatch latch;
-  private @Nullable Held held;
+  private @Nullable RecordedGrant held;
   private long queuedNanos;
   private boolean leaving;
   private boolean settled;
 
   LeaderJob(ClientContext context) {
     this.context = context;
-    this.dice = context.dice("leader");
-    this.queuedNanos = context.judge().nowNanos();
+    this.random = context.random("leader");
+    this.queuedNanos = context.monitor().nowNanos();
     this.latch =
         context
             .recipes()
@@ -40,39 +40,39 @@ final class LeaderJob implements Job {
 
   private void elected(Term term) {
     context.note(Kind.ELECTED, PATH, term.fencingToken(), 0, "");
-    held = new Held(context, PATH, Share.ALL, term, queuedNanos);
+    held = new RecordedGrant(context, PATH, GrantWeight.ALL, term, queuedNanos);
   }
 
   private void deposed(Term term) {
-    Held was = held;
+    RecordedGrant was = held;
     held = null;
     if (was != null) {
       was.releasing();
     }
     context.note(Kind.DEPOSED, PATH, term.fencingToken(), 0, "");
-    queuedNanos = context.judge().nowNanos();
+    queuedNanos = context.monitor().nowNanos();
   }
 
   private void step() {
     if (settled) {
       return;
     }
-    Held leading = held;
+    RecordedGrant leading = held;
     if (leading != null) {
       leading.store();
       if (context.isSettling() && latch.isLeader()) {
         leave();
       } else {
         var unused = leading.guard(); // it records its own result
-        if (dice.oneIn(15)) {
+        if (random.oneIn(15)) {
           latch.term().ifPresent(term -> context.afterwards(term.releaseAsync(), () -> {}));
-        } else if (dice.oneIn(15)) {
+        } else if (random.oneIn(15)) {
           context.then(
               latch.deposeAsync(), asked -> {}, failure -> context.failed("depose", failure));
         }
       }
     }
-    context.after(dice.between(20, 200) * Dice.MILLI, this::step);
+    context.after(random.between(20, 200) * RandomStream.MILLI, this::step);
   }
 
   private void leave() {

@@ -3,7 +3,7 @@ package io.quorate.recipes.sim;
 import io.quorate.Quorate;
 import io.quorate.client.GrantLostException;
 import io.quorate.recipes.Grant;
-import io.quorate.recipes.history.Share;
+import io.quorate.recipes.history.GrantWeight;
 import io.quorate.recipes.lock.DistributedLock;
 import io.quorate.recipes.lock.DistributedReadWriteLock;
 import io.quorate.recipes.lock.DistributedSemaphore;
@@ -37,7 +37,7 @@ final class LockJob implements Job {
   }
 
   private final ClientContext context;
-  private final Dice dice;
+  private final RandomStream random;
   private final Quorate quorate;
   private final DistributedReadWriteLock catalog;
   private final DistributedSemaphore pool;
@@ -49,7 +49,7 @@ final class LockJob implements Job {
 
   LockJob(ClientContext context) {
     this.context = context;
-    this.dice = context.dice("locks");
+    this.random = context.random("locks");
     this.quorate = context.recipes();
     this.catalog = quorate.readWriteLock(CATALOG);
     this.pool = quorate.semaphore(POOL, PERMITS);
@@ -80,7 +80,7 @@ final class LockJob implements Job {
   }
 
   private void next() {
-    context.after(dice.between(1, 150) * Dice.MILLI, this::wish);
+    context.after(random.between(1, 150) * RandomStream.MILLI, this::wish);
   }
 
   private void wish() {
@@ -92,11 +92,11 @@ final class LockJob implements Job {
       }
       return;
     }
-    Duration patience = dice.oneIn(8) ? Duration.ZERO : dice.millis(50, 6_000);
-    switch (dice.below(11)) {
+    Duration patience = random.oneIn(8) ? Duration.ZERO : random.millis(50, 6_000);
+    switch (random.below(11)) {
       case 0 -> write(patience);
       case 1, 2 -> read(patience);
-      case 3, 4 -> permits(1 + dice.below(PERMITS), patience);
+      case 3, 4 -> permits(1 + random.below(PERMITS), patience);
       case 5 -> both(patience);
       case 6 -> ending(patience);
       case 7 -> delayed(patience);
@@ -106,50 +106,52 @@ final class LockJob implements Job {
   }
 
   private void plain(Duration patience) {
-    ask(PLAIN, Share.ALL, quorate.lock(PLAIN).acquireAsync(patience));
+    ask(PLAIN, GrantWeight.ALL, quorate.lock(PLAIN).acquireAsync(patience));
   }
 
   private void delayed(Duration patience) {
     DistributedLock lock = quorate.lock(DELAYED).lockDelay(Duration.ofMillis(300));
-    ask(DELAYED, Share.ALL, lock.acquireAsync(patience));
+    ask(DELAYED, GrantWeight.ALL, lock.acquireAsync(patience));
   }
 
   private void ending(Duration patience) {
     DistributedLock lock = quorate.lock(SHORT).maxHold(Duration.ofSeconds(2));
-    ask(SHORT, Share.ALL, lock.acquireAsync(patience));
+    ask(SHORT, GrantWeight.ALL, lock.acquireAsync(patience));
   }
 
   private void read(Duration patience) {
-    ask(CATALOG, Share.READER, catalog.readLock().acquireAsync(patience));
+    ask(CATALOG, GrantWeight.READER, catalog.readLock().acquireAsync(patience));
   }
 
   private void permits(int count, Duration patience) {
-    ask(POOL, new Share(count, PERMITS), pool.permits(count).acquireAsync(patience));
+    ask(POOL, new GrantWeight(count, PERMITS), pool.permits(count).acquireAsync(patience));
   }
 
   private void write(Duration patience) {
-    long wished = context.judge().nowNanos();
+    long wished = context.monitor().nowNanos();
     when(
         catalog.writeLock().acquireAsync(patience),
         writer -> {
-          Held held = new Held(context, CATALOG, Share.WRITER, writer, wished);
+          RecordedGrant held =
+              new RecordedGrant(context, CATALOG, GrantWeight.WRITER, writer, wished);
           work(
               List.of(held),
-              () -> dice.oneIn(2) ? downgrade(held, writer, wished) : held.release());
+              () -> random.oneIn(2) ? downgrade(held, writer, wished) : held.release());
         });
   }
 
-  private CompletableFuture<?> downgrade(Held held, WriteGrant writer, long wished) {
+  private CompletableFuture<?> downgrade(RecordedGrant held, WriteGrant writer, long wished) {
     // From now on readers may be let in.
     held.releasing();
     CompletableFuture<Void> over = new CompletableFuture<>();
     context.then(
         writer.downgradeAsync(),
         reader -> {
-          Held shared = new Held(context, CATALOG, Share.READER, reader, wished);
+          RecordedGrant shared =
+              new RecordedGrant(context, CATALOG, GrantWeight.READER, reader, wished);
           shared.store();
           context.after(
-              dice.between(0, 100) * Dice.MILLI,
+              random.between(0, 100) * RandomStream.MILLI,
               () -> context.afterwards(shared.release(), () -> over.complete(null)));
         },
         failure -> {
@@ -163,18 +165,19 @@ final class LockJob implements Job {
 
   /** Works under a lock that is released automatically. */
   private void call(Duration patience) {
-    long wished = context.judge().nowNanos();
+    long wished = context.monitor().nowNanos();
     CompletableFuture<Void> called =
         quorate
             .lock(PLAIN)
             .callAsync(
                 patience,
                 grant -> {
-                  Held held = new Held(context, PLAIN, Share.ALL, grant, wished);
+                  RecordedGrant held =
+                      new RecordedGrant(context, PLAIN, GrantWeight.ALL, grant, wished);
                   held.store();
                   CompletableFuture<Void> worked = new CompletableFuture<>();
                   context.after(
-                      dice.between(0, 150) * Dice.MILLI,
+                      random.between(0, 150) * RandomStream.MILLI,
                       () -> {
                         held.releasing();
                         worked.complete(null);
@@ -190,23 +193,25 @@ final class LockJob implements Job {
           }
           next();
         });
-    if (dice.oneIn(2)) {
-      context.losePatience(called, dice);
+    if (random.oneIn(2)) {
+      context.losePatience(called, random);
     }
   }
 
   private void both(Duration patience) {
-    long wished = context.judge().nowNanos();
+    long wished = context.monitor().nowNanos();
     when(
         quorate.lockAll(SECOND, PLAIN).acquireAsync(patience),
         (MultiGrant both) -> {
-          List<Held> held = new ArrayList<>();
-          held.add(new Held(context, PLAIN, Share.ALL, both.grants().get(0), wished));
-          held.add(new Held(context, SECOND, Share.ALL, both.grants().get(1), wished));
+          List<RecordedGrant> held = new ArrayList<>();
+          held.add(
+              new RecordedGrant(context, PLAIN, GrantWeight.ALL, both.grants().get(0), wished));
+          held.add(
+              new RecordedGrant(context, SECOND, GrantWeight.ALL, both.grants().get(1), wished));
           work(
               held,
               () -> {
-                held.forEach(Held::releasing);
+                held.forEach(RecordedGrant::releasing);
                 return both.releaseAsync();
               });
         });
@@ -214,12 +219,12 @@ final class LockJob implements Job {
 
   // ---- what is the same for all
 
-  private void ask(String subject, Share share, CompletableFuture<? extends Grant> asked) {
-    long wished = context.judge().nowNanos();
+  private void ask(String subject, GrantWeight share, CompletableFuture<? extends Grant> asked) {
+    long wished = context.monitor().nowNanos();
     when(
         asked,
         grant -> {
-          Held held = new Held(context, subject, share, grant, wished);
+          RecordedGrant held = new RecordedGrant(context, subject, share, grant, wished);
           work(List.of(held), held::release);
         });
   }
@@ -237,8 +242,8 @@ final class LockJob implements Job {
           context.failed("acquire", failure);
           next();
         });
-    if (!context.isSettling() && dice.oneIn(5)) {
-      context.losePatience(asked, dice);
+    if (!context.isSettling() && random.oneIn(5)) {
+      context.losePatience(asked, random);
     }
   }
 
@@ -246,14 +251,14 @@ final class LockJob implements Job {
    * Does not check that the grants are still held. The process could be paused right after such a
    * check.
    */
-  private void work(List<Held> held, Supplier<CompletableFuture<?>> end) {
-    held.forEach(Held::store);
-    boolean guards = held.get(0).isExclusive() && dice.oneIn(2);
-    long nanos = dice.between(0, dice.oneIn(12) ? 3_000 : 150) * Dice.MILLI;
+  private void work(List<RecordedGrant> held, Supplier<CompletableFuture<?>> end) {
+    held.forEach(RecordedGrant::store);
+    boolean guards = held.get(0).isExclusive() && random.oneIn(2);
+    long nanos = random.between(0, random.oneIn(12) ? 3_000 : 150) * RandomStream.MILLI;
     context.after(
         nanos,
         () -> {
-          held.forEach(Held::store);
+          held.forEach(RecordedGrant::store);
           CompletableFuture<Void> written =
               guards ? held.get(0).guard() : CompletableFuture.completedFuture(null);
           context.afterwards(written, () -> context.afterwards(end.get(), this::next));

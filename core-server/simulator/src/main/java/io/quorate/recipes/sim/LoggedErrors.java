@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * hidden, because a run has thousands of them. Each thread runs one seed at a time.
  */
 final class LoggedErrors extends AppenderBase<ILoggingEvent> implements AutoCloseable {
-  private final ConcurrentHashMap<Thread, Judge> judges = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<Thread, RecipeMonitor> judges = new ConcurrentHashMap<>();
   private final Logger logger = (Logger) LoggerFactory.getLogger("io.quorate");
 
   /** Starts listening to the log. */
@@ -23,17 +23,17 @@ final class LoggedErrors extends AppenderBase<ILoggingEvent> implements AutoClos
     start();
   }
 
-  /** Sends the errors of the current thread to this judge. */
-  void listenFor(Judge judge) {
-    judges.put(Thread.currentThread(), judge);
+  /** Sends the errors of the current thread to this monitor. */
+  void listenFor(RecipeMonitor monitor) {
+    judges.put(Thread.currentThread(), monitor);
   }
 
   @Override
   protected void append(ILoggingEvent event) {
-    Judge judge = judges.get(Thread.currentThread());
-    if (judge != null) {
+    RecipeMonitor monitor = judges.get(Thread.currentThread());
+    if (monitor != null) {
       IThrowableProxy thrown = event.getThrowableProxy();
-      judge.accuse(
+      monitor.report(
           "R34 NothingIsLoggedAsAnError",
           0,
           event.getFormattedMessage() + (thrown == null ? "" : ": " + thrown.getMessage()));

@@ -2,8 +2,8 @@ package io.quorate.recipes.sim;
 
 import io.quorate.recipes.group.OwnedItem;
 import io.quorate.recipes.group.SetPartitioner;
+import io.quorate.recipes.history.GrantWeight;
 import io.quorate.recipes.history.Kind;
-import io.quorate.recipes.history.Share;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -56,9 +56,9 @@ final class PartitionJob implements Job {
   }
 
   private final ClientContext context;
-  private final Dice dice;
+  private final RandomStream random;
   private final Table table;
-  private final Map<String, Held> held = new TreeMap<>();
+  private final Map<String, RecordedGrant> held = new TreeMap<>();
 
   /** When this process last owned each item. The next request for the item cannot be earlier. */
   private final Map<String, Long> wishedNanos = new HashMap<>();
@@ -69,9 +69,9 @@ final class PartitionJob implements Job {
 
   PartitionJob(ClientContext context, Table table) {
     this.context = context;
-    this.dice = context.dice("partition");
+    this.random = context.random("partition");
     this.table = table;
-    this.begunNanos = context.judge().nowNanos();
+    this.begunNanos = context.monitor().nowNanos();
     table.jobs.put(context.program(), this);
   }
 
@@ -91,7 +91,7 @@ final class PartitionJob implements Job {
             .recipes()
             .partitioner(PATH, "p" + context.program(), ITEMS)
             .handOver(Duration.ofSeconds(2))
-            .rebalanceAfter(dice.oneIn(2) ? Duration.ZERO : dice.millis(1, 400))
+            .rebalanceAfter(random.oneIn(2) ? Duration.ZERO : random.millis(1, 400))
             .onTaken(this::taken)
             .onGivenUp(this::givenUp)
             .start();
@@ -100,18 +100,18 @@ final class PartitionJob implements Job {
   private void taken(OwnedItem item) {
     String subject = PATH + "/" + item.name();
     long wished = wishedNanos.getOrDefault(item.name(), begunNanos);
-    Held mine = new Held(context, subject, Share.ALL, item, wished);
+    RecordedGrant mine = new RecordedGrant(context, subject, GrantWeight.ALL, item, wished);
     held.put(item.name(), mine);
     mine.store();
   }
 
   private void givenUp(OwnedItem item) {
-    Held was = held.get(item.name());
+    RecordedGrant was = held.get(item.name());
     if (was != null && was.token() == item.fencingToken()) {
       was.releasing();
       held.remove(item.name());
     }
-    wishedNanos.put(item.name(), context.judge().nowNanos());
+    wishedNanos.put(item.name(), context.monitor().nowNanos());
   }
 
   /** The items that this process may assume to be safely its own at this instant. */
@@ -124,7 +124,7 @@ final class PartitionJob implements Job {
 
   private void step() {
     SetPartitioner present = member;
-    held.values().forEach(Held::store);
+    held.values().forEach(RecordedGrant::store);
     if (present == null) {
       join();
     } else if (context.isSettling()) {
@@ -132,16 +132,16 @@ final class PartitionJob implements Job {
         context.afterwards(leave(present), () -> settled = true);
         return;
       }
-    } else if (dice.oneIn(12)) {
+    } else if (random.oneIn(12)) {
       var unused = leave(present); // overlaps with the next membership
-      context.after(dice.between(20, 1_000) * Dice.MILLI, this::rejoin);
+      context.after(random.between(20, 1_000) * RandomStream.MILLI, this::rejoin);
       return;
-    } else if (!held.isEmpty() && dice.oneIn(4)) {
+    } else if (!held.isEmpty() && random.oneIn(4)) {
       held.values().forEach(each -> context.afterwards(each.guard(), () -> {}));
-    } else if (dice.oneIn(40)) {
+    } else if (random.oneIn(40)) {
       present.owned().forEach(item -> context.afterwards(item.releaseAsync(), () -> {}));
     }
-    context.after(dice.between(20, 300) * Dice.MILLI, this::step);
+    context.after(random.between(20, 300) * RandomStream.MILLI, this::step);
   }
 
   private CompletableFuture<Void> leave(SetPartitioner present) {

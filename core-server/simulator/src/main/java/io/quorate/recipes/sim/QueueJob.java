@@ -3,8 +3,8 @@ package io.quorate.recipes.sim;
 import io.quorate.client.GrantLostException;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.recipes.Codec;
+import io.quorate.recipes.history.GrantWeight;
 import io.quorate.recipes.history.Kind;
-import io.quorate.recipes.history.Share;
 import io.quorate.recipes.queue.DeadLetter;
 import io.quorate.recipes.queue.Item;
 import io.quorate.recipes.queue.QueueConsumer;
@@ -33,7 +33,7 @@ final class QueueJob implements Job {
   }
 
   private final ClientContext context;
-  private final Dice dice;
+  private final RandomStream random;
   private final Crew crew;
   private final WorkQueue<String> queue;
   private @Nullable QueueConsumer consumer;
@@ -43,7 +43,7 @@ final class QueueJob implements Job {
 
   QueueJob(ClientContext context, Crew crew) {
     this.context = context;
-    this.dice = context.dice("queue");
+    this.random = context.random("queue");
     this.crew = crew;
     this.queue =
         context
@@ -64,7 +64,9 @@ final class QueueJob implements Job {
     }
     consumer =
         queue
-            .consumer(task -> context.after(dice.between(0, 50) * Dice.MILLI, task), this::handle)
+            .consumer(
+                task -> context.after(random.between(0, 50) * RandomStream.MILLI, task),
+                this::handle)
             .start();
   }
 
@@ -77,14 +79,14 @@ final class QueueJob implements Job {
       return;
     }
     List<String> items = new ArrayList<>();
-    for (int left = dice.oneIn(5) ? 3 : 1; left > 0; left--) {
+    for (int left = random.oneIn(5) ? 3 : 1; left > 0; left--) {
       items.add(context.name() + "-" + number++);
     }
     WorkQueue<String> target = queue;
-    if (dice.oneIn(5)) {
-      target = queue.delay(dice.millis(1, 2_000));
-    } else if (dice.oneIn(5)) {
-      target = queue.priority(dice.below(10));
+    if (random.oneIn(5)) {
+      target = queue.delay(random.millis(1, 2_000));
+    } else if (random.oneIn(5)) {
+      target = queue.priority(random.below(10));
     }
     note(Kind.PUTTING, items);
     context.then(
@@ -103,7 +105,7 @@ final class QueueJob implements Job {
   }
 
   private void produceLater() {
-    context.after(dice.between(50, 900) * Dice.MILLI, this::produce);
+    context.after(random.between(50, 900) * RandomStream.MILLI, this::produce);
   }
 
   private void note(Kind kind, List<String> items) {
@@ -116,7 +118,7 @@ final class QueueJob implements Job {
     if (settled) {
       return;
     }
-    CompletableFuture<@Nullable Item<String>> taken = queue.pollAsync(dice.millis(0, 1_500));
+    CompletableFuture<@Nullable Item<String>> taken = queue.pollAsync(random.millis(0, 1_500));
     context.then(
         taken,
         item -> {
@@ -132,32 +134,33 @@ final class QueueJob implements Job {
           }
           takeLater();
         });
-    if (dice.oneIn(10)) {
-      context.losePatience(taken, dice);
+    if (random.oneIn(10)) {
+      context.losePatience(taken, random);
     }
   }
 
   private void takeLater() {
-    context.after(dice.between(1, 50) * Dice.MILLI, this::take);
+    context.after(random.between(1, 50) * RandomStream.MILLI, this::take);
   }
 
   private void workOn(Item<String> item) {
-    Held held = taken(item);
-    long nanos = dice.between(0, dice.oneIn(15) ? 3_000 : 80) * Dice.MILLI;
+    RecordedGrant held = taken(item);
+    long nanos = random.between(0, random.oneIn(15) ? 3_000 : 80) * RandomStream.MILLI;
     context.after(nanos, () -> finish(item, held));
   }
 
-  private Held taken(Item<String> item) {
+  private RecordedGrant taken(Item<String> item) {
     context.note(Kind.TAKEN, item.value(), item.fencingToken(), item.attempt(), "");
-    Held held = new Held(context, "/items/" + item.value(), Share.ALL, item, 0);
+    RecordedGrant held =
+        new RecordedGrant(context, "/items/" + item.value(), GrantWeight.ALL, item, 0);
     held.store();
     return held;
   }
 
   /** Finishes the item without checking that this consumer still owns it. */
-  private void finish(Item<String> item, Held held) {
+  private void finish(Item<String> item, RecordedGrant held) {
     held.store();
-    int luck = context.isSettling() ? 100 : dice.below(100);
+    int luck = context.isSettling() ? 100 : random.below(100);
     if (luck < 5) {
       held.releasing();
       ended("retry", item.retryAsync("bad luck"));
@@ -166,11 +169,12 @@ final class QueueJob implements Job {
     } else if (luck < 13) {
       take(); // abandon the item
     } else if (luck < 25) {
-      Duration longer = dice.millis(100, 3_000);
+      Duration longer = random.millis(100, 3_000);
       Runnable end =
           () ->
               context.after(
-                  dice.between(0, 300) * Dice.MILLI, () -> ended("ack", acknowledge(item, held)));
+                  random.between(0, 300) * RandomStream.MILLI,
+                  () -> ended("ack", acknowledge(item, held)));
       context.then(
           item.extendAsync(longer),
           done -> end.run(),
@@ -199,7 +203,7 @@ final class QueueJob implements Job {
     }
   }
 
-  private CompletableFuture<Void> acknowledge(Item<String> item, Held held) {
+  private CompletableFuture<Void> acknowledge(Item<String> item, RecordedGrant held) {
     held.releasing();
     context.note(Kind.ACKING, item.value(), item.fencingToken(), 0, "");
     CompletableFuture<Void> acked = item.ackAsync();
@@ -219,8 +223,8 @@ final class QueueJob implements Job {
    * if it throws.
    */
   private void handle(Item<String> item) {
-    Held held = taken(item);
-    if (!context.isSettling() && dice.oneIn(10)) {
+    RecordedGrant held = taken(item);
+    if (!context.isSettling() && random.oneIn(10)) {
       held.releasing();
       throw new IllegalStateException("this attempt fails");
     }
@@ -231,10 +235,10 @@ final class QueueJob implements Job {
 
   private void lookIfEmpty() {
     if (!crew.putsNoMore()) {
-      context.after(200 * Dice.MILLI, this::lookIfEmpty);
+      context.after(200 * RandomStream.MILLI, this::lookIfEmpty);
       return;
     }
-    Runnable again = () -> context.after(200 * Dice.MILLI, this::lookIfEmpty);
+    Runnable again = () -> context.after(200 * RandomStream.MILLI, this::lookIfEmpty);
     context.then(
         queue.sizesAsync(),
         sizes -> {
@@ -265,7 +269,7 @@ final class QueueJob implements Job {
           settled = true;
           var unused = consumer == null ? null : consumer.closeAsync();
         },
-        failure -> context.after(200 * Dice.MILLI, this::noteDead));
+        failure -> context.after(200 * RandomStream.MILLI, this::noteDead));
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.quorate.recipes.sim;
 
 import io.quorate.recipes.history.Kind;
-import io.quorate.server.sim.Stage;
+import io.quorate.server.sim.SimEnvironment;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -128,7 +128,7 @@ public final class RecipeSimMain {
       if (seed >= from + count || System.nanoTime() - endNanos > 0) {
         return;
       }
-      Stage.Outcome outcome = totals.run(seed, preset, job, log ? out : null);
+      SimEnvironment.Outcome outcome = totals.run(seed, preset, job, log ? out : null);
       synchronized (totals) {
         if (count == 1 || outcome.rule() != null) {
           out.println(outcome.text());
@@ -156,21 +156,21 @@ public final class RecipeSimMain {
     private long lostWithSession;
 
     /** Runs a seed and counts what happened in it. */
-    Stage.Outcome run(
+    SimEnvironment.Outcome run(
         long seed, @Nullable String preset, @Nullable String job, @Nullable PrintStream log) {
-      List<Company> made = new ArrayList<>();
-      Stage.Outcome outcome =
-          Stage.run(
+      List<RecipeWorkload> made = new ArrayList<>();
+      SimEnvironment.Outcome outcome =
+          SimEnvironment.run(
               seed,
               preset,
-              stage -> {
-                Company company = Company.of(stage, job);
-                made.add(company);
-                errors.listenFor(company.judge());
-                return company;
+              environment -> {
+                RecipeWorkload workload = RecipeWorkload.of(environment, job);
+                made.add(workload);
+                errors.listenFor(workload.monitor());
+                return workload;
               },
               log);
-      add(outcome, made.get(0).judge());
+      add(outcome, made.get(0).monitor());
       return outcome;
     }
 
@@ -179,15 +179,15 @@ public final class RecipeSimMain {
       errors.close();
     }
 
-    private synchronized void add(Stage.Outcome outcome, Judge judge) {
+    private synchronized void add(SimEnvironment.Outcome outcome, RecipeMonitor monitor) {
       runs++;
       failed += outcome.rule() == null ? 0 : 1;
       steps += outcome.steps();
-      redeliveries += judge.redeliveries();
-      reuses += judge.reuses();
-      lostWithSession += judge.lostWithSession();
+      redeliveries += monitor.redeliveries();
+      reuses += monitor.reuses();
+      lostWithSession += monitor.lostWithSession();
       for (Kind kind : Kind.values()) {
-        counts.merge(kind, (long) judge.count(kind), Long::sum);
+        counts.merge(kind, (long) monitor.count(kind), Long::sum);
       }
     }
 

@@ -69,7 +69,7 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
                   RECIPES + "lock/KeptZnode.java",
                   "event -> stopKeeping()",
                   "event -> {}"),
-              Company.CACHED_LOCK,
+              RecipeWorkload.CACHED_LOCK,
               "calm",
               0),
           new SimMutant(
@@ -78,7 +78,7 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
                   RECIPES + "lock/KeptZnode.java",
                   "|| RequestNames.labelOf(name) == null",
                   "|| !name.isEmpty()"),
-              Company.CACHED_LOCK,
+              RecipeWorkload.CACHED_LOCK,
               "calm",
               0),
           new SimMutant(
@@ -87,7 +87,7 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
                   RECIPES + "lock/KeptZnode.java",
                   "return idle && watching && canKeep();",
                   "return watching && canKeep();"),
-              Company.CACHED_LOCK,
+              RecipeWorkload.CACHED_LOCK,
               "calm",
               0),
           new SimMutant(
@@ -96,7 +96,7 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
                   RECIPES + "lock/CachedGrant.java",
                   "return over ? znode.node().failingGuard()",
                   "return superseded ? znode.node().failingGuard()"),
-              Company.CACHED_LOCK,
+              RecipeWorkload.CACHED_LOCK,
               "calm",
               0),
           new SimMutant(
@@ -105,7 +105,7 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
                   RECIPES + "group/SetPartitioner.java",
                   "ZnodePath.child(path(), ITEM + name)",
                   "ZnodePath.child(path(), ITEM + name + '-' + id)"),
-              Company.PARTITION,
+              RecipeWorkload.PARTITION,
               "calm",
               0),
           new SimMutant(
@@ -114,7 +114,7 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
                   RECIPES + "group/Division.java",
                   "(place < items.size() % members.size() ? 1 : 0)",
                   "0"),
-              Company.PARTITION,
+              RecipeWorkload.PARTITION,
               "calm",
               0));
 

@@ -5,7 +5,7 @@ import io.quorate.protocol.NativeCodec;
 import io.quorate.protocol.ProtocolException;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
-import io.quorate.server.sim.Stage;
+import io.quorate.server.sim.SimEnvironment;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * timers and connections. It can die, or be paused while its clock and the network keep running.
  */
 final class SimProcess implements SessionIo {
-  private static final long MILLI = Dice.MILLI;
+  private static final long MILLI = RandomStream.MILLI;
 
   /** The longest time between two checks for due timers. The clock may run fast or jump. */
   private static final long LOOK_NANOS = 250 * MILLI;
@@ -38,7 +38,7 @@ final class SimProcess implements SessionIo {
     }
 
     void executeAfter(long delayNanos, Runnable task) {
-      stage.after(
+      environment.after(
           delayNanos,
           () -> {
             if (!dead) {
@@ -59,10 +59,10 @@ final class SimProcess implements SessionIo {
     }
   }
 
-  private final Stage stage;
+  private final SimEnvironment environment;
   private final int number;
-  private final Stage.Clock clock;
-  private final Dice dice;
+  private final SimEnvironment.Clock clock;
+  private final RandomStream random;
   private final Runnable afterEach;
   private final TaskQueue io = new TaskQueue();
   private final TaskQueue callbacks = new TaskQueue();
@@ -82,11 +82,16 @@ final class SimProcess implements SessionIo {
    * @param clock the clock of its machine
    * @param afterEach called after each task, outside of the process
    */
-  SimProcess(Stage stage, int number, Stage.Clock clock, Dice dice, Runnable afterEach) {
-    this.stage = stage;
+  SimProcess(
+      SimEnvironment environment,
+      int number,
+      SimEnvironment.Clock clock,
+      RandomStream random,
+      Runnable afterEach) {
+    this.environment = environment;
     this.number = number;
     this.clock = clock;
-    this.dice = dice;
+    this.random = random;
     this.afterEach = afterEach;
   }
 
@@ -98,7 +103,7 @@ final class SimProcess implements SessionIo {
 
   /** Whether the process has done all work that is due by now. */
   boolean isAwake() {
-    return !dead && stage.nowNanos() >= pausedUntilNanos;
+    return !dead && environment.nowNanos() >= pausedUntilNanos;
   }
 
   /** Whether the client has closed, so that the process has nothing left to do. */
@@ -114,8 +119,8 @@ final class SimProcess implements SessionIo {
   }
 
   void pause(long nanos) {
-    pausedUntilNanos = Math.max(pausedUntilNanos, stage.nowNanos() + nanos);
-    stage.after(pausedUntilNanos - stage.nowNanos(), this::work);
+    pausedUntilNanos = Math.max(pausedUntilNanos, environment.nowNanos() + nanos);
+    environment.after(pausedUntilNanos - environment.nowNanos(), this::work);
   }
 
   void wake() {
@@ -138,7 +143,7 @@ final class SimProcess implements SessionIo {
       if (busy.isEmpty()) {
         return;
       }
-      busy.get(busy.size() == 1 ? 0 : dice.below(busy.size())).runNext();
+      busy.get(busy.size() == 1 ? 0 : random.below(busy.size())).runNext();
     }
   }
 
@@ -160,7 +165,7 @@ final class SimProcess implements SessionIo {
     }
     // After a pause, the process may handle the received messages before or after its overdue
     // timers.
-    if (!due.isEmpty() && !io.tasks.isEmpty() && dice.oneIn(2)) {
+    if (!due.isEmpty() && !io.tasks.isEmpty() && random.oneIn(2)) {
       due.addAll(io.tasks);
       io.tasks.clear();
     }
@@ -168,10 +173,10 @@ final class SimProcess implements SessionIo {
   }
 
   private void lookIn(long delayNanos) {
-    long at = stage.nowNanos() + delayNanos;
+    long at = environment.nowNanos() + delayNanos;
     if (at < lookAtNanos) {
       lookAtNanos = at;
-      stage.after(
+      environment.after(
           delayNanos,
           () -> {
             if (at == lookAtNanos) {
@@ -187,7 +192,7 @@ final class SimProcess implements SessionIo {
   /** Runs callbacks, usually at once and sometimes after a scheduling delay. */
   Executor callbacks() {
     return task ->
-        callbacks.executeAfter(dice.oneIn(20) ? dice.between(0, 20 * MILLI) : 1_000, task);
+        callbacks.executeAfter(random.oneIn(20) ? random.between(0, 20 * MILLI) : 1_000, task);
   }
 
   @Override
@@ -234,15 +239,16 @@ final class SimProcess implements SessionIo {
     SimLink link = new SimLink(events);
     links.add(link);
     link.connection =
-        stage.connect(number, Integer.parseInt(server.substring(server.indexOf(':') + 1)), link);
+        environment.connect(
+            number, Integer.parseInt(server.substring(server.indexOf(':') + 1)), link);
     return link;
   }
 
   /** Messages on a simulated connection. */
-  private final class SimLink implements Link, Stage.Listener {
+  private final class SimLink implements Link, SimEnvironment.Listener {
     private final Events events;
     private final List<ClientMessage> queued = new ArrayList<>();
-    private Stage.@Nullable Connection connection;
+    private SimEnvironment.@Nullable Connection connection;
     private boolean up;
     private boolean closed;
     private boolean idleDue;
@@ -260,7 +266,7 @@ final class SimProcess implements SessionIo {
 
     @Override
     public void flush() {
-      Stage.Connection to = connection;
+      SimEnvironment.Connection to = connection;
       if (to != null) {
         queued.forEach(message -> to.send(NativeCodec.encode(message)));
       }
@@ -322,7 +328,8 @@ final class SimProcess implements SessionIo {
       try {
         return NativeCodec.decodeServer(ByteBuffer.wrap(message));
       } catch (ProtocolException e) {
-        throw stage.violation("Z13 OnlyLegalMessages", number, String.valueOf(e.getMessage()));
+        throw environment.violation(
+            "Z13 OnlyLegalMessages", number, String.valueOf(e.getMessage()));
       }
     }
 

@@ -2,8 +2,8 @@ package io.quorate.server.sim;
 
 /**
  * Programs that use the simulated ensemble alongside the simulator's own clients. Each program has
- * a real client that runs in simulated time. They see the run only through a {@link Stage}.
- * Confined to the run's thread.
+ * a real client that runs in simulated time. They see the run only through a {@link
+ * SimEnvironment}. Confined to the run's thread.
  */
 public interface Application {
   /** Called when the ensemble has been founded and the faults begin. */

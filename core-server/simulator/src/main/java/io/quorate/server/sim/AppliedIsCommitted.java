@@ -13,28 +13,28 @@ import java.util.TreeMap;
  * end of the run checks that it did.
  */
 final class AppliedIsCommitted extends Checker {
-  private final Ghost ghost;
+  private final Oracle oracle;
   private final TreeMap<Integer, Long> applied = new TreeMap<>();
   private final TreeMap<Integer, Long> incarnations = new TreeMap<>();
 
   /** The digests of the states that were altered on purpose. */
   private final Set<Long> altered = new HashSet<>();
 
-  AppliedIsCommitted(Ghost ghost) {
+  AppliedIsCommitted(Oracle oracle) {
     super("S10");
-    this.ghost = ghost;
+    this.oracle = oracle;
   }
 
   @Override
   void applied(Machine machine, long zxid, long digest) {
-    LogEntry entry = ghost.find(zxid);
+    LogEntry entry = oracle.find(zxid);
     require(entry != null, machine.id(), "applied 0x%x, which is not committed", zxid);
     require(
-        ghost.holds(machine.log(), zxid, entry.chainHash()),
+        oracle.holds(machine.log(), zxid, entry.chainHash()),
         machine.id(),
         "applied 0x%x, which its own disk does not hold",
         zxid);
-    boolean right = ghost.digestAt(zxid) == digest;
+    boolean right = oracle.digestAt(zxid) == digest;
     if (!right && machine.corruption().wasAltered()) {
       altered.add(digest);
     }
@@ -45,7 +45,7 @@ final class AppliedIsCommitted extends Checker {
         "state at 0x%x has digest %x, expected %x",
         zxid,
         digest,
-        ghost.digestAt(zxid));
+        oracle.digestAt(zxid));
     Long incarnation = incarnations.put(machine.id(), machine.incarnation());
     Long before = applied.put(machine.id(), zxid);
     require(

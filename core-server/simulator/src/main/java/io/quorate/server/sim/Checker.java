@@ -96,10 +96,10 @@ abstract class Checker {
   void responded(int server, long session, ServerMessage.Response response) {}
 
   /** A client makes a call. */
-  void called(SimClient client, Call call) {}
+  void called(SimClient client, ClientCall call) {}
 
   /** A client's call is answered. */
-  void answered(SimClient client, Call call) {}
+  void answered(SimClient client, ClientCall call) {}
 
   /** A watch of any kind has received an event. */
   void notified(SimClient client, WatchEvent event) {}
@@ -108,10 +108,10 @@ abstract class Checker {
   void fired(SimClient client, SimClient.Watch watch, long zxid) {}
 
   /** A persistent watch has received an event. */
-  void told(SimClient client, LastingWatch watch, WatchEvent event) {}
+  void told(SimClient client, PersistentWatch watch, WatchEvent event) {}
 
   /** A persistent watch has received a RESYNC, so it may have missed changes. */
-  void resynced(SimClient client, LastingWatch watch) {}
+  void resynced(SimClient client, PersistentWatch watch) {}
 
   /** The run is over and the ensemble is healed, so the whole committed sequence is known. */
   void ended(Simulation simulation) {}

@@ -18,7 +18,7 @@ final class ClientNetwork {
   /** The host of all clients. */
   static final String HOST = "127.0.0.1";
 
-  private final World world;
+  private final Scheduler scheduler;
   private final SimConfig config;
   private final Xoshiro256 random;
   private final Machine[] machines;
@@ -81,15 +81,15 @@ final class ClientNetwork {
       if (blockedUp() || blockedDown()) {
         return; // the packet is lost, and the client times out
       }
-      if (!machine().isUp() || world.now() < refusesUntil[server]) {
-        world.after(delay(), () -> endAtClient("connection refused"));
+      if (!machine().isUp() || scheduler.now() < refusesUntil[server]) {
+        scheduler.after(delay(), () -> endAtClient("connection refused"));
         return;
       }
       serverIncarnation = machine().incarnation();
       serverOpen = true;
       up =
           new Pipe(
-              world,
+              scheduler,
               this::delay,
               this::blockedUp,
               new Pipe.Sink() {
@@ -105,7 +105,7 @@ final class ClientNetwork {
               });
       down =
           new Pipe(
-              world,
+              scheduler,
               this::delay,
               this::blockedDown,
               new Pipe.Sink() {
@@ -126,7 +126,7 @@ final class ClientNetwork {
         up.end(); // the client has already given up
         return;
       }
-      world.after(
+      scheduler.after(
           delay(),
           () -> {
             if (clientOpen) {
@@ -149,9 +149,9 @@ final class ClientNetwork {
         }
         machine().process().clientReceived(this, message);
       } catch (ProtocolException e) {
-        if (client == Stranger.ID) {
+        if (client == MisbehavingClient.ID) {
           // Like the real transport, reject bad bytes before they reach the node.
-          world.marks().hit(Mark.STRANGER_REFUSED);
+          scheduler.coverage().hit(CoveragePoint.STRANGER_REFUSED);
           endAtServer();
           endAtClient("no legal message");
           return;
@@ -257,16 +257,16 @@ final class ClientNetwork {
         if (down != null) {
           down.end();
         }
-        world.after(0, this::endAtServer);
+        scheduler.after(0, this::endAtServer);
       }
     }
   }
 
-  ClientNetwork(World world, SimConfig config, Machine[] machines, List<Checker> checkers) {
+  ClientNetwork(Scheduler scheduler, SimConfig config, Machine[] machines, List<Checker> checkers) {
     this.checkers = checkers;
-    this.world = world;
+    this.scheduler = scheduler;
     this.config = config;
-    this.random = world.random("net/clients");
+    this.random = scheduler.random("net/clients");
     this.machines = machines;
     refusesUntil = new long[machines.length];
     toServer = new int[SimConfig.CLIENT_ID_BASE + 100][machines.length];
@@ -276,13 +276,13 @@ final class ClientNetwork {
   Connection connect(int client, int server, Listener listener) {
     Connection connection = new Connection(client, server, listener);
     connections.add(connection);
-    world.after(connection.delay(), connection::dialled);
+    scheduler.after(connection.delay(), connection::dialled);
     return connection;
   }
 
   /** Makes a server refuse connections for the given time. */
   void refuse(int server, long nanos) {
-    refusesUntil[server] = world.now() + nanos;
+    refusesUntil[server] = scheduler.now() + nanos;
   }
 
   /** Handles the death of a server process. If {@code silently}, its clients are not notified. */

@@ -10,7 +10,7 @@ final class CrashPoints {
   private static final long MILLI = SimConfig.MILLI;
 
   private final Machine machine;
-  private final World world;
+  private final Scheduler scheduler;
   private final int id;
   private final Xoshiro256 random;
 
@@ -23,14 +23,14 @@ final class CrashPoints {
   private long downTimeAfterDeath;
 
   /** What the next crash does to unsynced data. Null if that is random. */
-  private @Nullable Unsynced deathToCome;
+  private @Nullable UnsyncedData deathToCome;
 
   private int deathsToCome;
   private boolean diesChanging;
 
   CrashPoints(Machine machine) {
     this.machine = machine;
-    world = machine.world();
+    scheduler = machine.scheduler();
     id = machine.id();
     random = machine.random();
   }
@@ -46,7 +46,7 @@ final class CrashPoints {
   /**
    * Schedules a crash at a disk operation. If {@code unsynced} is random, a sync may fail instead.
    */
-  void dieAtDiskOperation(int operations, Unsynced unsynced, long downTimeNanos) {
+  void dieAtDiskOperation(int operations, UnsyncedData unsynced, long downTimeNanos) {
     expectDeath(unsynced, downTimeNanos);
     if (deathToCome == null && random.chance(1, 6)) {
       failAfter(SimDisk.Operation.SYNC, operations);
@@ -55,9 +55,9 @@ final class CrashPoints {
     }
   }
 
-  private void expectDeath(Unsynced unsynced, long downTimeNanos) {
+  private void expectDeath(UnsyncedData unsynced, long downTimeNanos) {
     downTimeAfterDeath = downTimeNanos;
-    deathToCome = unsynced.equals(Unsynced.ANY) ? null : unsynced;
+    deathToCome = unsynced.equals(UnsyncedData.ANY) ? null : unsynced;
   }
 
   /**
@@ -74,7 +74,7 @@ final class CrashPoints {
               if (operation == failing && machine.disk().files().operations() >= target) {
                 ioErrorInjected = true;
                 incarnationOfIoError = machine.incarnation();
-                world.marks().hit(Mark.IO_ERROR);
+                scheduler.coverage().hit(CoveragePoint.IO_ERROR);
                 machine.disk().files().setHook((other, file) -> {});
                 throw new IOException("injected: input/output error at " + failing);
               }
@@ -92,16 +92,16 @@ final class CrashPoints {
     diesChanging = true;
   }
 
-  void changesHistory(Mark mark) {
+  void changesHistory(CoveragePoint mark) {
     if (diesChanging) {
       diesChanging = false;
       downTimeAfterDeath = random.between(1, 600) * MILLI;
       machine.disk().files().crashBefore(random.below(8));
-      world.marks().hit(mark);
+      scheduler.coverage().hit(mark);
     }
   }
 
-  void dieAtEffect(int effects, Unsynced unsynced, long downTimeNanos) {
+  void dieAtEffect(int effects, UnsyncedData unsynced, long downTimeNanos) {
     expectDeath(unsynced, downTimeNanos);
     effectsUntilDeath = effects;
   }
@@ -114,7 +114,7 @@ final class CrashPoints {
     if (ofIncarnation == machine.incarnation()
         && effectsUntilDeath >= 0
         && effectsUntilDeath-- == 0) {
-      world.marks().hit(Mark.DEATH_BETWEEN_EFFECTS);
+      scheduler.coverage().hit(CoveragePoint.DEATH_BETWEEN_EFFECTS);
       throw new CrashError("between effects");
     }
   }
@@ -131,13 +131,14 @@ final class CrashPoints {
   /** Kills the process, which has reached its crash point, and restarts it later. */
   void crashed(CrashError e) {
     if (effectsUntilDeath != -1 || !e.getMessage().equals("between effects")) {
-      world.marks().hit(Mark.DEATH_AT_DISK_OPERATION);
+      scheduler.coverage().hit(CoveragePoint.DEATH_AT_DISK_OPERATION);
     }
     if (machine.node() == null) {
-      world.marks().hit(Mark.DEATH_IN_RECOVERY);
+      scheduler.coverage().hit(CoveragePoint.DEATH_IN_RECOVERY);
     }
-    world.note("n" + id + " dies: " + e.getMessage());
-    machine.die(deathToCome == null ? Unsynced.afterPowerCut(random.chance(2, 3)) : deathToCome);
+    scheduler.note("n" + id + " dies: " + e.getMessage());
+    machine.die(
+        deathToCome == null ? UnsyncedData.afterPowerCut(random.chance(2, 3)) : deathToCome);
     machine.restartAfter(downTimeAfterDeath);
   }
 

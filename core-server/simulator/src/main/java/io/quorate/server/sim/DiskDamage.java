@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** The kinds of damage that durable data can suffer while its server is down. */
 enum DiskDamage {
   /** Some bits flip, or some bytes become zeros. */
-  ROT(Mark.ROT) {
+  ROT(CoveragePoint.ROT) {
     @Override
     void strike(SimDisk disk, String name, Xoshiro256 random) {
       boolean zero = random.chance(1, 2);
@@ -30,7 +30,7 @@ enum DiskDamage {
     }
   },
   /** A bit flips among the newest entries of the log. */
-  ROT_AT_END(Mark.ROT) {
+  ROT_AT_END(CoveragePoint.ROT) {
     @Override
     boolean mayStrike(List<String> files, String name) {
       int next = files.indexOf(name) + 1;
@@ -53,7 +53,7 @@ enum DiskDamage {
     }
   },
   /** A whole sector reads as zeros. */
-  ZEROED_SECTOR(Mark.ZEROED_SECTOR) {
+  ZEROED_SECTOR(CoveragePoint.ZEROED_SECTOR) {
     @Override
     void strike(SimDisk disk, String name, Xoshiro256 random) {
       disk.alter(
@@ -66,14 +66,14 @@ enum DiskDamage {
     }
   },
   /** The device acknowledged a write but never performed it. */
-  LOST_WRITE(Mark.LOST_WRITE) {
+  LOST_WRITE(CoveragePoint.LOST_WRITE) {
     @Override
     void strike(SimDisk disk, String name, Xoshiro256 random) {
       disk.loseWrite(name);
     }
   },
   /** A sector with valid data was written at the wrong offset. */
-  MISDIRECTED_WRITE(Mark.MISDIRECTED_WRITE) {
+  MISDIRECTED_WRITE(CoveragePoint.MISDIRECTED_WRITE) {
     @Override
     void strike(SimDisk disk, String name, Xoshiro256 random) {
       disk.alter(
@@ -88,7 +88,7 @@ enum DiskDamage {
     }
   },
   /** A file is gone. */
-  MISSING_FILE(Mark.MISSING_FILE) {
+  MISSING_FILE(CoveragePoint.MISSING_FILE) {
     @Override
     void strike(SimDisk disk, String name, Xoshiro256 random) {
       disk.remove(name);
@@ -98,9 +98,9 @@ enum DiskDamage {
   private static final int SECTOR_BYTES = 512;
   private static final String SEGMENT_END = ".seg";
 
-  private final Mark mark;
+  private final CoveragePoint mark;
 
-  DiskDamage(Mark mark) {
+  DiskDamage(CoveragePoint mark) {
     this.mark = mark;
   }
 
@@ -113,7 +113,7 @@ enum DiskDamage {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  Mark mark() {
+  CoveragePoint mark() {
     return mark;
   }
 

@@ -7,19 +7,19 @@ import io.quorate.data.ZnodePath;
 
 /** W6: the contents of an event equal the answers to reads of its client at the event's zxid. */
 final class EventsMatchModel extends Checker {
-  private final World world;
-  private final Ghost ghost;
+  private final Scheduler scheduler;
+  private final Oracle oracle;
 
-  EventsMatchModel(World world, Ghost ghost) {
+  EventsMatchModel(Scheduler scheduler, Oracle oracle) {
     super("W6");
-    this.world = world;
-    this.ghost = ghost;
+    this.scheduler = scheduler;
+    this.oracle = oracle;
   }
 
   @Override
   void notified(SimClient client, WatchEvent event) {
     if (event.znode() != null) {
-      world.marks().hit(Mark.EVENT_WITH_DATA);
+      scheduler.coverage().hit(CoveragePoint.EVENT_WITH_DATA);
       OpResult expected = read(client, new ReadOp.Get(event.path()), event);
       require(
           ReferenceModel.same(expected, event.znode()),
@@ -29,7 +29,7 @@ final class EventsMatchModel extends Checker {
           expected);
     }
     if (event.names() != null) {
-      world.marks().hit(Mark.EVENT_WITH_NAMES);
+      scheduler.coverage().hit(CoveragePoint.EVENT_WITH_NAMES);
       boolean isDeleted = event.type() == WatchEvent.Type.NODE_DELETED;
       String parent = isDeleted ? ZnodePath.parent(event.path()) : event.path();
       OpResult expected = read(client, new ReadOp.Children(parent, "", Integer.MAX_VALUE), event);
@@ -43,7 +43,7 @@ final class EventsMatchModel extends Checker {
   }
 
   private OpResult read(SimClient client, ReadOp op, WatchEvent event) {
-    return ghost
+    return oracle
         .model()
         .read(op, new ReferenceModel.Asker(0, client.workload().identities()), event.zxid());
   }

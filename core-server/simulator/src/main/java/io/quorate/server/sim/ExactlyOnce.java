@@ -16,14 +16,14 @@ import java.util.TreeMap;
  * counter lies between the numbers of acknowledged and sent sets.
  */
 final class ExactlyOnce extends Checker {
-  private final Ghost ghost;
+  private final Oracle oracle;
   private final TreeMap<String, List<Long>> created = new TreeMap<>();
-  private final List<Call> creates = new ArrayList<>();
+  private final List<ClientCall> creates = new ArrayList<>();
   private final TreeMap<String, long[]> sets = new TreeMap<>();
 
-  ExactlyOnce(Ghost ghost) {
+  ExactlyOnce(Oracle oracle) {
     super("M2");
-    this.ghost = ghost;
+    this.oracle = oracle;
   }
 
   @Override
@@ -33,7 +33,7 @@ final class ExactlyOnce extends Checker {
         && command instanceof Command.Write write
         && write.op() instanceof WriteOp.Create create
         && create.data() != null
-        && !create.path().startsWith(Stage.ROOT)) {
+        && !create.path().startsWith(SimEnvironment.ROOT)) {
       String tag = new String(create.data(), StandardCharsets.UTF_8);
       created.computeIfAbsent(tag, key -> new ArrayList<>()).add(zxid);
       require(
@@ -44,7 +44,7 @@ final class ExactlyOnce extends Checker {
   }
 
   @Override
-  void called(SimClient client, Call call) {
+  void called(SimClient client, ClientCall call) {
     if (call.write instanceof WriteOp.Create) {
       creates.add(call);
     }
@@ -52,13 +52,13 @@ final class ExactlyOnce extends Checker {
   }
 
   @Override
-  void answered(SimClient client, Call call) {
-    if (call.outcome == Call.Outcome.ANSWERED && call.result instanceof OpResult.DataSet) {
+  void answered(SimClient client, ClientCall call) {
+    if (call.outcome == ClientCall.Outcome.ANSWERED && call.result instanceof OpResult.DataSet) {
       count(call, 1);
     }
   }
 
-  private void count(Call call, int which) {
+  private void count(ClientCall call, int which) {
     if (call.write instanceof WriteOp.SetData set
         && set.path().startsWith(Workload.COUNTERS + "/")
         && set.expectedVersion() == WriteOp.ANY_VERSION) {
@@ -68,15 +68,15 @@ final class ExactlyOnce extends Checker {
 
   @Override
   void ended(Simulation simulation) {
-    for (Call call : creates) {
+    for (ClientCall call : creates) {
       WriteOp.Create create = (WriteOp.Create) call.write;
       String tag = new String(create.data(), StandardCharsets.UTF_8);
       List<Long> at = created.getOrDefault(tag, List.of());
       boolean acknowledged =
-          call.outcome == Call.Outcome.ANSWERED && call.result instanceof OpResult.Created;
+          call.outcome == ClientCall.Outcome.ANSWERED && call.result instanceof OpResult.Created;
       boolean refused =
-          call.outcome == Call.Outcome.NOT_APPLIED
-              || (call.outcome == Call.Outcome.ANSWERED && !acknowledged);
+          call.outcome == ClientCall.Outcome.NOT_APPLIED
+              || (call.outcome == ClientCall.Outcome.ANSWERED && !acknowledged);
       require(
           !acknowledged || at.equals(List.of(call.zxid)),
           0,
@@ -87,7 +87,7 @@ final class ExactlyOnce extends Checker {
       require(!refused || at.isEmpty(), 0, tag + " was refused, happened at " + at);
     }
     for (Map.Entry<String, long[]> entry : sets.entrySet()) {
-      ReferenceModel.Znode znode = ghost.model().znodeAt(entry.getKey(), ghost.lastZxid());
+      ReferenceModel.Znode znode = oracle.model().znodeAt(entry.getKey(), oracle.lastZxid());
       long version = znode == null ? 0 : znode.version();
       long acknowledged = entry.getValue()[1];
       long sent = entry.getValue()[0];

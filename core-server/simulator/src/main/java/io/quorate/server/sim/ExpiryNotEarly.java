@@ -20,7 +20,7 @@ import java.util.TreeMap;
 final class ExpiryNotEarly extends Checker {
   private static final long MILLI = SimConfig.MILLI;
 
-  private final Ghost ghost;
+  private final Oracle oracle;
 
   /** What each leader has heard since it began to lead, by server id. */
   private final TreeMap<Integer, Leadership> leaderships = new TreeMap<>();
@@ -41,9 +41,9 @@ final class ExpiryNotEarly extends Checker {
     }
   }
 
-  ExpiryNotEarly(Ghost ghost) {
+  ExpiryNotEarly(Oracle oracle) {
     super("E2");
-    this.ghost = ghost;
+    this.oracle = oracle;
   }
 
   @Override
@@ -106,7 +106,7 @@ final class ExpiryNotEarly extends Checker {
 
   private void requireSilence(Machine leader, long session) {
     Leadership leadership = leaderships.get(leader.id());
-    ReferenceModel.Session known = ghost.model().session(session);
+    ReferenceModel.Session known = oracle.model().session(session);
     require(
         leadership != null && known != null,
         leader.id(),

@@ -21,10 +21,10 @@ final class ExpiryNotTooLate extends Checker {
 
   /** Starts the countdown for the sessions that are silent now. No more faults occur. */
   void begin() {
-    for (ReferenceModel.Session session : simulation.ghost().model().sessions()) {
+    for (ReferenceModel.Session session : simulation.oracle().model().sessions()) {
       if (session.isOpen() && !isSpokenFor(session.id)) {
         silent.add(session.id);
-        simulation.world().marks().hit(Mark.SILENT_AT_END);
+        simulation.scheduler().coverage().hit(CoveragePoint.SILENT_AT_END);
       }
     }
   }
@@ -42,7 +42,7 @@ final class ExpiryNotTooLate extends Checker {
   boolean noneIsLeft() {
     for (long session : silent) {
       // A session that was just opened may reach its client only now.
-      if (simulation.ghost().model().session(session).isOpen() && !isSpokenFor(session)) {
+      if (simulation.oracle().model().session(session).isOpen() && !isSpokenFor(session)) {
         return false;
       }
     }

@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Explores all executions of a {@link TinyWorld} within given limits. It tries every move in every
- * quiescent state. It combines each move with a crash or an isolation at every point, and with
- * every possible result of a power failure.
+ * Explores all executions of an {@link ExploredEnsemble} within given limits. It tries every move
+ * in every quiescent state. It combines each move with a crash or an isolation at every point, and
+ * with every possible result of a power failure.
  *
  * <p>The search is breadth-first. States that differ only in the names of servers and entries are
  * searched once.
@@ -47,23 +47,23 @@ final class Explorer {
           .isExceeded();
     }
 
-    Limits after(TinyMove move) {
-      TinyMove.Blow blow = move.blow();
+    Limits after(Transition move) {
+      Transition.Blow blow = move.blow();
       boolean cut = blow != null && blow.unsynced() == null;
       return new Limits(
-          writes - (move.kind() == TinyMove.Kind.WRITE ? 1 : 0),
+          writes - (move.kind() == Transition.Kind.WRITE ? 1 : 0),
           crashes - (blow == null ? 0 : blow.deaths()),
-          partitions - (cut || move.kind() == TinyMove.Kind.ISOLATE ? 1 : 0),
-          hangs - (move.kind() == TinyMove.Kind.HANG ? 1 : 0),
-          wipes - (move.kind() == TinyMove.Kind.START_EMPTY ? 1 : 0));
+          partitions - (cut || move.kind() == Transition.Kind.ISOLATE ? 1 : 0),
+          hangs - (move.kind() == Transition.Kind.HANG ? 1 : 0),
+          wipes - (move.kind() == Transition.Kind.START_EMPTY ? 1 : 0));
     }
   }
 
   /** A quiescent state, identified by the path that leads to it. */
-  private record Node(List<TinyMove> path, Limits left, List<TinyMove> next) {}
+  private record Node(List<Transition> path, Limits left, List<Transition> next) {}
 
   /** A path that violates a rule. */
-  record Finding(List<TinyMove> path, Violation violation) {
+  record Finding(List<Transition> path, Violation violation) {
     @Override
     public String toString() {
       StringBuilder text = new StringBuilder();
@@ -78,7 +78,7 @@ final class Explorer {
   private final long endNanos;
   private final Consumer<Explorer> progress;
 
-  /** The remaining budgets with which each picture has been reached. */
+  /** The remaining budgets with which each state has been reached. */
   private final Map<String, List<Limits>> seen = new HashMap<>();
 
   private final ArrayDeque<Node> frontier = new ArrayDeque<>();
@@ -127,7 +127,7 @@ final class Explorer {
     while (!frontier.isEmpty() && finding == null) {
       Node node = frontier.removeFirst();
       depth = node.path().size();
-      for (TinyMove move : node.next()) {
+      for (Transition move : node.next()) {
         boolean possible = !node.left().after(move).isExceeded();
         if (possible && finding == null && System.nanoTime() <= endNanos) {
           tryAll(node, move);
@@ -143,24 +143,24 @@ final class Explorer {
   }
 
   /** Tries the move without a fault, and then with each fault that can interrupt it. */
-  private void tryAll(Node node, TinyMove move) {
-    TinyWorld.Course plain = run(node, move);
+  private void tryAll(Node node, Transition move) {
+    ExploredEnsemble.Course plain = run(node, move);
     if (plain == null) {
       return;
     }
     boolean mayDie = node.left().crashes() > 0;
-    for (int id = 1; id <= TinyWorld.SERVERS && finding == null; id++) {
-      int effects = move.kind() == TinyMove.Kind.WAIT ? 1 : plain.effects()[id];
+    for (int id = 1; id <= ExploredEnsemble.SERVERS && finding == null; id++) {
+      int effects = move.kind() == Transition.Kind.WAIT ? 1 : plain.effects()[id];
       for (int i = 0; i < effects; i++) {
         if (mayDie) {
-          die(node, move, id, TinyMove.Point.EFFECT, i);
+          die(node, move, id, Transition.Point.EFFECT, i);
         }
         if (node.left().partitions() > 0 && plain.isolated() == 0) {
-          run(node, move.with(new TinyMove.Blow(id, TinyMove.Point.EFFECT, i, 0, null)));
+          run(node, move.with(new Transition.Blow(id, Transition.Point.EFFECT, i, 0, null)));
         }
       }
       for (int i = 0; mayDie && i < plain.diskOperations()[id]; i++) {
-        die(node, move, id, TinyMove.Point.DISK_OPERATION, i);
+        die(node, move, id, Transition.Point.DISK_OPERATION, i);
       }
     }
   }
@@ -169,13 +169,13 @@ final class Explorer {
    * Crashes the server alone, with every possible result of a power failure. Then crashes it
    * together with each other server, losing either all unsynced data or none.
    */
-  private void die(Node node, TinyMove move, int id, TinyMove.Point point, int number) {
-    for (int with = 0; with <= TinyWorld.SERVERS; with++) {
-      TinyMove.Blow blow = new TinyMove.Blow(id, point, number, with, new Unsynced("0"));
+  private void die(Node node, Transition move, int id, Transition.Point point, int number) {
+    for (int with = 0; with <= ExploredEnsemble.SERVERS; with++) {
+      Transition.Blow blow = new Transition.Blow(id, point, number, with, new UnsyncedData("0"));
       if (with == id || blow.deaths() > node.left().crashes()) {
         continue;
       }
-      TinyWorld.Course course = run(node, move.with(blow));
+      ExploredEnsemble.Course course = run(node, move.with(blow));
       if (course == null) {
         return;
       }
@@ -204,28 +204,28 @@ final class Explorer {
   }
 
   /** Runs the path. Returns null if it violates a rule or if its fault was never triggered. */
-  private TinyWorld.@Nullable Course run(Node node, @Nullable TinyMove move) {
+  private ExploredEnsemble.@Nullable Course run(Node node, @Nullable Transition move) {
     if (finding != null) {
       return null;
     }
     runs++;
-    TinyWorld world = new TinyWorld(disksFirst);
-    List<TinyMove> path = new ArrayList<>(node.path());
+    ExploredEnsemble ensemble = new ExploredEnsemble(disksFirst);
+    List<Transition> path = new ArrayList<>(node.path());
     if (move != null) {
       path.add(move);
     }
     try {
-      world.found();
-      path.forEach(world::play);
-      TinyWorld.Course course = world.course();
+      ensemble.found();
+      path.forEach(ensemble::play);
+      ExploredEnsemble.Course course = ensemble.course();
       if (move != null && move.blow() != null && !course.struck()) {
         return null;
       }
       Limits left = move == null ? node.left() : node.left().after(move);
-      TinyPicture picture = new TinyPicture(world);
-      if (!left.isExceeded() && isNew(picture.text(), left)) {
-        frontier.add(new Node(path, left, picture.moves()));
-        world.heal();
+      CanonicalState canonical = new CanonicalState(ensemble);
+      if (!left.isExceeded() && isNew(canonical.text(), left)) {
+        frontier.add(new Node(path, left, canonical.moves()));
+        ensemble.heal();
       }
       return course;
     } catch (Violation e) {
@@ -234,8 +234,8 @@ final class Explorer {
     }
   }
 
-  private boolean isNew(String picture, Limits left) {
-    List<Limits> known = seen.computeIfAbsent(picture, key -> new ArrayList<>());
+  private boolean isNew(String canonical, Limits left) {
+    List<Limits> known = seen.computeIfAbsent(canonical, key -> new ArrayList<>());
     if (known.stream().anyMatch(each -> each.covers(left))) {
       return false;
     }

@@ -15,7 +15,7 @@ import java.util.Locale;
  *   --partitions N
  *   --hangs N
  *   --wipes N
- *   --mutant M        with a deliberate mistake, see MutantHunt
+ *   --mutant M        with a deliberate mistake, see ServerMutant
  * </pre>
  *
  * Exit status 0 if nothing was found, 1 if something was, 2 for a wrong option.
@@ -46,7 +46,7 @@ public final class ExplorerMain {
       status =
           here
               ? main.run() ? 0 : 1
-              : MutantHunt.of(main.mutant).mutant().run(ExplorerMain.class, List.of(args));
+              : ServerMutant.of(main.mutant).mutant().run(ExplorerMain.class, List.of(args));
     } catch (IllegalArgumentException e) {
       System.err.println(e.getMessage());
       status = 2;

@@ -18,7 +18,7 @@ final class FaultInjector {
   private static final long PROBE_NANOS = 60 * MILLI;
 
   private final Simulation simulation;
-  private final World world;
+  private final Scheduler scheduler;
   private final SimConfig.Faults faults;
   private final long networkDelayNanos;
   private final Xoshiro256 random;
@@ -32,14 +32,14 @@ final class FaultInjector {
 
   private boolean stopped;
 
-  FaultInjector(Simulation simulation, World world, SimConfig config) {
+  FaultInjector(Simulation simulation, Scheduler scheduler, SimConfig config) {
     this.simulation = simulation;
-    this.world = world;
+    this.scheduler = scheduler;
     this.faults = config.faults();
     this.networkDelayNanos = config.networkDelayNanos();
-    this.random = world.random("faults");
-    this.probes = world.random("faults/probes");
-    this.watched = world.random("faults/watched");
+    this.random = scheduler.random("faults");
+    this.probes = scheduler.random("faults/probes");
+    this.watched = scheduler.random("faults/watched");
   }
 
   void start() {
@@ -47,7 +47,7 @@ final class FaultInjector {
       long interval = faults.interval(fault);
       if (interval > 0) {
         String name = fault.name().toLowerCase(Locale.ROOT).replace('_', '-');
-        again(world.random("faults/" + name), interval, () -> strike(fault));
+        again(scheduler.random("faults/" + name), interval, () -> strike(fault));
       }
     }
   }
@@ -58,7 +58,7 @@ final class FaultInjector {
       case DEATH_AT_DISK -> deathAtDisk();
       case DEATH_BETWEEN_EFFECTS -> deathBetweenEffects();
       case KILL_ALL -> killAll();
-      case SHUTDOWN -> act(Verb.SHUTDOWN, any().id(), millis(downTime()));
+      case SHUTDOWN -> act(StepKind.SHUTDOWN, any().id(), millis(downTime()));
       case PAUSE -> pause();
       case CUT -> cut();
       case BLACKHOLE -> blackhole();
@@ -89,7 +89,7 @@ final class FaultInjector {
       case HUNG_DISK -> hungDisk();
       case ALTERATION -> alteration();
       case FULL_DISK -> fullDisk();
-      case CHANGE_OF_MEMBERS -> act(Verb.CHANGE_MEMBERS, any().id(), random.nextLong());
+      case CHANGE_OF_MEMBERS -> act(StepKind.CHANGE_MEMBERS, any().id(), random.nextLong());
     }
   }
 
@@ -100,7 +100,7 @@ final class FaultInjector {
   }
 
   private void again(Xoshiro256 own, long interval, Runnable fault) {
-    world.after(
+    scheduler.after(
         own.around(interval),
         () -> {
           if (!stopped) {
@@ -111,8 +111,8 @@ final class FaultInjector {
   }
 
   /** All faults go through this method, so that a scenario can replay them. */
-  private void act(Verb verb, Object... values) {
-    simulation.act(verb, values);
+  private void act(StepKind kind, Object... values) {
+    simulation.act(kind, values);
   }
 
   private static long millis(long nanos) {
@@ -151,28 +151,38 @@ final class FaultInjector {
     return random.chance(1, 3) ? random.between(1, 6) * SECOND : random.between(1, 600) * MILLI;
   }
 
-  private static Unsynced power(boolean cut) {
-    return Unsynced.afterPowerCut(cut);
+  private static UnsyncedData power(boolean cut) {
+    return UnsyncedData.afterPowerCut(cut);
   }
 
   private void death() {
     Machine machine = any();
     if (machine.isUp()) {
-      act(Verb.CRASH, machine.id(), power(random.chance(1, 2)), millis(downTime()));
+      act(StepKind.CRASH, machine.id(), power(random.chance(1, 2)), millis(downTime()));
     }
   }
 
   private void deathAtDisk() {
     Machine machine = any();
     if (machine.isUp()) {
-      act(Verb.CRASH_AT_DISK, machine.id(), random.below(24), Unsynced.ANY, millis(downTime()));
+      act(
+          StepKind.CRASH_AT_DISK,
+          machine.id(),
+          random.below(24),
+          UnsyncedData.ANY,
+          millis(downTime()));
     }
   }
 
   private void deathBetweenEffects() {
     Machine machine = any();
     if (machine.isUp()) {
-      act(Verb.CRASH_AT_EFFECT, machine.id(), random.below(40), Unsynced.ANY, millis(downTime()));
+      act(
+          StepKind.CRASH_AT_EFFECT,
+          machine.id(),
+          random.below(40),
+          UnsyncedData.ANY,
+          millis(downTime()));
     }
   }
 
@@ -180,25 +190,25 @@ final class FaultInjector {
     boolean power = random.chance(1, 2);
     for (Machine machine : simulation.machines()) {
       if (machine.isUp()) {
-        act(Verb.CRASH, machine.id(), power(power), millis(downTime()));
+        act(StepKind.CRASH, machine.id(), power(power), millis(downTime()));
       }
     }
-    world.marks().hit(Mark.ALL_DEAD);
+    scheduler.coverage().hit(CoveragePoint.ALL_DEAD);
   }
 
   private void pause() {
     Machine machine = any();
     long nanos =
         random.chance(1, 3) ? random.between(1, 5) * SECOND : random.between(1, 400) * MILLI;
-    act(Verb.PAUSE, machine.id(), millis(nanos));
+    act(StepKind.PAUSE, machine.id(), millis(nanos));
   }
 
   private void cut() {
     int first = any().id();
     int second = other(first);
     if (second != 0) {
-      world.marks().hit(Mark.LINK_CUT);
-      act(Verb.CUT, first, second);
+      scheduler.coverage().hit(CoveragePoint.LINK_CUT);
+      act(StepKind.CUT, first, second);
     }
   }
 
@@ -216,8 +226,8 @@ final class FaultInjector {
     int to = other(from);
     if (to != 0) {
       long nanos = random.between(50, 6_000) * MILLI;
-      world.marks().hit(Mark.BLACKHOLE);
-      act(Verb.BLOCK, from, to, yes(false), millis(nanos));
+      scheduler.coverage().hit(CoveragePoint.BLACKHOLE);
+      act(StepKind.BLOCK, from, to, yes(false), millis(nanos));
     }
   }
 
@@ -226,7 +236,7 @@ final class FaultInjector {
     if (count == 1) {
       return;
     }
-    world.marks().hit(Mark.PARTITION);
+    scheduler.coverage().hit(CoveragePoint.PARTITION);
     long nanos = random.between(300, 8_000) * MILLI;
     boolean[] left = new boolean[count + 1];
     int bridge = 0;
@@ -251,7 +261,7 @@ final class FaultInjector {
     boolean oneWay = random.chance(1, 4);
     List<String> sides = List.of(ids(left, true, bridge), ids(left, false, bridge));
     if (!sides.contains("")) {
-      act(Verb.BLOCK, sides.get(0), sides.get(1), yes(!oneWay), millis(nanos));
+      act(StepKind.BLOCK, sides.get(0), sides.get(1), yes(!oneWay), millis(nanos));
     }
   }
 
@@ -273,7 +283,7 @@ final class FaultInjector {
       }
       String far = ids(near, false, 0);
       if (!far.isEmpty()) {
-        act(Verb.BLOCK, from, far, yes(false), millis(nanos));
+        act(StepKind.BLOCK, from, far, yes(false), millis(nanos));
       }
     }
   }
@@ -289,12 +299,12 @@ final class FaultInjector {
     }
     long nanos = random.between(400, 2_500) * MILLI;
     if (random.chance(1, 3)) {
-      act(Verb.PAUSE, leader.id(), millis(nanos));
+      act(StepKind.PAUSE, leader.id(), millis(nanos));
     } else {
       boolean[] all = new boolean[simulation.machines().size() + 1];
-      act(Verb.BLOCK, leader.id(), ids(all, false, leader.id()), yes(true), millis(nanos));
+      act(StepKind.BLOCK, leader.id(), ids(all, false, leader.id()), yes(true), millis(nanos));
     }
-    act(Verb.PROBE, leader.id(), millis(nanos) + 200);
+    act(StepKind.PROBE, leader.id(), millis(nanos) + 200);
   }
 
   private void leaderBehind() {
@@ -308,25 +318,25 @@ final class FaultInjector {
     for (Machine machine : simulation.machines()) {
       if (machine != leader && machine.isVoter()) {
         if (isAhead) {
-          act(Verb.SLOW_LINK, machine.id(), leader.id(), byMillis, millis);
+          act(StepKind.SLOW_LINK, machine.id(), leader.id(), byMillis, millis);
         } else {
-          act(Verb.SLOW_DISK, machine.id(), byMillis, millis);
+          act(StepKind.SLOW_DISK, machine.id(), byMillis, millis);
         }
         isAhead = !isAhead;
       }
     }
-    act(Verb.PROBE, leader.id(), millis);
+    act(StepKind.PROBE, leader.id(), millis);
   }
 
   /** Makes clients read from this server the data that they change through other servers. */
   void probe(int server, long untilNanos) {
-    if (stopped || world.now() >= untilNanos) {
+    if (stopped || scheduler.now() >= untilNanos) {
       return;
     }
     for (SimClient client : simulation.clients()) {
       client.probe(server);
     }
-    world.after(probes.around(PROBE_NANOS), () -> probe(server, untilNanos));
+    scheduler.after(probes.around(PROBE_NANOS), () -> probe(server, untilNanos));
   }
 
   private SimClient anyClient() {
@@ -335,7 +345,7 @@ final class FaultInjector {
 
   private void clientCut() {
     SimClient client = anyClient();
-    act(Verb.CLIENT_CUT, client.id());
+    act(StepKind.CLIENT_CUT, client.id());
   }
 
   private void clientPause() {
@@ -344,7 +354,7 @@ final class FaultInjector {
         random.chance(1, 2)
             ? client.timeoutNanos() + random.between(100, 4_000) * MILLI
             : random.between(10, 1_500) * MILLI;
-    act(Verb.CLIENT_PAUSE, client.id(), millis(nanos));
+    act(StepKind.CLIENT_PAUSE, client.id(), millis(nanos));
   }
 
   private void clientIsolation() {
@@ -356,12 +366,12 @@ final class FaultInjector {
     int server = random.chance(1, 3) ? 0 : 1 + random.below(simulation.machines().size());
     boolean out = random.chance(2, 3);
     boolean in = !out || random.chance(2, 3);
-    act(Verb.CLIENT_ISOLATE, client.id(), server, yes(out), yes(in), millis(nanos));
+    act(StepKind.CLIENT_ISOLATE, client.id(), server, yes(out), yes(in), millis(nanos));
   }
 
   private void clientDeath() {
     SimClient client = anyClient();
-    act(Verb.CLIENT_CRASH, client.id(), random.between(50, 3_000));
+    act(StepKind.CLIENT_CRASH, client.id(), random.between(50, 3_000));
   }
 
   /**
@@ -375,15 +385,16 @@ final class FaultInjector {
     if (leader == null || server == 0 || server == leader.id()) {
       return;
     }
-    act(Verb.CLIENT_CLOSE, client.id());
-    world.after(random.between(1, 5) * networkDelayNanos, () -> act(Verb.CUT, server, leader.id()));
+    act(StepKind.CLIENT_CLOSE, client.id());
+    scheduler.after(
+        random.between(1, 5) * networkDelayNanos, () -> act(StepKind.CUT, server, leader.id()));
   }
 
   private void wipe() {
     Machine machine = any();
     if (simulation.mayLoseDisk(machine)) {
-      world.marks().hit(Mark.WIPE);
-      act(Verb.WIPE, machine.id(), millis(downTime()));
+      scheduler.coverage().hit(CoveragePoint.WIPE);
+      act(StepKind.WIPE, machine.id(), millis(downTime()));
     }
   }
 
@@ -411,15 +422,15 @@ final class FaultInjector {
         .filter(machine -> !keepers.contains(machine))
         .forEach(m -> behind[m.id()] = true);
     long nanos = random.between(1_000, 2_000) * MILLI;
-    act(Verb.BLOCK, ids(behind, true, 0), ids(behind, false, 0), yes(true), millis(nanos));
-    world.after(
+    act(StepKind.BLOCK, ids(behind, true, 0), ids(behind, false, 0), yes(true), millis(nanos));
+    scheduler.after(
         nanos - MILLI,
         () -> {
           if (!stopped && simulation.leader() == leader && simulation.mayLoseDisk(leader)) {
             for (Machine keeper : keepers) {
-              act(Verb.CRASH, keeper.id(), power(false), random.between(2_000, 4_000));
+              act(StepKind.CRASH, keeper.id(), power(false), random.between(2_000, 4_000));
             }
-            act(Verb.DAMAGE, leader.id(), DiskDamage.ROT_AT_END.word(), random.nextLong(), 10);
+            act(StepKind.DAMAGE, leader.id(), DiskDamage.ROT_AT_END.word(), random.nextLong(), 10);
           }
         });
   }
@@ -433,13 +444,13 @@ final class FaultInjector {
   }
 
   private void damage(Machine machine, DiskDamage damage) {
-    act(Verb.DAMAGE, machine.id(), damage.word(), random.nextLong(), millis(downTime()));
+    act(StepKind.DAMAGE, machine.id(), damage.word(), random.nextLong(), millis(downTime()));
   }
 
   private void oldImage() {
     Machine machine = any();
     if (simulation.mayLoseDisk(machine)) {
-      act(Verb.OLD_IMAGE, machine.id(), millis(downTime()));
+      act(StepKind.OLD_IMAGE, machine.id(), millis(downTime()));
     }
   }
 
@@ -452,27 +463,27 @@ final class FaultInjector {
             case 1 -> "write";
             default -> "sync";
           };
-      act(Verb.IO_ERROR, machine.id(), failing, random.below(12));
+      act(StepKind.IO_ERROR, machine.id(), failing, random.below(12));
     }
   }
 
   private void crashLoop() {
     Machine machine = any();
     if (machine.isUp()) {
-      act(Verb.CRASH_LOOP, machine.id(), random.between(1, 6));
+      act(StepKind.CRASH_LOOP, machine.id(), random.between(1, 6));
     }
   }
 
   private void deathAtChange() {
-    act(Verb.CRASH_AT_CHANGE, any().id());
+    act(StepKind.CRASH_AT_CHANGE, any().id());
   }
 
   private void halfOpen() {
     int first = any().id();
     int second = other(first);
     if (second != 0) {
-      world.marks().hit(Mark.HALF_OPEN);
-      act(Verb.HALF_OPEN, first, second);
+      scheduler.coverage().hit(CoveragePoint.HALF_OPEN);
+      act(StepKind.HALF_OPEN, first, second);
     }
   }
 
@@ -480,7 +491,7 @@ final class FaultInjector {
     int from = any().id();
     int to = other(from);
     if (to != 0) {
-      act(Verb.WIRE_ERROR, from, to);
+      act(StepKind.WIRE_ERROR, from, to);
     }
   }
 
@@ -488,28 +499,28 @@ final class FaultInjector {
     int from = any().id();
     int to = other(from);
     if (to != 0) {
-      world.marks().hit(Mark.SLOW_LINK);
-      act(Verb.SLOW_LINK, from, to, random.between(5, 300), random.between(1, 8) * 1_000);
+      scheduler.coverage().hit(CoveragePoint.SLOW_LINK);
+      act(StepKind.SLOW_LINK, from, to, random.between(5, 300), random.between(1, 8) * 1_000);
     }
   }
 
   private void refusedAccept() {
-    world.marks().hit(Mark.ACCEPT_REFUSED);
-    act(Verb.REFUSE, any().id(), random.between(200, 5_000));
+    scheduler.coverage().hit(CoveragePoint.ACCEPT_REFUSED);
+    act(StepKind.REFUSE, any().id(), random.between(200, 5_000));
   }
 
   private void reconnectStorm(int times) {
-    world.marks().hit(Mark.RECONNECT_STORM);
+    scheduler.coverage().hit(CoveragePoint.RECONNECT_STORM);
     for (SimClient client : simulation.clients()) {
-      act(Verb.CLIENT_CUT, client.id());
+      act(StepKind.CLIENT_CUT, client.id());
     }
     if (times > 1) {
-      world.after(random.between(1, 150) * MILLI, () -> reconnectStorm(times - 1));
+      scheduler.after(random.between(1, 150) * MILLI, () -> reconnectStorm(times - 1));
     }
   }
 
   private void stranger() {
-    act(Verb.STRANGER, any().id(), random.nextLong());
+    act(StepKind.STRANGER, any().id(), random.nextLong());
   }
 
   private void alteration() {
@@ -518,7 +529,7 @@ final class FaultInjector {
     // (R25).
     boolean serves = machine.isUp() && machine.node() != null && machine.node().status().serving();
     if (serves && simulation.mayLoseDisk(machine)) {
-      act(Verb.ALTER, machine.id());
+      act(StepKind.ALTER, machine.id());
     }
   }
 
@@ -528,16 +539,16 @@ final class FaultInjector {
       return;
     }
     long nanos = random.between(100, 60_000) * MILLI;
-    world.marks().hit(Mark.CLOCK_LEAP);
-    act(Verb.LEAP, machine.id(), millis(nanos), random.between(-7_200_000, 7_200_000));
+    scheduler.coverage().hit(CoveragePoint.CLOCK_LEAP);
+    act(StepKind.LEAP, machine.id(), millis(nanos), random.between(-7_200_000, 7_200_000));
   }
 
   private void hungDisk() {
     Machine machine = simulation.leader();
     if (machine != null) {
       long nanos = random.between(1_000, 6_000) * MILLI;
-      world.marks().hit(Mark.LEADERS_DISK_HANGS);
-      act(Verb.SLOW_DISK, machine.id(), millis(nanos), millis(nanos));
+      scheduler.coverage().hit(CoveragePoint.LEADERS_DISK_HANGS);
+      act(StepKind.SLOW_DISK, machine.id(), millis(nanos), millis(nanos));
     }
   }
 
@@ -556,7 +567,7 @@ final class FaultInjector {
     for (Machine machine : simulation.machines()) {
       if (all || machine == one) {
         boolean holds = all && usable >= reserve / 2;
-        act(Verb.FILL_DISK, machine.id(), usable, yes(holds), millis(nanos));
+        act(StepKind.FILL_DISK, machine.id(), usable, yes(holds), millis(nanos));
       }
     }
   }
@@ -564,9 +575,9 @@ final class FaultInjector {
   private void slowDisk() {
     Machine machine = any();
     long nanos = random.between(5, 400) * MILLI;
-    act(Verb.SLOW_DISK, machine.id(), millis(nanos), random.between(1, 8) * 1_000);
+    act(StepKind.SLOW_DISK, machine.id(), millis(nanos), random.between(1, 8) * 1_000);
     if (watched.chance(1, 2)) {
-      act(Verb.PROBE, machine.id(), 800); // it lags, and reads must not reveal that
+      act(StepKind.PROBE, machine.id(), 800); // it lags, and reads must not reveal that
     }
   }
 }

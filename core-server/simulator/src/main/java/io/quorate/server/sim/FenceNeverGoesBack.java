@@ -11,13 +11,13 @@ import java.util.TreeMap;
  * history.
  */
 final class FenceNeverGoesBack extends Checker {
-  private final World world;
+  private final Scheduler scheduler;
   private final TreeMap<Long, Integer> origins = new TreeMap<>();
   private long fence;
 
-  FenceNeverGoesBack(World world) {
+  FenceNeverGoesBack(Scheduler scheduler) {
     super("R31");
-    this.world = world;
+    this.scheduler = scheduler;
   }
 
   @Override
@@ -28,7 +28,7 @@ final class FenceNeverGoesBack extends Checker {
         && result.answer() instanceof OpResult.Done) {
       Integer before = origins.put(attach.sessionId(), attach.origin());
       if (before != null && before != attach.origin()) {
-        world.marks().hit(Mark.SESSION_MOVED);
+        scheduler.coverage().hit(CoveragePoint.SESSION_MOVED);
       }
     } else if (command instanceof Command.Write write) {
       written(leader, zxid, result, write);
@@ -37,16 +37,16 @@ final class FenceNeverGoesBack extends Checker {
 
   private void written(int leader, long zxid, ApplyResult result, Command.Write write) {
     if (result.answerZxid() != zxid) {
-      world.marks().hit(Mark.ANSWER_REPEATED);
+      scheduler.coverage().hit(CoveragePoint.ANSWER_REPEATED);
       return;
     }
     if (!(write.op() instanceof WriteOp.Multi multi)) {
       return;
     }
     if (result.answer() instanceof OpResult.Failure failure) {
-      world.marks().hit(Mark.MULTI_REFUSED);
+      scheduler.coverage().hit(CoveragePoint.MULTI_REFUSED);
       if (multi.ops().get(failure.opIndex()) instanceof WriteOp.CheckCzxid) {
-        world.marks().hit(Mark.GUARD_REFUSED);
+        scheduler.coverage().hit(CoveragePoint.GUARD_REFUSED);
       }
     } else if (multi.ops().get(0) instanceof WriteOp.CheckCzxid guard
         && guard.path().startsWith(Workload.LOCK)) {

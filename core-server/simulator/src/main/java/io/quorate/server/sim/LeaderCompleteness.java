@@ -9,11 +9,11 @@ import io.quorate.server.replication.ReplicaStatus;
  * treats them as committed before it serves.
  */
 final class LeaderCompleteness extends Checker {
-  private final Ghost ghost;
+  private final Oracle oracle;
 
-  LeaderCompleteness(Ghost ghost) {
+  LeaderCompleteness(Oracle oracle) {
     super("Z9");
-    this.ghost = ghost;
+    this.oracle = oracle;
   }
 
   @Override
@@ -28,10 +28,10 @@ final class LeaderCompleteness extends Checker {
         "serves as the leader of epoch %d, but counts as committed what is up to 0x%x only",
         after.epoch(),
         after.committedZxid());
-    LogEntry last = began ? ghost.lastBelowEpoch(after.epoch()) : null;
+    LogEntry last = began ? oracle.lastBelowEpoch(after.epoch()) : null;
     if (last != null) {
       require(
-          ghost.holds(machine.log(), last.zxid(), last.chainHash()),
+          oracle.holds(machine.log(), last.zxid(), last.chainHash()),
           machine.id(),
           "leads epoch %d with a log that ends at 0x%x and lacks committed 0x%x",
           after.epoch(),

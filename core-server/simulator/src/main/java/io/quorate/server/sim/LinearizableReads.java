@@ -22,19 +22,19 @@ final class LinearizableReads extends Checker {
   }
 
   @Override
-  void called(SimClient client, Call call) {
+  void called(SimClient client, ClientCall call) {
     ReplicaStatus asked = call.linearizable ? client.serverStatus() : null;
     if (asked != null && asked.role() == ReplicaStatus.Role.LEADER) {
       Machine leader = simulation.leader();
       if (leader != null && leader.status().epoch() > asked.epoch()) {
-        simulation.world().marks().hit(Mark.LINEARIZABLE_AT_DEPOSED);
+        simulation.scheduler().coverage().hit(CoveragePoint.LINEARIZABLE_AT_DEPOSED);
       }
     }
   }
 
   @Override
-  void answered(SimClient client, Call call) {
-    if (call.outcome != Call.Outcome.ANSWERED || call.zxid == 0) {
+  void answered(SimClient client, ClientCall call) {
+    if (call.outcome != ClientCall.Outcome.ANSWERED || call.zxid == 0) {
       return;
     }
     if (call.linearizable) {
@@ -63,13 +63,13 @@ final class LinearizableReads extends Checker {
   }
 
   private void mark(SimClient client) {
-    Marks marks = simulation.world().marks();
-    marks.hit(Mark.LINEARIZABLE);
+    Coverage coverage = simulation.scheduler().coverage();
+    coverage.hit(CoveragePoint.LINEARIZABLE);
     ReplicaStatus server = client.serverStatus();
     if (server != null && server.role() == ReplicaStatus.Role.FOLLOWER) {
-      marks.hit(Mark.LINEARIZABLE_AT_FOLLOWER);
+      coverage.hit(CoveragePoint.LINEARIZABLE_AT_FOLLOWER);
     } else if (server != null && server.role() == ReplicaStatus.Role.OBSERVER) {
-      marks.hit(Mark.LINEARIZABLE_AT_OBSERVER);
+      coverage.hit(CoveragePoint.LINEARIZABLE_AT_OBSERVER);
     }
   }
 }

@@ -57,7 +57,7 @@ final class LockUser {
       return;
     }
     asking = true;
-    Call call =
+    ClientCall call =
         workload.write(
             new WriteOp.Create(
                 Workload.LOCK + "/n-", workload.tag(), CreateMode.EPHEMERAL_SEQUENTIAL));
@@ -82,11 +82,12 @@ final class LockUser {
     if (own == null) {
       return;
     }
-    Call call = workload.read(new ReadOp.Children(Workload.LOCK, "", CHILDREN_MAX), false, false);
+    ClientCall call =
+        workload.read(new ReadOp.Children(Workload.LOCK, "", CHILDREN_MAX), false, false);
     call.then =
         () -> {
           if (own.equals(path) && call.result instanceof OpResult.ChildNames children) {
-            judge(own, children.names());
+            monitor(own, children.names());
           } else if (own.equals(path)) {
             again();
           }
@@ -95,17 +96,17 @@ final class LockUser {
   }
 
   private void again() {
-    simulation.world().after(50 * SimConfig.MILLI, this::look);
+    simulation.scheduler().after(50 * SimConfig.MILLI, this::look);
   }
 
-  private void judge(String own, List<String> names) {
+  private void monitor(String own, List<String> names) {
     int index = names.indexOf(ZnodePath.name(own));
     if (index < 0) {
       released();
     } else if (index == 0) {
       hold();
     } else {
-      Call call =
+      ClientCall call =
           workload.read(new ReadOp.Exists(Workload.LOCK + "/" + names.get(index - 1)), false, true);
       call.then =
           () -> {
@@ -133,7 +134,7 @@ final class LockUser {
       return;
     }
     holding = true;
-    simulation.world().marks().hit(Mark.LOCK_HELD);
+    simulation.scheduler().coverage().hit(CoveragePoint.LOCK_HELD);
     simulation.lockTaken(client);
     writesLeft = random.below(4);
     write();
@@ -145,7 +146,7 @@ final class LockUser {
       return;
     }
     if (writesLeft-- <= 0) {
-      Call call = workload.write(new WriteOp.Delete(own, WriteOp.ANY_VERSION));
+      ClientCall call = workload.write(new WriteOp.Delete(own, WriteOp.ANY_VERSION));
       released();
       client.submit(call);
       if (random.chance(1, 3)) {
@@ -153,12 +154,12 @@ final class LockUser {
       }
       return;
     }
-    Call call = guarded(own);
+    ClientCall call = guarded(own);
     call.then =
         () -> {
           if (own.equals(path)) {
             simulation
-                .world()
+                .scheduler()
                 .after(
                     random.around(300 * SimConfig.MILLI),
                     () -> {
@@ -172,7 +173,7 @@ final class LockUser {
   }
 
   /** Returns a write to the store that succeeds only while the given lock znode exists. */
-  private Call guarded(String own) {
+  private ClientCall guarded(String own) {
     return workload.write(
         new WriteOp.Multi(
             List.of(

@@ -18,12 +18,12 @@ final class Machine {
   private static final long SECOND = SimConfig.SECOND;
 
   private final Simulation simulation;
-  private final World world;
+  private final Scheduler scheduler;
   private final SimConfig config;
   private final int id;
   private final Xoshiro256 random;
   private final SimClock clock;
-  private final DiskRecord record;
+  private final DiskModel record;
   private final MachineSettings settings;
   private final MachineDisk disk;
   private final CrashPoints crashes;
@@ -38,23 +38,23 @@ final class Machine {
   private final BitSet peers = new BitSet();
   private Simulation.Isolation isolation = Simulation.Isolation.NONE;
 
-  Machine(Simulation simulation, World world, SimConfig config, int id) {
+  Machine(Simulation simulation, Scheduler scheduler, SimConfig config, int id) {
     this.simulation = simulation;
-    this.world = world;
+    this.scheduler = scheduler;
     this.config = config;
     this.id = id;
-    random = world.random("machine/" + id);
+    random = scheduler.random("machine/" + id);
     settings = new MachineSettings(this);
     disk = new MachineDisk(this);
     crashes = new CrashPoints(this);
     corruption = new StateCorruption(this);
     process = new ServerProcess(this);
-    record = new DiskRecord(id, world.marks());
+    record = new DiskModel(id, scheduler.coverage());
     spare = id > config.servers() - config.spares();
     long rate = config.clockRatePpm();
     clock =
         new SimClock(
-            world,
+            scheduler,
             random.between(0, 1_000_000) * SECOND,
             rate == 0 ? 0 : random.between(-rate, rate),
             random.between(-60_000, 60_000));
@@ -71,8 +71,8 @@ final class Machine {
     return simulation;
   }
 
-  World world() {
-    return world;
+  Scheduler scheduler() {
+    return scheduler;
   }
 
   SimConfig config() {
@@ -115,7 +115,7 @@ final class Machine {
   }
 
   /** What its disk is known to hold. */
-  DiskRecord record() {
+  DiskModel record() {
     return record;
   }
 
@@ -124,7 +124,7 @@ final class Machine {
   }
 
   boolean isVoter() {
-    return simulation.ghost().members().isVoter(id);
+    return simulation.oracle().members().isVoter(id);
   }
 
   /** Whether its disk counts towards quorums. */
@@ -133,7 +133,7 @@ final class Machine {
   }
 
   boolean isMember() {
-    return simulation.ghost().members().member(id) != null;
+    return simulation.oracle().members().member(id) != null;
   }
 
   /** Whether its process dials that server, and treats it as a peer. */
@@ -159,8 +159,8 @@ final class Machine {
   void replaceByNewOne(long delayNanos) {
     spare = true;
     settings.upgrade(); // the version in force may have been raised
-    world.after(0, () -> wipe(0));
-    world.after(
+    scheduler.after(0, () -> wipe(0));
+    scheduler.after(
         delayNanos,
         () -> {
           spare = false;
@@ -217,10 +217,10 @@ final class Machine {
 
   /** Kills the process now. If {@code power} is set, unsynced data is lost too. */
   void dieAndRestart(boolean power, long downTimeNanos) {
-    dieAndRestart(Unsynced.afterPowerCut(power), downTimeNanos);
+    dieAndRestart(UnsyncedData.afterPowerCut(power), downTimeNanos);
   }
 
-  void dieAndRestart(Unsynced unsynced, long downTimeNanos) {
+  void dieAndRestart(UnsyncedData unsynced, long downTimeNanos) {
     if (process.isAlive()) {
       die(unsynced);
       restartAfter(downTimeNanos);
@@ -229,7 +229,7 @@ final class Machine {
 
   void restartAfter(long downTimeNanos) {
     long dead = process.incarnation();
-    world.after(
+    scheduler.after(
         downTimeNanos,
         () -> {
           if (!process.isAlive() && process.incarnation() == dead && !staysDown) {
@@ -257,16 +257,18 @@ final class Machine {
   }
 
   void die(boolean power) {
-    die(Unsynced.afterPowerCut(power));
+    die(UnsyncedData.afterPowerCut(power));
   }
 
-  void die(Unsynced unsynced) {
+  void die(UnsyncedData unsynced) {
     if (!process.isAlive()) {
       return;
     }
     // Power and disk never fail together. See MachineDisk.damage().
     boolean power = unsynced.isPowerCut() && !record.hasUnseenRot();
-    world.trace().add(world.now(), Trace.Kind.DEATH, id, process.incarnation(), power ? 1 : 0);
+    scheduler
+        .trace()
+        .add(scheduler.now(), Trace.Kind.DEATH, id, process.incarnation(), power ? 1 : 0);
     process.kill();
     crashes.processDied();
     if (power) {
@@ -282,7 +284,7 @@ final class Machine {
   /** Replaces the disk with an empty one. */
   void wipe(long downTimeNanos) {
     die(true);
-    settings.forgetMembers(); // Successions covers old lists, which can found a second ensemble
+    settings.forgetMembers(); // RefoundingPhase covers old lists, which can found a second ensemble
     disk.erase();
     record.wiped();
     restartAfter(downTimeNanos);

@@ -18,12 +18,12 @@ final class MachineDisk {
 
   private final Machine machine;
   private final Simulation simulation;
-  private final World world;
+  private final Scheduler scheduler;
   private final SimConfig config;
   private final int id;
   private final Xoshiro256 random;
 
-  private final Unsynced.Chooser survivors;
+  private final UnsyncedData.Chooser survivors;
   private SimDisk disk;
 
   /**
@@ -48,11 +48,11 @@ final class MachineDisk {
   MachineDisk(Machine machine) {
     this.machine = machine;
     simulation = machine.simulation();
-    world = machine.world();
+    scheduler = machine.scheduler();
     config = machine.config();
     id = machine.id();
     random = machine.random();
-    survivors = new Unsynced.Chooser(world.random("disk/" + id));
+    survivors = new UnsyncedData.Chooser(scheduler.random("disk/" + id));
     disk = new SimDisk(survivors);
   }
 
@@ -74,11 +74,11 @@ final class MachineDisk {
     return reserveMustHold;
   }
 
-  void cutPower(Unsynced unsynced) {
+  void cutPower(UnsyncedData unsynced) {
     survivors.follow(unsynced);
     disk.crash();
-    survivors.follow(Unsynced.ANY);
-    world.marks().hit(Mark.UNSYNCED_LOST);
+    survivors.follow(UnsyncedData.ANY);
+    scheduler.coverage().hit(CoveragePoint.UNSYNCED_LOST);
   }
 
   void erase() {
@@ -96,8 +96,8 @@ final class MachineDisk {
     this.reserveMustHold = reserveMustHold && !stages && machine.log().lastZxid() != 0;
     int mine = ++fillings;
     disk.fillUpTo(usableBytes);
-    world.marks().hit(Mark.DISK_FILLED);
-    world.after(
+    scheduler.coverage().hit(CoveragePoint.DISK_FILLED);
+    scheduler.after(
         nanos,
         () -> {
           if (mine == fillings) {
@@ -155,8 +155,8 @@ final class MachineDisk {
     }
     machine.die(false);
     damage.strike(disk, name, faults);
-    world.trace().add(world.now(), Trace.Kind.FAULT, id, 0, 0, damage + " in " + name);
-    world.marks().hit(damage.mark());
+    scheduler.trace().add(scheduler.now(), Trace.Kind.FAULT, id, 0, 0, damage + " in " + name);
+    scheduler.coverage().hit(damage.mark());
     machine.record().damaged();
     machine.settings().forgetMembers(); // it may lose its identity
     machine.restartAfter(downTimeNanos);
@@ -179,7 +179,7 @@ final class MachineDisk {
     }
     boolean proven =
         old.hardState() != null && simulation.allKnowLaterIncarnation(machine, old.hardState());
-    world.marks().hit(proven ? Mark.OLD_COPY : Mark.OLD_IMAGE);
+    scheduler.coverage().hit(proven ? CoveragePoint.OLD_COPY : CoveragePoint.OLD_IMAGE);
     machine.wipe(downTimeNanos);
     old.files()
         .forEach(

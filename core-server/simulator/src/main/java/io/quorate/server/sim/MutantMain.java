@@ -14,7 +14,7 @@ import java.util.TreeMap;
  *   --seeds N         seeds from 0 on for each, until enough found it, and N at most (40)
  *   --findings N      how many are enough (6)
  *   --preset P        for all mutants; all: presets in turn. Default: the one that finds it best
- *   MUTANT...         these only, see MutantHunt
+ *   MUTANT...         these only, see ServerMutant
  * </pre>
  *
  * <p>Prints for each: preset, seeds that found it, seeds per finding, first seed that found it, and
@@ -25,7 +25,7 @@ public final class MutantMain {
   private int seeds = 40;
   private int findings = 6;
   private String preset = "";
-  private final List<MutantHunt> hunts = new ArrayList<>();
+  private final List<ServerMutant> mutations = new ArrayList<>();
 
   private MutantMain() {}
 
@@ -45,7 +45,7 @@ public final class MutantMain {
   private void parse(String[] args) {
     for (int i = 0; i < args.length; i++) {
       if (!args[i].startsWith("--")) {
-        hunts.add(MutantHunt.of(args[i]));
+        mutations.add(ServerMutant.of(args[i]));
         continue;
       }
       if (i + 1 == args.length) {
@@ -62,16 +62,16 @@ public final class MutantMain {
 
   private boolean run(String[] args) throws IOException, InterruptedException {
     if (!Mutant.ofThisJvm().isEmpty()) {
-      return count(MutantHunt.of(Mutant.ofThisJvm()));
+      return count(ServerMutant.of(Mutant.ofThisJvm()));
     }
     boolean allFound = true;
-    for (MutantHunt hunt : hunts.isEmpty() ? MutantHunt.ALL : hunts) {
-      allFound &= hunt.mutant().run(MutantMain.class, List.of(args)) == 0;
+    for (ServerMutant mutation : mutations.isEmpty() ? ServerMutant.ALL : mutations) {
+      allFound &= mutation.mutant().run(MutantMain.class, List.of(args)) == 0;
     }
     return allFound;
   }
 
-  private boolean count(MutantHunt hunt) {
+  private boolean count(ServerMutant mutation) {
     int found = 0;
     int tried = 0;
     long first = -1;
@@ -81,7 +81,7 @@ public final class MutantMain {
       long seed = tried++;
       Preset drawn =
           preset.isEmpty()
-              ? hunt.preset()
+              ? mutation.preset()
               : preset.equals("all") ? Preset.ofSeed(seed) : Preset.ofName(preset);
       RunResult result = Simulation.run(SimConfig.draw(drawn, seed), seed, null);
       Violation violation = result.violation();
@@ -94,8 +94,8 @@ public final class MutantMain {
     System.out.printf(
         Locale.ROOT,
         "%-30s %-10s %d of %d, %s, first %d, %s, %.1f s%n",
-        hunt,
-        preset.isEmpty() ? hunt.preset().optionName() : preset,
+        mutation,
+        preset.isEmpty() ? mutation.preset().optionName() : preset,
         found,
         tried,
         found == 0 ? "-" : String.format(Locale.ROOT, "%.1f", (double) tried / found),

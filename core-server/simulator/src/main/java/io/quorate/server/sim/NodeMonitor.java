@@ -13,7 +13,7 @@ final class NodeMonitor implements NodeObserver {
 
   private final Machine machine;
   private final Simulation simulation;
-  private final World world;
+  private final Scheduler scheduler;
   private final int id;
 
   private boolean differed;
@@ -23,7 +23,7 @@ final class NodeMonitor implements NodeObserver {
   NodeMonitor(Machine machine) {
     this.machine = machine;
     simulation = machine.simulation();
-    world = machine.world();
+    scheduler = machine.scheduler();
     id = machine.id();
   }
 
@@ -46,14 +46,14 @@ final class NodeMonitor implements NodeObserver {
   @Override
   public void synced(int peer, SyncPlan plan) {
     simulation.synced(peer, plan.kind());
-    world.note("n" + id + " synchronizes n" + peer + " by " + plan);
+    scheduler.note("n" + id + " synchronizes n" + peer + " by " + plan);
   }
 
   @Override
   public void notice(String text, boolean urgent) {
-    world.note("n" + id + " says: " + text);
+    scheduler.note("n" + id + " says: " + text);
     if (text.startsWith("Cannot write a snapshot")) {
-      world.marks().hit(Mark.SNAPSHOT_POSTPONED);
+      scheduler.coverage().hit(CoveragePoint.SNAPSHOT_POSTPONED);
     } else if (text.startsWith("ALARM")) {
       alarmed(text);
     } else if (text.startsWith("Resetting the link")) {
@@ -62,18 +62,18 @@ final class NodeMonitor implements NodeObserver {
   }
 
   private void alarmed(String text) {
-    world.trace().add(world.now(), Trace.Kind.FAULT, id, 0, 0, "alarm");
+    scheduler.trace().add(scheduler.now(), Trace.Kind.FAULT, id, 0, 0, "alarm");
     if (simulation.machines().stream().noneMatch(one -> one.corruption().wasAltered())) {
       throw new Violation("R25 NoNeedlessAlarm", id, text);
     }
-    world.marks().hit(Mark.ALARM);
+    scheduler.coverage().hit(CoveragePoint.ALARM);
   }
 
   private void appliedUpTo(long zxid, long digest) {
-    world.trace().add(world.now(), Trace.Kind.APPLY, id, zxid, digest);
-    boolean differsNow = digest != simulation.ghost().digestAt(zxid);
+    scheduler.trace().add(scheduler.now(), Trace.Kind.APPLY, id, zxid, digest);
+    boolean differsNow = digest != simulation.oracle().digestAt(zxid);
     if (differed && !differsNow) {
-      world.marks().hit(Mark.DIFFERENCE_VANISHED);
+      scheduler.coverage().hit(CoveragePoint.DIFFERENCE_VANISHED);
     }
     differed = differsNow;
     for (Checker checker : simulation.checkers()) {
@@ -81,7 +81,7 @@ final class NodeMonitor implements NodeObserver {
     }
   }
 
-  /** Reports the commit point of the server to the {@link Ghost}. */
+  /** Reports the commit point of the server to the {@link Oracle}. */
   void declare() {
     if (machine.isUp() && !machine.hasRot()) {
       declare(machine.status().committedZxid());
@@ -91,7 +91,7 @@ final class NodeMonitor implements NodeObserver {
   /** Checks each zxid only once, because a committed entry stays committed. */
   private void declare(long zxid) {
     if (zxid != declaredZxid) {
-      simulation.ghost().declared(machine, zxid);
+      simulation.oracle().declared(machine, zxid);
       declaredZxid = zxid;
     }
   }
@@ -106,10 +106,10 @@ final class NodeMonitor implements NodeObserver {
     seen = now;
     declare();
     if (before == null || !sameRole(before, now)) {
-      world
+      scheduler
           .trace()
           .add(
-              world.now(),
+              scheduler.now(),
               Trace.Kind.ROLE,
               id,
               now.epoch(),
@@ -119,7 +119,7 @@ final class NodeMonitor implements NodeObserver {
         if (now.role() == Role.LEADER
             && before.role() != Role.LEADER
             && Zxid.counter(machine.log().lastZxid()) >= machine.settings().counterMax()) {
-          world.marks().hit(Mark.EPOCH_ROLLED);
+          scheduler.coverage().hit(CoveragePoint.EPOCH_ROLLED);
         }
         for (Checker checker : simulation.checkers()) {
           checker.statusChanged(machine, before, now);

@@ -16,13 +16,13 @@ final class ObservedStorage implements Storage {
   private final Storage storage;
   private final Machine machine;
   private final Simulation simulation;
-  private final World world;
+  private final Scheduler scheduler;
 
   ObservedStorage(Storage storage, Machine machine) {
     this.storage = storage;
     this.machine = machine;
     simulation = machine.simulation();
-    world = machine.world();
+    scheduler = machine.scheduler();
   }
 
   @Override
@@ -43,7 +43,7 @@ final class ObservedStorage implements Storage {
 
   @Override
   public void append(List<LogEntry> entries) {
-    simulation.ghost().saw(entries);
+    simulation.oracle().saw(entries);
     storage.append(entries);
     machine.log().wrote(entries);
   }
@@ -52,10 +52,10 @@ final class ObservedStorage implements Storage {
   public void sync() {
     storage.sync();
     machine.log().synced();
-    world
+    scheduler
         .trace()
         .add(
-            world.now(),
+            scheduler.now(),
             Trace.Kind.DURABLE,
             machine.id(),
             machine.log().lastZxid(),
@@ -69,10 +69,10 @@ final class ObservedStorage implements Storage {
 
   @Override
   public void truncateAfter(long afterZxid, long afterHash) {
-    machine.crashes().changesHistory(Mark.DEATH_AT_TRUNCATION);
+    machine.crashes().changesHistory(CoveragePoint.DEATH_AT_TRUNCATION);
     machine.record().truncating(afterZxid);
     storage.truncateAfter(afterZxid, afterHash);
-    world.marks().hit(Mark.TRUNCATION);
+    scheduler.coverage().hit(CoveragePoint.TRUNCATION);
     machine.record().truncated(afterZxid);
     traceLog("truncated");
   }
@@ -81,8 +81,10 @@ final class ObservedStorage implements Storage {
   public void repair(List<LogEntry> entries) {
     storage.repair(entries);
     machine.record().repaired(entries);
-    world.marks().hit(Mark.REPAIRED);
-    world.trace().add(world.now(), Trace.Kind.DURABLE, machine.id(), entries.size(), 0, "repaired");
+    scheduler.coverage().hit(CoveragePoint.REPAIRED);
+    scheduler
+        .trace()
+        .add(scheduler.now(), Trace.Kind.DURABLE, machine.id(), entries.size(), 0, "repaired");
   }
 
   @Override
@@ -118,16 +120,16 @@ final class ObservedStorage implements Storage {
 
   @Override
   public void stageAppend(List<LogEntry> entries) {
-    simulation.ghost().saw(entries);
+    simulation.oracle().saw(entries);
     storage.stageAppend(entries);
   }
 
   @Override
   public Recovered stageSwitch() {
-    machine.crashes().changesHistory(Mark.DEATH_AT_INSTALLATION);
+    machine.crashes().changesHistory(CoveragePoint.DEATH_AT_INSTALLATION);
     machine.record().switching();
     Recovered installed = storage.stageSwitch();
-    world.marks().hit(Mark.SNAPSHOT_INSTALLED);
+    scheduler.coverage().hit(CoveragePoint.SNAPSHOT_INSTALLED);
     for (Checker checker : simulation.checkers()) {
       checker.replacing(machine, installed);
     }
@@ -184,10 +186,10 @@ final class ObservedStorage implements Storage {
   }
 
   private void traceLog(String event) {
-    world
+    scheduler
         .trace()
         .add(
-            world.now(),
+            scheduler.now(),
             Trace.Kind.DURABLE,
             machine.id(),
             machine.log().lastZxid(),

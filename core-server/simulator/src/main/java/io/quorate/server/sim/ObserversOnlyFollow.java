@@ -4,16 +4,16 @@ import io.quorate.server.replication.HardState;
 import io.quorate.server.replication.ReplicaStatus;
 
 /**
- * An observer never leads and never stands for election. {@link Ghost} checks that its disk does
+ * An observer never leads and never stands for election. {@link Oracle} checks that its disk does
  * not count, by considering only voters when an entry is committed.
  */
 final class ObserversOnlyFollow extends Checker {
-  private final World world;
+  private final Scheduler scheduler;
   private final Operator operator;
 
-  ObserversOnlyFollow(World world, Operator operator) {
+  ObserversOnlyFollow(Scheduler scheduler, Operator operator) {
     super("R21");
-    this.world = world;
+    this.scheduler = scheduler;
     this.operator = operator;
   }
 
@@ -26,7 +26,7 @@ final class ObserversOnlyFollow extends Checker {
         machine.id(),
         "is " + after.role() + " of epoch " + after.epoch() + " though it is an observer");
     if (after.role() == ReplicaStatus.Role.OBSERVER && after.serving()) {
-      world.marks().hit(Mark.OBSERVER_SERVES);
+      scheduler.coverage().hit(CoveragePoint.OBSERVER_SERVES);
     }
   }
 

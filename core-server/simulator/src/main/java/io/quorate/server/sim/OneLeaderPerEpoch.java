@@ -7,12 +7,12 @@ import java.util.TreeMap;
 final class OneLeaderPerEpoch extends Checker {
   private record Leader(int node, long incarnation) {}
 
-  private final World world;
+  private final Scheduler scheduler;
   private final TreeMap<Long, Leader> leaders = new TreeMap<>();
 
-  OneLeaderPerEpoch(World world) {
+  OneLeaderPerEpoch(Scheduler scheduler) {
     super("Z7");
-    this.world = world;
+    this.scheduler = scheduler;
   }
 
   @Override
@@ -27,7 +27,7 @@ final class OneLeaderPerEpoch extends Checker {
         machine.id(),
         "leads epoch " + after.epoch() + ", which already belongs to " + earlier);
     if (earlier == null && leaders.size() > 1) {
-      world.marks().hit(Mark.LEADER_CHANGE);
+      scheduler.coverage().hit(CoveragePoint.LEADER_CHANGE);
     }
   }
 }

@@ -50,7 +50,7 @@ final class Operator extends Checker {
   Operator(Simulation simulation, SimConfig config) {
     super("R32");
     this.simulation = simulation;
-    random = simulation.world().random("operator");
+    random = simulation.scheduler().random("operator");
     wanted =
         new ServerList(
             IntStream.rangeClosed(1, config.servers() - config.spares())
@@ -72,7 +72,7 @@ final class Operator extends Checker {
 
   /** Whether the leader listens to a server. It may be removing an unwanted observer. */
   boolean isHeardByLeader(int id) {
-    EnsembleMember member = simulation.ghost().members().member(id);
+    EnsembleMember member = simulation.oracle().members().member(id);
     return member != null && (member.voter() || wanted.server(id) != null);
   }
 
@@ -92,7 +92,7 @@ final class Operator extends Checker {
   /** Returns what a configuration file should list now: the present and the future members. */
   Membership configuration(int self) {
     ServerList all = wanted.server(self) == null ? wanted.with(line(self, false)) : wanted;
-    for (EnsembleMember member : simulation.ghost().members().members()) {
+    for (EnsembleMember member : simulation.oracle().members().members()) {
       if (member.voter() || all.server(member.id()) == null) {
         all = all.with(line(member.id(), member.voter()));
       }
@@ -111,12 +111,12 @@ final class Operator extends Checker {
 
   /** Whether the committed members are the wanted ones. */
   boolean isDone() {
-    return simulation.ghost().members().isConfiguredLike(wanted());
+    return simulation.oracle().members().isConfiguredLike(wanted());
   }
 
   /** The smallest number of voters that the ensemble has now, or may have soon. */
   int fewestVoters() {
-    int voters = Math.min(simulation.ghost().members().voterCount(), votersIn(wanted));
+    int voters = Math.min(simulation.oracle().members().voterCount(), votersIn(wanted));
     for (ServerList list : open) {
       voters = Math.min(voters, votersIn(list));
     }
@@ -133,7 +133,7 @@ final class Operator extends Checker {
 
   /** Whether a server votes, or may do so soon. */
   boolean mayVote(int id) {
-    return simulation.ghost().members().isVoter(id)
+    return simulation.oracle().members().isVoter(id)
         || Stream.concat(Stream.of(wanted), open.stream())
             .map(list -> list.server(id))
             .anyMatch(server -> server != null && !server.peer().observer());
@@ -209,13 +209,16 @@ final class Operator extends Checker {
       int id = machine.id();
       if (before.isVoter(id) != after.isVoter(id)) {
         changedVoters++;
-        mark(after.isVoter(id) ? Mark.PROMOTED : id == leader ? Mark.LEADER_DEMOTED : Mark.DEMOTED);
+        mark(
+            after.isVoter(id)
+                ? CoveragePoint.PROMOTED
+                : id == leader ? CoveragePoint.LEADER_DEMOTED : CoveragePoint.DEMOTED);
       }
       if (before.member(id) != null && after.member(id) == null) {
         everRemoved.set(id);
       }
       if (before.member(id) == null && after.member(id) != null) {
-        mark(Mark.ADDED);
+        mark(CoveragePoint.ADDED);
         machine.replaceByNewOne(random.between(1, 500) * SimConfig.MILLI);
       }
     }
@@ -238,8 +241,8 @@ final class Operator extends Checker {
     open.removeIf(list -> list.version() != wanted.version());
   }
 
-  private void mark(Mark mark) {
-    simulation.world().marks().hit(mark);
+  private void mark(CoveragePoint mark) {
+    simulation.scheduler().coverage().hit(mark);
   }
 
   /** One session that writes one list. It does not try again. */
@@ -250,7 +253,7 @@ final class Operator extends Checker {
     Request(int server, ServerList list) {
       this.list = list;
       connection = simulation.clientNetwork().connect(ID, server, this);
-      simulation.world().after(SimConfig.SECOND, connection::closeByClient);
+      simulation.scheduler().after(SimConfig.SECOND, connection::closeByClient);
     }
 
     @Override

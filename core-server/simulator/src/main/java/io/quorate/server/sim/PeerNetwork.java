@@ -20,7 +20,7 @@ final class PeerNetwork {
 
   private static final long BEAT_NANOS = 1_250_000_000L;
 
-  private final World world;
+  private final Scheduler scheduler;
   private final SimConfig config;
   private final Xoshiro256 random;
   private final Machine[] machines;
@@ -75,7 +75,7 @@ final class PeerNetwork {
           && machine(1).isUp()
           && (machine(0).knows(ids[1]) || machine(1).knows(ids[0]))
           && !isBlocked()
-          && world.now() >= refusesUntil[ids[0]];
+          && scheduler.now() >= refusesUntil[ids[0]];
     }
 
     /** The dialer tries again whenever it has no connection. */
@@ -83,7 +83,7 @@ final class PeerNetwork {
       if (!dialling && !up[1] && canConnect()) {
         dialling = true;
         long attempt = generation;
-        world.after(delay(ids[1], ids[0]) * 2, () -> establish(attempt));
+        scheduler.after(delay(ids[1], ids[0]) * 2, () -> establish(attempt));
       }
     }
 
@@ -105,7 +105,7 @@ final class PeerNetwork {
         int to = 1 - side;
         pipes[side] =
             new Pipe(
-                world,
+                scheduler,
                 () -> delay(ids[from], ids[to]),
                 () -> blocks[ids[from]][ids[to]] > 0,
                 new Pipe.Sink() {
@@ -125,7 +125,7 @@ final class PeerNetwork {
       up(0);
       // The dialer learns of the connection a moment later. Messages from side 0 wait in the stream
       // until then.
-      world.after(
+      scheduler.after(
           delay(ids[0], ids[1]),
           () -> {
             if (generation != incarnation || toldGeneration[1] == incarnation) {
@@ -144,7 +144,7 @@ final class PeerNetwork {
       toldGeneration[side] = generation;
       told[side]++;
       queued.get(side).clear();
-      world.trace().add(world.now(), Trace.Kind.LINK, ids[side], ids[1 - side], 1);
+      scheduler.trace().add(scheduler.now(), Trace.Kind.LINK, ids[side], ids[1 - side], 1);
       machine(side).process().linkUp(ids[1 - side]);
       listen(generation, side, 0);
     }
@@ -153,7 +153,7 @@ final class PeerNetwork {
      * Like the real transport, closes a connection on which no complete frame arrives for too long.
      */
     private void listen(long incarnation, int side, int silentBeats) {
-      world.after(
+      scheduler.after(
           BEAT_NANOS,
           () -> {
             if (generation != incarnation || !up[side]) {
@@ -163,7 +163,7 @@ final class PeerNetwork {
             if (silent < BEATS) {
               listen(incarnation, side, silent);
             } else {
-              world.marks().hit(Mark.SILENT_LINK_CLOSED);
+              scheduler.coverage().hit(CoveragePoint.SILENT_LINK_CLOSED);
               down(side, "heard nothing for 5000 ms");
             }
           });
@@ -181,7 +181,7 @@ final class PeerNetwork {
       queued.get(side).clear();
       if (up[side]) {
         up[side] = false;
-        world.trace().add(world.now(), Trace.Kind.LINK, ids[side], ids[1 - side], 0);
+        scheduler.trace().add(scheduler.now(), Trace.Kind.LINK, ids[side], ids[1 - side], 0);
         machine(side).process().linkDown(ids[1 - side], reason);
       }
       if (pipes[side] != null) {
@@ -191,7 +191,7 @@ final class PeerNetwork {
 
     private void arrived(long incarnation, int to, byte[] bytes) {
       if (generation != incarnation) {
-        world.marks().hit(Mark.OLD_CONNECTION_DROPPED);
+        scheduler.coverage().hit(CoveragePoint.OLD_CONNECTION_DROPPED);
         return;
       }
       if (!up[to]) {
@@ -218,13 +218,13 @@ final class PeerNetwork {
         deliver(to, message);
       }
       if (stream.isEnded() && generation == incarnation) {
-        world.marks().hit(Mark.WIRE_ERROR_FOUND);
+        scheduler.coverage().hit(CoveragePoint.WIRE_ERROR_FOUND);
         down(to, "a frame does not fit its checksum");
       }
     }
 
     private void deliver(int to, byte[] bytes) {
-      world.trace().add(world.now(), Trace.Kind.PEER, ids[to], ids[1 - to], bytes.length);
+      scheduler.trace().add(scheduler.now(), Trace.Kind.PEER, ids[to], ids[1 - to], bytes.length);
       machine(to).process().received(ids[1 - to], bytes);
     }
 
@@ -278,7 +278,7 @@ final class PeerNetwork {
     void started(int side) {
       long incarnation = generation;
       if (up[1 - side]) {
-        world.after(
+        scheduler.after(
             delay(ids[side], ids[1 - side]) * 4,
             () -> {
               if (generation == incarnation && !up[side]) {
@@ -297,10 +297,10 @@ final class PeerNetwork {
     }
   }
 
-  PeerNetwork(World world, SimConfig config, Machine[] machines) {
-    this.world = world;
+  PeerNetwork(Scheduler scheduler, SimConfig config, Machine[] machines) {
+    this.scheduler = scheduler;
     this.config = config;
-    this.random = world.random("net/peers");
+    this.random = scheduler.random("net/peers");
     this.machines = machines;
     int count = machines.length;
     links = new Link[count][count];
@@ -319,7 +319,7 @@ final class PeerNetwork {
 
   private void dialNow(Link link) {
     link.dial();
-    world.after(random.around(DIAL_EVERY_NANOS), () -> dialNow(link));
+    scheduler.after(random.around(DIAL_EVERY_NANOS), () -> dialNow(link));
   }
 
   private long delay(int from, int to) {
@@ -345,7 +345,7 @@ final class PeerNetwork {
           if (link != null && link.up[link.side(id)]) {
             int peer = link.ids[1 - link.side(id)];
             if (machine.knows(peer) != peers.stream().anyMatch(one -> one.id() == peer)) {
-              world.after(0, () -> link.down(link.side(id), "is now known, or no longer"));
+              scheduler.after(0, () -> link.down(link.side(id), "is now known, or no longer"));
             }
           }
         }
@@ -378,9 +378,9 @@ final class PeerNetwork {
 
       @Override
       public void reset(int peer, String reason) {
-        world.note("n" + id + " resets its link to n" + peer + ": " + reason);
+        scheduler.note("n" + id + " resets its link to n" + peer + ": " + reason);
         Link link = links[id][peer];
-        world.after(0, () -> link.down(link.side(id), reason));
+        scheduler.after(0, () -> link.down(link.side(id), reason));
       }
     };
   }
@@ -425,7 +425,7 @@ final class PeerNetwork {
 
   /** Makes a server refuse connections for the given time. */
   void refuse(int id, long nanos) {
-    refusesUntil[id] = world.now() + nanos;
+    refusesUntil[id] = scheduler.now() + nanos;
   }
 
   /** Adds a block to one direction. Blocks are counted. */
@@ -441,7 +441,7 @@ final class PeerNetwork {
 
   void blockFor(int from, int to, long nanos) {
     block(from, to);
-    world.after(nanos, () -> unblock(from, to));
+    scheduler.after(nanos, () -> unblock(from, to));
   }
 
   /** Adds a delay to one direction. */

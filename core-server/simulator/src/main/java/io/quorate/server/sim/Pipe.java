@@ -19,7 +19,7 @@ final class Pipe {
 
   private record Item(long arrivalNanos, byte @Nullable [] bytes) {}
 
-  private final World world;
+  private final Scheduler scheduler;
   private final LongSupplier delayNanos;
   private final BooleanSupplier blocked;
   private final Sink sink;
@@ -28,8 +28,8 @@ final class Pipe {
   private boolean closed;
   private boolean ending;
 
-  Pipe(World world, LongSupplier delayNanos, BooleanSupplier blocked, Sink sink) {
-    this.world = world;
+  Pipe(Scheduler scheduler, LongSupplier delayNanos, BooleanSupplier blocked, Sink sink) {
+    this.scheduler = scheduler;
     this.delayNanos = delayNanos;
     this.blocked = blocked;
     this.sink = sink;
@@ -54,9 +54,9 @@ final class Pipe {
     if (closed) {
       return;
     }
-    lastArrivalNanos = Math.max(lastArrivalNanos, world.now() + delayNanos.getAsLong());
+    lastArrivalNanos = Math.max(lastArrivalNanos, scheduler.now() + delayNanos.getAsLong());
     inFlight.add(new Item(lastArrivalNanos, bytes));
-    world.at(lastArrivalNanos, this::pump);
+    scheduler.at(lastArrivalNanos, this::pump);
   }
 
   /** Drops the newest {@code count} messages in flight. */
@@ -87,7 +87,7 @@ final class Pipe {
   /** Delivers the messages that are due. Call it when a block ends. */
   void pump() {
     while (!closed && !inFlight.isEmpty() && !blocked.getAsBoolean()) {
-      if (inFlight.getFirst().arrivalNanos() > world.now()) {
+      if (inFlight.getFirst().arrivalNanos() > scheduler.now()) {
         return;
       }
       byte[] bytes = inFlight.removeFirst().bytes();

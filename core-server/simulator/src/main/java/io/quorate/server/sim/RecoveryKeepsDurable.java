@@ -4,11 +4,11 @@ import io.quorate.server.replication.Recovered;
 
 /** S9, S6: after any crash, recovery finds all data that the disk had synced, without a gap. */
 final class RecoveryKeepsDurable extends Checker {
-  private final Ghost ghost;
+  private final Oracle oracle;
 
-  RecoveryKeepsDurable(Ghost ghost) {
+  RecoveryKeepsDurable(Oracle oracle) {
     super("S9");
-    this.ghost = ghost;
+    this.oracle = oracle;
   }
 
   @Override
@@ -21,7 +21,7 @@ final class RecoveryKeepsDurable extends Checker {
       DurableLog either = new DurableLog();
       either.recovered(found.log());
       require(
-          ghost.commonWith(either) >= ghost.mustKeep(machine),
+          oracle.commonWith(either) >= oracle.mustKeep(machine),
           machine.id(),
           "died while it exchanged its history and lost committed entries");
       return;

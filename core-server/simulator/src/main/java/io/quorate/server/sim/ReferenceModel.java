@@ -172,7 +172,7 @@ final class ReferenceModel {
    * Applies the next committed command.
    *
    * @param lacksMemory whether a write that would succeed ends above its ceiling. The model does
-   *     not count bytes, so {@link CeilingHolds} checks this claim.
+   *     not count bytes, so {@link MemoryCeilingHolds} checks this claim.
    */
   Answer apply(long commandZxid, long timeMillis, Command command, boolean lacksMemory) {
     zxid = commandZxid;

@@ -27,13 +27,13 @@ final class RefusalsOnlyOfGrowth extends Checker {
   }
 
   @Override
-  void answered(SimClient client, Call call) {
-    if (call.outcome != Call.Outcome.ANSWERED
+  void answered(SimClient client, ClientCall call) {
+    if (call.outcome != ClientCall.Outcome.ANSWERED
         || !(call.result instanceof OpResult.Failure failure)
-        || (failure.code() != ErrorCode.INSUFFICIENT_SPACE && !Call.isForMemory(failure))) {
+        || (failure.code() != ErrorCode.INSUFFICIENT_SPACE && !ClientCall.isForMemory(failure))) {
       return;
     }
-    if (call.watch && Call.isForMemory(failure)) {
+    if (call.watch && ClientCall.isForMemory(failure)) {
       requireShortOfMemory(client, call, failure);
       return;
     }
@@ -54,10 +54,10 @@ final class RefusalsOnlyOfGrowth extends Checker {
         call,
         failure);
     if (call.zxid == 0 && (scarce || onlyReads)) {
-      simulation.world().marks().hit(Mark.NOTHING_LOGGED);
+      simulation.scheduler().coverage().hit(CoveragePoint.NOTHING_LOGGED);
       return;
     }
-    Command command = simulation.ghost().command(call.zxid);
+    Command command = simulation.oracle().command(call.zxid);
     require(
         command instanceof Command.RefusedWrite refused
             ? refused.sessionId() == call.session && refused.code() == failure.code()
@@ -71,17 +71,17 @@ final class RefusalsOnlyOfGrowth extends Checker {
   }
 
   /** Whether the log has the write itself, and the model has undone it at the memory ceiling. */
-  private boolean isUndone(Call call, OpResult.Failure failure) {
-    Ghost ghost = simulation.ghost();
+  private boolean isUndone(ClientCall call, OpResult.Failure failure) {
+    Oracle oracle = simulation.oracle();
     return failure.code() == ErrorCode.OVERLOADED
-        && ghost.command(call.zxid) instanceof Command.Write write
+        && oracle.command(call.zxid) instanceof Command.Write write
         && write.sessionId() == call.session
         && ReferenceModel.same(
-            ghost.model().session(call.session).answers.get(write.number()).result(), failure);
+            oracle.model().session(call.session).answers.get(write.number()).result(), failure);
   }
 
   /** A new watch is refused when the whole budget is used, or the client's share of an eighth. */
-  private void requireShortOfMemory(SimClient client, Call call, OpResult.Failure failure) {
+  private void requireShortOfMemory(SimClient client, ClientCall call, OpResult.Failure failure) {
     long budget = simulation.memoryBudgetBytes();
     require(
         failure.found() > failure.expected()

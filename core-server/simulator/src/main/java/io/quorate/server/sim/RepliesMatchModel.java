@@ -12,14 +12,14 @@ import java.util.TreeMap;
  * zxid. The answer to a write carries the zxid of that write's entry.
  */
 final class RepliesMatchModel extends Checker {
-  private final World world;
-  private final Ghost ghost;
+  private final Scheduler scheduler;
+  private final Oracle oracle;
   private final TreeMap<Long, OpResult> answers = new TreeMap<>();
 
-  RepliesMatchModel(World world, Ghost ghost) {
+  RepliesMatchModel(Scheduler scheduler, Oracle oracle) {
     super("C1");
-    this.world = world;
-    this.ghost = ghost;
+    this.scheduler = scheduler;
+    this.oracle = oracle;
   }
 
   @Override
@@ -33,21 +33,21 @@ final class RepliesMatchModel extends Checker {
               .filter(change -> change.type() == WatchEvent.Type.NODE_DELETED)
               .count();
       for (int i = 0; i < sweep.targets().size(); i++) {
-        world.marks().hit(i < deleted ? Mark.SWEPT : Mark.SWEEP_SPARED);
+        scheduler.coverage().hit(i < deleted ? CoveragePoint.SWEPT : CoveragePoint.SWEEP_SPARED);
       }
     }
   }
 
   @Override
-  void answered(SimClient client, Call call) {
-    if (call.outcome != Call.Outcome.ANSWERED || call.result == null) {
+  void answered(SimClient client, ClientCall call) {
+    if (call.outcome != ClientCall.Outcome.ANSWERED || call.result == null) {
       return;
     }
     if (call.result instanceof OpResult.Failure failure) {
       mark(failure.code());
     }
     if (isAboutSession(call.result)) {
-      ReferenceModel.Session session = ghost.model().session(call.session);
+      ReferenceModel.Session session = oracle.model().session(call.session);
       require(
           session != null && (!session.isOpen() || !isExpiry(call.result)),
           client.id(),
@@ -58,20 +58,20 @@ final class RepliesMatchModel extends Checker {
     }
     if (call.read != null) {
       require(
-          call.zxid <= ghost.lastZxid(),
+          call.zxid <= oracle.lastZxid(),
           client.id(),
           "%s was answered at 0x%x, which is not committed",
           call,
           call.zxid);
-      if (call.zxid < ghost.lastZxid()) {
-        world.marks().hit(Mark.STALE_READ);
+      if (call.zxid < oracle.lastZxid()) {
+        scheduler.coverage().hit(CoveragePoint.STALE_READ);
       }
       if (!(call.result instanceof OpResult.Failure failure
-          && Call.isForMemory(failure))) { // else R16 judges it
-        expect(client, call, ghost.model().read(call.read, client.asker(call), call.zxid));
+          && ClientCall.isForMemory(failure))) { // else R16 judges it
+        expect(client, call, oracle.model().read(call.read, client.asker(call), call.zxid));
       }
     } else if (call.write != null && !isBeforeLog(call.result)) {
-      Command command = ghost.command(call.zxid);
+      Command command = oracle.command(call.zxid);
       boolean own =
           command instanceof Command.Write write
               && write.sessionId() == call.session
@@ -90,16 +90,16 @@ final class RepliesMatchModel extends Checker {
 
   private void mark(ErrorCode code) {
     switch (code) {
-      case NO_AUTH -> world.marks().hit(Mark.NO_AUTH);
-      case INVALID_ACL -> world.marks().hit(Mark.INVALID_ACL);
-      case INSUFFICIENT_SPACE -> world.marks().hit(Mark.INSUFFICIENT_SPACE);
-      case OVERLOADED, SHARE_EXCEEDED -> world.marks().hit(Mark.OVERLOADED);
-      case QUOTA_EXCEEDED -> world.marks().hit(Mark.QUOTA_EXCEEDED);
+      case NO_AUTH -> scheduler.coverage().hit(CoveragePoint.NO_AUTH);
+      case INVALID_ACL -> scheduler.coverage().hit(CoveragePoint.INVALID_ACL);
+      case INSUFFICIENT_SPACE -> scheduler.coverage().hit(CoveragePoint.INSUFFICIENT_SPACE);
+      case OVERLOADED, SHARE_EXCEEDED -> scheduler.coverage().hit(CoveragePoint.OVERLOADED);
+      case QUOTA_EXCEEDED -> scheduler.coverage().hit(CoveragePoint.QUOTA_EXCEEDED);
       default -> {}
     }
   }
 
-  private void expect(SimClient client, Call call, OpResult expected) {
+  private void expect(SimClient client, ClientCall call, OpResult expected) {
     require(
         expected != null && ReferenceModel.same(expected, call.result),
         client.id(),
@@ -124,7 +124,7 @@ final class RepliesMatchModel extends Checker {
   /** Whether a server refused the write before the log, so that a no-op took its request number. */
   private static boolean isBeforeLog(OpResult result) {
     return result instanceof OpResult.Failure failure
-        && (Call.isForMemory(failure)
+        && (ClientCall.isForMemory(failure)
             || failure.code() == ErrorCode.INSUFFICIENT_SPACE
             || failure.code() == ErrorCode.REQUEST_TOO_LARGE
             || failure.code() == ErrorCode.TOO_MANY_IN_FLIGHT

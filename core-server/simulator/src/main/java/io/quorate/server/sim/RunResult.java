@@ -22,7 +22,7 @@ record RunResult(
     long sinceFoundedNanos,
     long traceHash,
     int entries,
-    Marks marks,
+    Coverage coverage,
     List<Step> done,
     List<Step> called) {
 

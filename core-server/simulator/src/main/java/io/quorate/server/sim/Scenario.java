@@ -19,7 +19,7 @@ import java.util.TreeMap;
  *   upgrade                     servers may become newer programs as they restart
  *   near-limits                 epochs and counters of zxids begin near their ends
  *   over-budget                 more than a minority may lose their disks
- *   at 0.25 write client=100    seconds since the ensemble was founded; Verb has the verbs
+ *   at 0.25 write client=100    seconds since the ensemble was founded; StepKind lists the steps
  * </pre>
  */
 record Scenario(
@@ -67,7 +67,7 @@ record Scenario(
   /** Schedules all steps relative to now. Call it when the ensemble has been founded. */
   void begin(Simulation run) {
     for (Step step : steps) {
-      run.world().after(step.atNanos(), () -> run.act(step.verb(), step.values().toArray()));
+      run.scheduler().after(step.atNanos(), () -> run.act(step.kind(), step.values().toArray()));
     }
   }
 
@@ -100,7 +100,8 @@ record Scenario(
         default -> throw new IllegalArgumentException("no such line in a scenario: " + line);
       }
     }
-    SimConfig config = Limits.with(SimConfig.plain(upgrade, nearLimits, overBudget), limits);
+    SimConfig config =
+        ConfigParameters.with(SimConfig.plain(upgrade, nearLimits, overBudget), limits);
     return new Scenario(seed, evenDelays, mutant, rule, config, steps, notes);
   }
 
@@ -109,7 +110,7 @@ record Scenario(
     if (words.length != 2) {
       throw new IllegalArgumentException("a limit is: limit NAME NUMBER, found limit " + text);
     }
-    Limits.get(SimConfig.plain(), words[0]);
+    ConfigParameters.get(SimConfig.plain(), words[0]);
     limits.put(words[0], Long.decode(words[1]));
   }
 
@@ -127,9 +128,9 @@ record Scenario(
     if (!rule.isEmpty()) {
       lines.add("breaks " + rule);
     }
-    for (String name : Limits.names()) {
-      if (Limits.get(config, name) != Limits.get(SimConfig.plain(), name)) {
-        lines.add("limit " + name + " " + Limits.get(config, name));
+    for (String name : ConfigParameters.names()) {
+      if (ConfigParameters.get(config, name) != ConfigParameters.get(SimConfig.plain(), name)) {
+        lines.add("limit " + name + " " + ConfigParameters.get(config, name));
       }
     }
     if (config.faults().upgrade()) {

@@ -25,7 +25,7 @@ final class ServerProcess {
 
   private final Machine machine;
   private final Simulation simulation;
-  private final World world;
+  private final Scheduler scheduler;
   private final SimConfig config;
   private final int id;
   private final Xoshiro256 random;
@@ -45,7 +45,7 @@ final class ServerProcess {
   ServerProcess(Machine machine) {
     this.machine = machine;
     simulation = machine.simulation();
-    world = machine.world();
+    scheduler = machine.scheduler();
     config = machine.config();
     id = machine.id();
     random = machine.random();
@@ -81,13 +81,13 @@ final class ServerProcess {
     turnPending = false;
     pausedUntilNanos = 0;
     monitor.processStarted();
-    world.trace().add(world.now(), Trace.Kind.START, id, incarnation, 0);
+    scheduler.trace().add(scheduler.now(), Trace.Kind.START, id, incarnation, 0);
     Storage real =
         new FileStorage(
             machine.disk().files(),
             id,
             machine.settings().storageOptions(),
-            text -> world.note("n" + id + " storage: " + text));
+            text -> scheduler.note("n" + id + " storage: " + text));
     Storage storage = new ObservedStorage(real, machine);
     logThread.start(storage);
     later(incarnation, machine.disk().delay(), () -> recover(storage));
@@ -95,7 +95,7 @@ final class ServerProcess {
 
   void kill() {
     if (logThread.hasWork()) {
-      world.marks().hit(Mark.DEATH_WITH_DISK_WORK_PENDING);
+      scheduler.coverage().hit(CoveragePoint.DEATH_WITH_DISK_WORK_PENDING);
     }
     monitor.declare();
     alive = false;
@@ -108,16 +108,17 @@ final class ServerProcess {
   private void recover(Storage storage) {
     Divergence rebuilt = supervisor.takeDivergence();
     // The fixed seeds depend on the name of this stream.
-    Recovered found = logThread.recover(rebuilt, world.random("life/" + id + "/" + incarnation));
+    Recovered found =
+        logThread.recover(rebuilt, scheduler.random("life/" + id + "/" + incarnation));
     if (found.snapshot() != null) {
-      world.marks().hit(Mark.RESTART_FROM_SNAPSHOT);
+      scheduler.coverage().hit(CoveragePoint.RESTART_FROM_SNAPSHOT);
     }
     long now = incarnation;
     MachineSettings settings = machine.settings();
-    RandomSource replicaRandom = world.random("replica/" + id + "/" + incarnation);
+    RandomSource replicaRandom = scheduler.random("replica/" + id + "/" + incarnation);
     replica = new Replica(settings.replicaConfig(), replicaRandom);
-    RandomSource secrets = world.random("secrets/" + id + "/" + incarnation);
-    RandomSource jitter = world.random("jitter/" + id + "/" + incarnation);
+    RandomSource secrets = scheduler.random("secrets/" + id + "/" + incarnation);
+    RandomSource jitter = scheduler.random("jitter/" + id + "/" + incarnation);
     NodePorts ports =
         new NodePorts(
             simulation.network().transportOf(machine, now),
@@ -147,9 +148,9 @@ final class ServerProcess {
 
   /** Pauses the process for the given time. Its inputs wait. */
   void pause(long nanos) {
-    world.marks().hit(Mark.PAUSE);
-    pausedUntilNanos = Math.max(pausedUntilNanos, world.now() + nanos);
-    world.at(pausedUntilNanos, this::resume);
+    scheduler.coverage().hit(CoveragePoint.PAUSE);
+    pausedUntilNanos = Math.max(pausedUntilNanos, scheduler.now() + nanos);
+    scheduler.at(pausedUntilNanos, this::resume);
   }
 
   /** Ends a pause early. */
@@ -159,11 +160,11 @@ final class ServerProcess {
   }
 
   private void resume() {
-    if (world.now() < pausedUntilNanos) {
+    if (scheduler.now() < pausedUntilNanos) {
       return;
     }
     long now = incarnation;
-    while (now == incarnation && !backlog.isEmpty() && world.now() >= pausedUntilNanos) {
+    while (now == incarnation && !backlog.isEmpty() && scheduler.now() >= pausedUntilNanos) {
       execute(backlog.removeFirst());
     }
   }
@@ -175,14 +176,14 @@ final class ServerProcess {
   }
 
   private boolean isPaused() {
-    return world.now() < pausedUntilNanos || !backlog.isEmpty();
+    return scheduler.now() < pausedUntilNanos || !backlog.isEmpty();
   }
 
   /**
    * Runs the action after a delay as one step of the process, if the incarnation is still the same.
    */
   void later(long ofIncarnation, long delayNanos, Runnable action) {
-    world.after(delayNanos, () -> run(ofIncarnation, action));
+    scheduler.after(delayNanos, () -> run(ofIncarnation, action));
   }
 
   /** Runs one step of the given incarnation, either now or after the current pause. */
@@ -219,7 +220,7 @@ final class ServerProcess {
       boolean led = machine.leads();
       long ofIncarnation = incarnation;
       input(() -> node.depart());
-      endWhenDeparted(ofIncarnation, led, world.now() + 2 * SimConfig.SECOND, downTimeNanos);
+      endWhenDeparted(ofIncarnation, led, scheduler.now() + 2 * SimConfig.SECOND, downTimeNanos);
     }
   }
 
@@ -228,12 +229,13 @@ final class ServerProcess {
     if (incarnation != ofIncarnation) {
       return;
     }
-    if (!node.hasDeparted() && world.now() < untilNanos) {
-      world.after(5 * MILLI, () -> endWhenDeparted(ofIncarnation, led, untilNanos, downTimeNanos));
+    if (!node.hasDeparted() && scheduler.now() < untilNanos) {
+      scheduler.after(
+          5 * MILLI, () -> endWhenDeparted(ofIncarnation, led, untilNanos, downTimeNanos));
       return;
     }
     if (led && !machine.leads() && replica.status().serving()) {
-      world.marks().hit(Mark.HANDOVER);
+      scheduler.coverage().hit(CoveragePoint.HANDOVER);
     }
     machine.dieAndRestart(false, downTimeNanos);
   }
@@ -257,7 +259,7 @@ final class ServerProcess {
             checker.peerHeard(machine, peer);
           }
           if (machine.leads() && simulation.operator().isHeardByLeader(peer)) {
-            SignsOfLife.in(body, replica.status().epoch(), this::hear);
+            SessionRenewals.in(body, replica.status().epoch(), this::hear);
           }
           node.peerMessage(peer, body);
         });

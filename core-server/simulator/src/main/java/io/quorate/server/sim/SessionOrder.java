@@ -20,8 +20,8 @@ final class SessionOrder extends Checker {
   }
 
   @Override
-  void answered(SimClient client, Call call) {
-    if (call.outcome != Call.Outcome.ANSWERED || call.zxid == 0) {
+  void answered(SimClient client, ClientCall call) {
+    if (call.outcome != ClientCall.Outcome.ANSWERED || call.zxid == 0) {
       return;
     }
     Seen seen = sessions.computeIfAbsent(call.session, key -> new Seen());

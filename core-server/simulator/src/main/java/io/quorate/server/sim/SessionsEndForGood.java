@@ -10,21 +10,21 @@ import java.util.TreeSet;
  * and the session creates nothing afterwards.
  */
 final class SessionsEndForGood extends Checker {
-  private final Ghost ghost;
-  private final World world;
+  private final Oracle oracle;
+  private final Scheduler scheduler;
   private final TreeSet<Long> ended = new TreeSet<>();
 
-  SessionsEndForGood(World world, Ghost ghost) {
+  SessionsEndForGood(Scheduler scheduler, Oracle oracle) {
     super("E4");
-    this.world = world;
-    this.ghost = ghost;
+    this.scheduler = scheduler;
+    this.oracle = oracle;
   }
 
   @Override
   void committed(int leader, long zxid, Command command, ApplyResult result) {
     if (result.answer() instanceof OpResult.Failure) {
       if (command instanceof Command.Write write && ended.contains(write.sessionId())) {
-        world.marks().hit(Mark.WRITE_AFTER_END);
+        scheduler.coverage().hit(CoveragePoint.WRITE_AFTER_END);
       }
       return;
     }
@@ -33,7 +33,7 @@ final class SessionsEndForGood extends Checker {
       session = close.sessionId();
     } else if (command instanceof Command.ExpireSession expire) {
       session = expire.sessionId();
-      world.marks().hit(Mark.EXPIRY);
+      scheduler.coverage().hit(CoveragePoint.EXPIRY);
     } else if (command instanceof Command.Write write) {
       require(
           !ended.contains(write.sessionId()),
@@ -54,12 +54,12 @@ final class SessionsEndForGood extends Checker {
     if (session != 0) {
       require(ended.add(session), leader, "session 0x%x ends twice", session);
       require(
-          ghost.shadow().session(session) == null,
+          oracle.shadow().session(session) == null,
           leader,
           "session 0x%x is open after its end",
           session);
-      for (String path : ghost.model().paths()) {
-        ReferenceModel.Znode znode = ghost.model().znodeAt(path, zxid);
+      for (String path : oracle.model().paths()) {
+        ReferenceModel.Znode znode = oracle.model().znodeAt(path, zxid);
         require(
             znode == null || znode.owner() != session,
             leader,

@@ -132,7 +132,7 @@ final class Shrinker {
   }
 
   private Scenario limit(String name, long number) {
-    return best.withConfig(Limits.with(best.config(), name, number));
+    return best.withConfig(ConfigParameters.with(best.config(), name, number));
   }
 
   /**
@@ -174,11 +174,12 @@ final class Shrinker {
 
   private void plainLimits() {
     SimConfig plain = SimConfig.plain();
-    for (String name : Limits.names()) {
+    for (String name : ConfigParameters.names()) {
       boolean counted = name.equals("servers") || name.equals("observer-ids");
-      boolean differs = Limits.get(best.config(), name) != Limits.get(plain, name);
+      boolean differs =
+          ConfigParameters.get(best.config(), name) != ConfigParameters.get(plain, name);
       if (differs && !counted && !name.equals("safety-nanos") && !name.equals("clients")) {
-        accept(limit(name, Limits.get(plain, name)));
+        accept(limit(name, ConfigParameters.get(plain, name)));
       }
     }
   }
@@ -191,7 +192,8 @@ final class Shrinker {
       Scenario fewer = limit("observer-ids", 0);
       fewer =
           fewer.withConfig(
-              Limits.with(Limits.with(fewer.config(), "spares", 0), "servers", servers));
+              ConfigParameters.with(
+                  ConfigParameters.with(fewer.config(), "spares", 0), "servers", servers));
       List<Step> steps = new ArrayList<>(best.steps());
       int last = servers;
       steps.removeIf(step -> !step.isPossibleWith(last));
@@ -254,7 +256,7 @@ final class Shrinker {
     for (int i = 0; i < best.steps().size(); i++) {
       for (int value = 0; value < best.steps().get(i).values().size(); value++) {
         Step step = best.steps().get(i);
-        for (String plain : step.verb().plainValues(value)) {
+        for (String plain : step.kind().plainValues(value)) {
           if (plain.equals(step.values().get(value))
               || accept(replaced(i, step.with(value, plain)))) {
             break;

@@ -72,7 +72,7 @@ final class SimClient {
   }
 
   private final Simulation simulation;
-  private final World world;
+  private final Scheduler scheduler;
   private final SimConfig config;
   private final int id;
   private final Xoshiro256 random;
@@ -89,10 +89,10 @@ final class SimClient {
 
   private long timeoutMillis;
   private boolean closing;
-  private final TreeMap<Long, Call> outstanding = new TreeMap<>();
+  private final TreeMap<Long, ClientCall> outstanding = new TreeMap<>();
   private final TreeMap<Long, Watch> watches = new TreeMap<>();
   private final TreeMap<Long, Watch> watchOfCall = new TreeMap<>();
-  private final List<LastingWatch> lastingWatches = new ArrayList<>();
+  private final List<PersistentWatch> lastingWatches = new ArrayList<>();
   private long connectedAtZxid;
   private long nextWatch = 1;
   private ClientNetwork.@Nullable Connection connection;
@@ -105,21 +105,21 @@ final class SimClient {
   /** Whether restarts that earlier deaths have scheduled are cancelled. */
   private boolean silenced;
 
-  SimClient(Simulation simulation, World world, SimConfig config, int index) {
+  SimClient(Simulation simulation, Scheduler scheduler, SimConfig config, int index) {
     this.simulation = simulation;
-    this.world = world;
+    this.scheduler = scheduler;
     this.config = config;
     this.id = SimConfig.CLIENT_ID_BASE + index;
-    this.random = world.random("client/" + id);
+    this.random = scheduler.random("client/" + id);
     long rate = config.clockRatePpm();
     this.clock =
         new SimClock(
-            world,
+            scheduler,
             random.between(0, 1_000_000) * SimConfig.SECOND,
             rate == 0 ? 0 : random.between(-rate, rate),
             0);
-    this.workload = new Workload(id, world.random("workload/" + id));
-    this.lockUser = new LockUser(simulation, this, workload, world.random("lock/" + id));
+    this.workload = new Workload(id, scheduler.random("workload/" + id));
+    this.lockUser = new LockUser(simulation, this, workload, scheduler.random("lock/" + id));
     this.timeoutMillis = config.sessionTimeoutMillis();
   }
 
@@ -160,7 +160,7 @@ final class SimClient {
   }
 
   boolean isPaused() {
-    return world.now() < pausedUntilNanos || !backlog.isEmpty();
+    return scheduler.now() < pausedUntilNanos || !backlog.isEmpty();
   }
 
   /** The server that it is connected to; 0 if there is none. */
@@ -174,7 +174,7 @@ final class SimClient {
   }
 
   /** The session and the identities with which the call was made. */
-  ReferenceModel.Asker asker(Call call) {
+  ReferenceModel.Asker asker(ClientCall call) {
     return new ReferenceModel.Asker(call.session, workload.identities());
   }
 
@@ -196,7 +196,7 @@ final class SimClient {
     for (Machine server : simulation.machines()) {
       servers.add(String.valueOf(server.id()));
     }
-    Xoshiro256 own = world.random("session/" + id + "/" + incarnation);
+    Xoshiro256 own = scheduler.random("session/" + id + "/" + incarnation);
     machine =
         new SessionMachine(
             new SessionConfig(
@@ -212,16 +212,16 @@ final class SimClient {
 
   private void addWatch() {
     boolean recursive = random.chance(2, 3);
-    LastingWatch watch =
-        new LastingWatch(
+    PersistentWatch watch =
+        new PersistentWatch(
             nextWatch++,
             workload.watched(recursive),
             recursive ? WatchKind.PERSISTENT_RECURSIVE : WatchKind.PERSISTENT);
     lastingWatches.add(watch);
-    Call call = workload.addWatch();
+    ClientCall call = workload.addWatch();
     call.then =
         () -> {
-          if (call.outcome == Call.Outcome.ANSWERED && call.result instanceof OpResult.Done) {
+          if (call.outcome == ClientCall.Outcome.ANSWERED && call.result instanceof OpResult.Done) {
             watch.held = true;
             watch.toldZxid = Math.max(watch.toldZxid, call.zxid);
           } else {
@@ -236,7 +236,7 @@ final class SimClient {
             Long.MAX_VALUE));
   }
 
-  List<LastingWatch> lastingWatches() {
+  List<PersistentWatch> lastingWatches() {
     return lastingWatches;
   }
 
@@ -248,7 +248,7 @@ final class SimClient {
   /** Kills the process. A new one starts later with a new session. */
   void die(long downTimeNanos) {
     end();
-    world.after(
+    scheduler.after(
         downTimeNanos,
         () -> {
           if (!silenced) {
@@ -276,8 +276,9 @@ final class SimClient {
     pausedUntilNanos = 0;
     backlog.clear();
     sessionGone();
-    for (Call call : List.copyOf(outstanding.values())) {
-      finish(call, call.write != null ? Call.Outcome.UNKNOWN : Call.Outcome.NOT_APPLIED);
+    for (ClientCall call : List.copyOf(outstanding.values())) {
+      finish(
+          call, call.write != null ? ClientCall.Outcome.UNKNOWN : ClientCall.Outcome.NOT_APPLIED);
     }
   }
 
@@ -289,8 +290,8 @@ final class SimClient {
   }
 
   void pause(long nanos) {
-    pausedUntilNanos = Math.max(pausedUntilNanos, world.now() + nanos);
-    world.at(pausedUntilNanos, this::resume);
+    pausedUntilNanos = Math.max(pausedUntilNanos, scheduler.now() + nanos);
+    scheduler.at(pausedUntilNanos, this::resume);
   }
 
   void wake() {
@@ -299,14 +300,14 @@ final class SimClient {
   }
 
   private void resume() {
-    if (world.now() < pausedUntilNanos) {
+    if (scheduler.now() < pausedUntilNanos) {
       return;
     }
     long now = incarnation;
     if (random.chance(1, 2)) {
       backlog.addFirst(() -> run(new SessionInput.Tick()));
     }
-    while (now == incarnation && !backlog.isEmpty() && world.now() >= pausedUntilNanos) {
+    while (now == incarnation && !backlog.isEmpty() && scheduler.now() >= pausedUntilNanos) {
       backlog.removeFirst().run();
     }
     if (now == incarnation && machine != null) {
@@ -325,7 +326,7 @@ final class SimClient {
       if (server == 0 || each.id() == server) {
         ClientNetwork network = simulation.clientNetwork();
         network.block(id, each.id(), out, in);
-        world.after(nanos, () -> network.unblock(id, each.id(), out, in));
+        scheduler.after(nanos, () -> network.unblock(id, each.id(), out, in));
       }
     }
   }
@@ -334,7 +335,7 @@ final class SimClient {
 
   private void think() {
     long now = incarnation;
-    world.after(
+    scheduler.after(
         random.around(simulation.thinkNanos()),
         () -> {
           if (now != incarnation) {
@@ -402,18 +403,18 @@ final class SimClient {
     step(new SessionInput.Close(clock.monotonicNanos() + 3 * SimConfig.SECOND));
   }
 
-  void submit(Call call) {
+  void submit(ClientCall call) {
     if (machine == null || closing) {
       return;
     }
     simulation.called(this);
-    call.calledAtNanos = world.now();
+    call.calledAtNanos = scheduler.now();
     call.acknowledgedBefore = simulation.acknowledgedZxid();
     outstanding.put(call.number, call);
-    if (world.trace().isPrinted()) {
-      world.trace().add(world.now(), Trace.Kind.CALL, id, call.number, 0, call.toString());
+    if (scheduler.trace().isPrinted()) {
+      scheduler.trace().add(scheduler.now(), Trace.Kind.CALL, id, call.number, 0, call.toString());
     } else {
-      world.trace().add(world.now(), Trace.Kind.CALL, id, call.number, 0);
+      scheduler.trace().add(scheduler.now(), Trace.Kind.CALL, id, call.number, 0);
     }
     for (Checker checker : simulation.checkers()) {
       checker.called(this, call);
@@ -425,7 +426,7 @@ final class SimClient {
     step(new SessionInput.Submit(call, request(call), deadline));
   }
 
-  private SessionRequest request(Call call) {
+  private SessionRequest request(ClientCall call) {
     if (call.write != null) {
       return new SessionRequest.Write(call.write);
     }
@@ -442,29 +443,29 @@ final class SimClient {
   }
 
   /** Returns the watch that this answered call has set, or null. */
-  @Nullable Watch left(Call call) {
+  @Nullable Watch left(ClientCall call) {
     Watch watch = watchOfCall.get(call.number);
     return watch != null && watch.left ? watch : null;
   }
 
-  private void finish(Call call, Call.Outcome outcome) {
+  private void finish(ClientCall call, ClientCall.Outcome outcome) {
     outstanding.remove(call.number);
     call.outcome = outcome;
-    if (outcome == Call.Outcome.UNKNOWN) {
-      world.marks().hit(Mark.OUTCOME_UNKNOWN);
+    if (outcome == ClientCall.Outcome.UNKNOWN) {
+      scheduler.coverage().hit(CoveragePoint.OUTCOME_UNKNOWN);
     }
-    if (world.trace().isPrinted()) {
-      world
+    if (scheduler.trace().isPrinted()) {
+      scheduler
           .trace()
           .add(
-              world.now(),
+              scheduler.now(),
               Trace.Kind.ANSWER,
               id,
               call.number,
               call.zxid,
               outcome + " " + call.result);
     } else {
-      world.trace().add(world.now(), Trace.Kind.ANSWER, id, call.number, call.zxid);
+      scheduler.trace().add(scheduler.now(), Trace.Kind.ANSWER, id, call.number, call.zxid);
     }
     simulation.answered(this, call);
     call.then.run();
@@ -477,7 +478,7 @@ final class SimClient {
     if (machine == null) {
       return;
     }
-    if (world.now() < pausedUntilNanos) {
+    if (scheduler.now() < pausedUntilNanos) {
       backlog.add(() -> step(input));
       return;
     }
@@ -513,7 +514,7 @@ final class SimClient {
     long due = machine.nextTickNanos() - clock.monotonicNanos();
     // The clock may be 5 % slow or fast, so check a little early and then at the exact time.
     long delay = due <= 0 ? 1_000 : Math.min(due - due / 16 + 1_000, SimConfig.SECOND);
-    world.after(
+    scheduler.after(
         delay,
         () -> {
           if (mine == timer && now == incarnation && machine != null && !isPaused()) {
@@ -535,24 +536,24 @@ final class SimClient {
       }
     } else if (output instanceof SessionOutput.Disconnect) {
       if (connection != null) {
-        world.trace().add(world.now(), Trace.Kind.CONNECTION, id, 0, 0);
+        scheduler.trace().add(scheduler.now(), Trace.Kind.CONNECTION, id, 0, 0);
         connection.closeByClient();
         connection = null;
       }
     } else if (output instanceof SessionOutput.Complete complete) {
-      completed((Call) complete.handle(), complete.outcome());
+      completed((ClientCall) complete.handle(), complete.outcome());
     } else if (output instanceof WatchNotice notice) {
       notified(notice);
     } else if (output instanceof SessionOutput.SessionBegan began) {
       sessionId = began.sessionId();
       answeringSession = sessionId;
       timeoutMillis = began.timeoutMillis();
-      world.trace().add(world.now(), Trace.Kind.SESSION, id, sessionId, 0, "began");
+      scheduler.trace().add(scheduler.now(), Trace.Kind.SESSION, id, sessionId, 0, "began");
     } else if (output instanceof SessionOutput.SessionEnded ended) {
-      world
+      scheduler
           .trace()
           .add(
-              world.now(),
+              scheduler.now(),
               Trace.Kind.SESSION,
               id,
               ended.sessionId(),
@@ -566,17 +567,17 @@ final class SimClient {
       if (changed.cause().contains("server fault")) {
         throw new Violation("Z13 OnlyLegalMessages", id, changed.cause());
       }
-      world
+      scheduler
           .trace()
           .add(
-              world.now(),
+              scheduler.now(),
               Trace.Kind.SESSION,
               id,
               sessionId,
               2 + changed.to().ordinal(),
               changed.to() + ": " + changed.cause());
       if (changed.to() == SessionState.LOST) {
-        world.marks().hit(Mark.LOST);
+        scheduler.coverage().hit(CoveragePoint.LOST);
       }
     } else if (output instanceof SessionOutput.Closed) {
       die(random.between(1, 300) * MILLI);
@@ -585,10 +586,12 @@ final class SimClient {
 
   private void requireEnded(long session) {
     if (Zxid.epoch(session) == 0) {
-      world.marks().hit(Mark.ONLY_READ); // known to one server only, while the disks were full
+      scheduler
+          .coverage()
+          .hit(CoveragePoint.ONLY_READ); // known to one server only, while the disks were full
       return;
     }
-    ReferenceModel.Session known = simulation.ghost().model().session(session);
+    ReferenceModel.Session known = simulation.oracle().model().session(session);
     if (known == null || known.isOpen()) {
       throw new Violation(
           "E8 ExpiredOnlyIfEnded", id, String.format("session 0x%x is open", session));
@@ -613,7 +616,7 @@ final class SimClient {
                   @Override
                   public void opened() {
                     if (now == incarnation) {
-                      world.trace().add(world.now(), Trace.Kind.CONNECTION, id, dialled, 1);
+                      scheduler.trace().add(scheduler.now(), Trace.Kind.CONNECTION, id, dialled, 1);
                       connectedAtZxid = simulation.acknowledgedZxid();
                       run(new SessionInput.Connected(number));
                     }
@@ -635,15 +638,17 @@ final class SimClient {
                   @Override
                   public void closed(String reason) {
                     if (now == incarnation) {
-                      world.trace().add(world.now(), Trace.Kind.CONNECTION, id, dialled, 0, reason);
+                      scheduler
+                          .trace()
+                          .add(scheduler.now(), Trace.Kind.CONNECTION, id, dialled, 0, reason);
                       run(new SessionInput.Disconnected(number, reason));
                     }
                   }
                 });
   }
 
-  private void completed(Call call, SessionOutput.Outcome outcome) {
-    if (call.outcome != Call.Outcome.PENDING) {
+  private void completed(ClientCall call, SessionOutput.Outcome outcome) {
+    if (call.outcome != ClientCall.Outcome.PENDING) {
       throw new Violation("C2 OneAnswerPerCall", id, call + " ends twice");
     }
     call.session = answeringSession;
@@ -654,13 +659,13 @@ final class SimClient {
       boolean unknown =
           call.result instanceof OpResult.Failure failure
               && failure.code() == ErrorCode.OUTCOME_UNKNOWN;
-      finish(call, unknown ? Call.Outcome.UNKNOWN : Call.Outcome.ANSWERED);
+      finish(call, unknown ? ClientCall.Outcome.UNKNOWN : ClientCall.Outcome.ANSWERED);
     } else if (outcome instanceof SessionOutput.Unanswered unanswered) {
       finish(
           call,
           unanswered.reason() == SessionOutput.Reason.OUTCOME_UNKNOWN
-              ? Call.Outcome.UNKNOWN
-              : Call.Outcome.NOT_APPLIED);
+              ? ClientCall.Outcome.UNKNOWN
+              : ClientCall.Outcome.NOT_APPLIED);
     }
   }
 
@@ -668,7 +673,7 @@ final class SimClient {
    * Records the watch that a read has set. The answer decides whether there is one, and of which
    * kind.
    */
-  private void leave(Call call) {
+  private void leave(ClientCall call) {
     Watch watch = watchOfCall.get(call.number);
     if (watch == null || call.result instanceof OpResult.Failure) {
       return;
@@ -689,26 +694,26 @@ final class SimClient {
   private void notified(WatchNotice notice) {
     OpResult.Failure refusal = notice.refusal();
     if (refusal != null) {
-      if (notice.listener() instanceof LastingWatch watch
+      if (notice.listener() instanceof PersistentWatch watch
           && !watch.held
-          && Call.isForMemory(refusal)) {
+          && ClientCall.isForMemory(refusal)) {
         return; // R16 checks the answer to the call that adds it
       }
-      throw new Violation("W4 EveryChangeIsTold", id, "a watch is refused: " + notice);
+      throw new Violation("W4 EveryChangeIsDelivered", id, "a watch is refused: " + notice);
     }
     WatchEvent event = notice.event();
     if (event != null) {
       simulation.checkers().forEach(checker -> checker.notified(this, event));
     }
-    if (notice.listener() instanceof LastingWatch lasting) {
+    if (notice.listener() instanceof PersistentWatch lasting) {
       told(lasting, event);
       return;
     }
     Watch watch = (Watch) notice.listener();
     long zxid = event == null ? 0 : event.zxid();
-    world.trace().add(world.now(), Trace.Kind.EVENT, id, watch.id, zxid, watch.path);
+    scheduler.trace().add(scheduler.now(), Trace.Kind.EVENT, id, watch.id, zxid, watch.path);
     if (event != null) {
-      world.marks().hit(Mark.WATCH_FIRED);
+      scheduler.coverage().hit(CoveragePoint.WATCH_FIRED);
       for (Checker checker : simulation.checkers()) {
         checker.fired(this, watch, zxid);
       }
@@ -721,9 +726,9 @@ final class SimClient {
     }
   }
 
-  private void told(LastingWatch watch, @Nullable WatchEvent event) {
+  private void told(PersistentWatch watch, @Nullable WatchEvent event) {
     long zxid = event == null ? 0 : event.zxid();
-    world.trace().add(world.now(), Trace.Kind.EVENT, id, watch.id, zxid, watch.path);
+    scheduler.trace().add(scheduler.now(), Trace.Kind.EVENT, id, watch.id, zxid, watch.path);
     if (event == null) {
       for (Checker checker : simulation.checkers()) {
         checker.resynced(this, watch);
@@ -731,7 +736,7 @@ final class SimClient {
       return;
     }
     if (zxid <= connectedAtZxid) {
-      world.marks().hit(Mark.TOLD_FROM_HISTORY);
+      scheduler.coverage().hit(CoveragePoint.TOLD_FROM_HISTORY);
     }
     for (Checker checker : simulation.checkers()) {
       checker.told(this, watch, event);

@@ -15,7 +15,7 @@ final class SimClock implements NodeClock {
   /** Longer than any session timeout, so that no countdown spans two jumps. */
   private static final long LEAP_EVERY_NANOS = 5_000_000_000L;
 
-  private final World world;
+  private final Scheduler scheduler;
   private final long originNanos;
   private final long ratePpm;
   private long leapsNanos;
@@ -28,8 +28,8 @@ final class SimClock implements NodeClock {
    */
   private long wallErrorMillisMax = Long.MAX_VALUE;
 
-  SimClock(World world, long originNanos, long ratePpm, long wallErrorMillis) {
-    this.world = world;
+  SimClock(Scheduler scheduler, long originNanos, long ratePpm, long wallErrorMillis) {
+    this.scheduler = scheduler;
     this.originNanos = originNanos;
     this.ratePpm = ratePpm;
     this.wallErrorMillis = wallErrorMillis;
@@ -37,7 +37,7 @@ final class SimClock implements NodeClock {
 
   @Override
   public long monotonicNanos() {
-    long true0 = world.now();
+    long true0 = scheduler.now();
     return originNanos
         + leapsNanos
         + true0
@@ -47,18 +47,18 @@ final class SimClock implements NodeClock {
 
   @Override
   public long wallMillis() {
-    return WALL_ORIGIN_MILLIS + wallErrorMillis + world.now() / NANOS_PER_MILLI;
+    return WALL_ORIGIN_MILLIS + wallErrorMillis + scheduler.now() / NANOS_PER_MILLI;
   }
 
   /** Whether the last leap was long enough ago. */
   boolean mayLeap() {
-    return world.now() - lastLeapNanos >= LEAP_EVERY_NANOS;
+    return scheduler.now() - lastLeapNanos >= LEAP_EVERY_NANOS;
   }
 
   /** The monotonic clock leaps ahead, as after a suspended virtual machine. */
   void leap(long nanos) {
     leapsNanos += nanos;
-    lastLeapNanos = world.now();
+    lastLeapNanos = scheduler.now();
   }
 
   /** The wall clock is set, ahead or back. */

@@ -18,7 +18,7 @@ final class SimLogThread {
 
   private final Machine machine;
   private final Simulation simulation;
-  private final World world;
+  private final Scheduler scheduler;
   private final SimConfig config;
   private final int id;
   private final Xoshiro256 random;
@@ -34,7 +34,7 @@ final class SimLogThread {
   SimLogThread(Machine machine) {
     this.machine = machine;
     simulation = machine.simulation();
-    world = machine.world();
+    scheduler = machine.scheduler();
     config = machine.config();
     id = machine.id();
     random = machine.random();
@@ -90,7 +90,7 @@ final class SimLogThread {
   /** Lets the log thread process all pending work as one batch, and repeats while there is more. */
   private void work(long ofIncarnation) {
     if (mustWaitForRoom()) {
-      world.marks().hit(Mark.DISK_FULL_WAITS);
+      scheduler.coverage().hit(CoveragePoint.DISK_FULL_WAITS);
       machine.node().storageDone(List.of(new Input.SpaceMeasured(0)));
       machine.process().turn();
       workAfter(ofIncarnation, 100 * MILLI);
@@ -98,18 +98,23 @@ final class SimLogThread {
     }
     List<Effect.Storage> batch = List.copyOf(submitted);
     submitted.clear();
-    world
+    scheduler
         .trace()
-        .add(world.now(), Trace.Kind.DISK, id, batch.size(), machine.disk().files().operations());
+        .add(
+            scheduler.now(),
+            Trace.Kind.DISK,
+            id,
+            batch.size(),
+            machine.disk().files().operations());
     List<Input> done = worker.execute(batch);
     if (!done.isEmpty()) {
       // Keep the order, however long each handover takes.
-      lastDoneNanos = Math.max(lastDoneNanos, world.now() + random.below(300_000));
+      lastDoneNanos = Math.max(lastDoneNanos, scheduler.now() + random.below(300_000));
       machine
           .process()
           .later(
               ofIncarnation,
-              lastDoneNanos - world.now(),
+              lastDoneNanos - scheduler.now(),
               () -> {
                 machine.node().storageDone(done);
                 machine.process().turn();

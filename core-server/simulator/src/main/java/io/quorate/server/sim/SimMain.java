@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *   --from S          the first of them
  *   --preset P        calm, net, crash, disk, clock, sync-storm, session, slow-disk, rot, divergence,
  *                     low-disk, wire, damage, losses, limits, swarm; all: in turn (default)
- *   --mutant M        with a deliberate mistake, see MutantHunt
+ *   --mutant M        with a deliberate mistake, see ServerMutant
  *   --threads T       seeds at a time; 1 (default) or more
  *   --keep-going      do not stop at the first failure
  *
@@ -59,7 +59,7 @@ public final class SimMain {
       status =
           missing.isEmpty()
               ? main.run() ? 0 : 1
-              : MutantHunt.of(missing).mutant().run(SimMain.class, List.of(args));
+              : ServerMutant.of(missing).mutant().run(SimMain.class, List.of(args));
     } catch (IllegalArgumentException e) {
       System.err.println(e.getMessage());
       status = 2;
@@ -117,7 +117,8 @@ public final class SimMain {
       }
       return result.passed();
     }
-    return new Batch(new Batch.Plan(from, count, minutes * 60, preset, threads, keepGoing), out)
+    return new SeedBatch(
+            new SeedBatch.Plan(from, count, minutes * 60, preset, threads, keepGoing), out)
         .run();
   }
 
@@ -154,7 +155,7 @@ public final class SimMain {
 
   private void tell(RunResult result) {
     out.println(result.config());
-    out.println("marks: " + result.marks());
+    out.println("marks: " + result.coverage());
     out.println(result);
     if (result.violation() != null && result.violation().getCause() != null) {
       result.violation().getCause().printStackTrace(out);

@@ -17,7 +17,7 @@ import java.util.Iterator;
 final class SimSnapshotThread implements SnapshotPort {
 
   private final Machine machine;
-  private final World world;
+  private final Scheduler scheduler;
   private final Xoshiro256 random;
 
   private final Storage storage;
@@ -26,7 +26,7 @@ final class SimSnapshotThread implements SnapshotPort {
 
   SimSnapshotThread(Machine machine, Storage storage) {
     this.machine = machine;
-    world = machine.world();
+    scheduler = machine.scheduler();
     random = machine.random();
     this.storage = storage;
     ofIncarnation = machine.incarnation();
@@ -34,8 +34,8 @@ final class SimSnapshotThread implements SnapshotPort {
 
   /** Runs the actions one at a time, in order. */
   private void next(Runnable action) {
-    lastDoneNanos = Math.max(lastDoneNanos, world.now()) + machine.disk().delay();
-    world.at(lastDoneNanos, () -> machine.process().run(ofIncarnation, action));
+    lastDoneNanos = Math.max(lastDoneNanos, scheduler.now()) + machine.disk().delay();
+    scheduler.at(lastDoneNanos, () -> machine.process().run(ofIncarnation, action));
   }
 
   @Override
@@ -59,7 +59,7 @@ final class SimSnapshotThread implements SnapshotPort {
     SnapshotThread.verify(view, meta);
     boolean counted = sink.commit();
     if (counted) {
-      world.marks().hit(Mark.SNAPSHOT_TAKEN);
+      scheduler.coverage().hit(CoveragePoint.SNAPSHOT_TAKEN);
     }
     machine
         .process()

@@ -49,13 +49,13 @@ final class Simulation {
   private static final long RACE_EVERY_NANOS = 8 * SimConfig.MILLI;
   private static final int RACES_MAX = 80;
 
-  private final World world;
+  private final Scheduler scheduler;
   private final SimConfig config;
   private final List<Machine> machines = new ArrayList<>();
   private final List<SimClient> clients = new ArrayList<>();
   private final List<Checker> checkers = new ArrayList<>();
   private final Operator operator;
-  private final Ghost ghost;
+  private final Oracle oracle;
   private final PeerNetwork network;
   private final ClientNetwork clientNetwork;
   private final FaultInjector faults;
@@ -77,58 +77,61 @@ final class Simulation {
   private final List<Step> called = new ArrayList<>();
 
   private Simulation(
-      World world, SimConfig config, @Nullable Function<Stage, Application> program) {
-    this.world = world;
+      Scheduler scheduler,
+      SimConfig config,
+      @Nullable Function<SimEnvironment, Application> program) {
+    this.scheduler = scheduler;
     this.config = config;
-    random = world.random("phases");
+    random = scheduler.random("phases");
     Machine[] byId = new Machine[config.servers() + 1];
     for (int id = 1; id <= config.servers(); id++) {
-      byId[id] = new Machine(this, world, config, id);
+      byId[id] = new Machine(this, scheduler, config, id);
       machines.add(byId[id]);
     }
-    network = new PeerNetwork(world, config, byId);
-    clientNetwork = new ClientNetwork(world, config, byId, checkers);
+    network = new PeerNetwork(scheduler, config, byId);
+    clientNetwork = new ClientNetwork(scheduler, config, byId, checkers);
     operator = new Operator(this, config);
     checkers.add(operator);
-    ghost = new Ghost(world, machines, checkers, operator);
+    oracle = new Oracle(scheduler, machines, checkers, operator);
     expiryNotTooLate = new ExpiryNotTooLate(this);
-    checkers.add(new OneLeaderPerEpoch(world));
+    checkers.add(new OneLeaderPerEpoch(scheduler));
     checkers.add(new EntriesHaveOneAuthor());
-    checkers.add(new LeadersAreWhole());
-    checkers.add(new ObserversOnlyFollow(world, operator));
+    checkers.add(new LeaderLogIsIntact());
+    checkers.add(new ObserversOnlyFollow(scheduler, operator));
     checkers.add(new LeadersHearAQuorum(config.servers(), operator));
     checkers.add(new FollowersHoldAPrefix(machines));
     checkers.add(new OneServerAtATime());
-    checkers.add(new LeaderCompleteness(ghost));
-    checkers.add(new TruncateNeverBelowCommitted(ghost));
-    checkers.add(new RecoveryKeepsDurable(ghost));
+    checkers.add(new LeaderCompleteness(oracle));
+    checkers.add(new TruncateNeverBelowCommitted(oracle));
+    checkers.add(new RecoveryKeepsDurable(oracle));
     checkers.add(
         new SnapshotsOutliveLogs(config.diskReserveBytes() > 0 ? 1 : config.snapshotsKept()));
-    checkers.add(new Monotone());
-    checkers.add(new AppliedIsCommitted(ghost));
-    checkers.add(new SessionsEndForGood(world, ghost));
+    checkers.add(new EpochsNeverDecrease());
+    checkers.add(new AppliedIsCommitted(oracle));
+    checkers.add(new SessionsEndForGood(scheduler, oracle));
     checkers.add(new ClientSignalsLostBeforeExpiry(this));
-    checkers.add(new ExpiryNotEarly(ghost));
+    checkers.add(new ExpiryNotEarly(oracle));
     checkers.add(expiryNotTooLate);
     checkers.add(new RefusalsOnlyOfGrowth(this));
-    checkers.add(new CeilingHolds(this));
-    checkers.add(new RepliesMatchModel(world, ghost));
+    checkers.add(new MemoryCeilingHolds(this));
+    checkers.add(new RepliesMatchModel(scheduler, oracle));
     checkers.add(new SessionOrder());
     checkers.add(new LinearizableReads(this));
     checkers.add(new WritesInRealTime());
-    checkers.add(new ViewsAreRecent(ghost, timeoutNanos()));
-    checkers.add(new WatchBeforeRead(world, ghost));
-    checkers.add(new EveryChangeIsTold(world, ghost));
-    checkers.add(new EventsMatchModel(world, ghost));
-    checkers.add(new ExactlyOnce(ghost));
-    checkers.add(new FenceNeverGoesBack(world));
+    checkers.add(new ViewsAreRecent(oracle, timeoutNanos()));
+    checkers.add(new WatchBeforeRead(scheduler, oracle));
+    checkers.add(new EveryChangeIsDelivered(scheduler, oracle));
+    checkers.add(new EventsMatchModel(scheduler, oracle));
+    checkers.add(new ExactlyOnce(oracle));
+    checkers.add(new FenceNeverGoesBack(scheduler));
     for (int i = 0; i < config.clients(); i++) {
-      clients.add(new SimClient(this, world, config, i));
+      clients.add(new SimClient(this, scheduler, config, i));
     }
-    faults = new FaultInjector(this, world, config);
-    application = program == null ? null : program.apply(new Stage(this, world, config));
+    faults = new FaultInjector(this, scheduler, config);
+    application =
+        program == null ? null : program.apply(new SimEnvironment(this, scheduler, config));
     if (application != null) {
-      checkers.add(new Stage.Expiries(application));
+      checkers.add(new SimEnvironment.Expiries(application));
       machines.forEach(each -> each.clock().keepWall(WALL_ERROR_MILLIS_OF_APPLICATION));
     }
   }
@@ -150,22 +153,22 @@ final class Simulation {
   static RunResult run(
       SimConfig config,
       long seed,
-      @Nullable Function<Stage, Application> program,
+      @Nullable Function<SimEnvironment, Application> program,
       @Nullable PrintStream log) {
-    World world = new World(seed, log);
-    return new Simulation(world, config, program).run(run -> run.faults.start(), true);
+    Scheduler scheduler = new Scheduler(seed, log);
+    return new Simulation(scheduler, config, program).run(run -> run.faults.start(), true);
   }
 
   /** Runs a scenario. If it names a mutant, this JVM must have that mutant. */
   static RunResult run(Scenario scenario, @Nullable PrintStream log) {
-    World world = new World(scenario.seed(), scenario.evenDelays(), log);
-    return new Simulation(world, scenario.config(), null).run(scenario::begin, true);
+    Scheduler scheduler = new Scheduler(scenario.seed(), scenario.evenDelays(), log);
+    return new Simulation(scheduler, scenario.config(), null).run(scenario::begin, true);
   }
 
   /** Runs a scenario only until its faults end, so later violations are not detected. */
   static RunResult runFaultsOnly(Scenario scenario) {
-    World world = new World(scenario.seed(), scenario.evenDelays(), null);
-    return new Simulation(world, scenario.config(), null).run(scenario::begin, false);
+    Scheduler scheduler = new Scheduler(scenario.seed(), scenario.evenDelays(), null);
+    return new Simulation(scheduler, scenario.config(), null).run(scenario::begin, false);
   }
 
   private RunResult run(Consumer<Simulation> faultsToCome, boolean heals) {
@@ -176,7 +179,7 @@ final class Simulation {
         heal();
       }
       if (heals && application == null) {
-        new Successions(world).run();
+        new RefoundingPhase(scheduler).run();
       }
     } catch (Violation e) {
       violation = e;
@@ -184,16 +187,16 @@ final class Simulation {
       violation = new Violation("SimulatorWorks", 0, e.toString(), e);
     }
     return new RunResult(
-        world.seed(),
+        scheduler.seed(),
         config,
         violation,
-        world.steps(),
-        world.trace().count(),
-        world.now(),
-        world.now() - foundedAtNanos,
-        world.trace().hash(),
-        ghost.size(),
-        world.marks(),
+        scheduler.steps(),
+        scheduler.trace().count(),
+        scheduler.now(),
+        scheduler.now() - foundedAtNanos,
+        scheduler.trace().hash(),
+        oracle.size(),
+        scheduler.coverage(),
         done,
         called);
   }
@@ -202,14 +205,14 @@ final class Simulation {
   private void suffer(Consumer<Simulation> faultsToCome) {
     phase(0);
     for (Machine machine : machines) {
-      world.after(random.between(1, 300) * SimConfig.MILLI, machine::start);
+      scheduler.after(random.between(1, 300) * SimConfig.MILLI, machine::start);
     }
     settle("L1 FoundsItself", WARM_UP_NANOS_MAX, () -> leader() != null);
     found();
 
     phase(1);
     callsMax = config.calls() / (application == null ? 1 : FEWER_CALLS_WITH_APPLICATION);
-    foundedAtNanos = world.now();
+    foundedAtNanos = scheduler.now();
     for (SimClient client : clients) {
       client.start();
     }
@@ -218,16 +221,17 @@ final class Simulation {
     }
     faultsToCome.accept(this);
     long end =
-        world.now() + config.safetyNanos() / (application == null ? 1 : SHORTER_WITH_APPLICATION);
-    world.at(end, () -> {});
+        scheduler.now()
+            + config.safetyNanos() / (application == null ? 1 : SHORTER_WITH_APPLICATION);
+    scheduler.at(end, () -> {});
     if (config.calls() > 0) {
-      race(world.random("races"), end, RACES_MAX);
+      race(scheduler.random("races"), end, RACES_MAX);
     }
-    while (world.now() < end) {
+    while (scheduler.now() < end) {
       step();
     }
     faults.stop();
-    lostSinceNanos = world.now();
+    lostSinceNanos = scheduler.now();
   }
 
   /** Heals some servers and then all of them, and requires the ensemble to recover. */
@@ -235,7 +239,7 @@ final class Simulation {
     phase(2);
     callsMax = 0;
     if (config.faults().overBudget() && isPastHelp()) {
-      world.marks().hit(Mark.EXCUSED);
+      scheduler.coverage().hit(CoveragePoint.EXCUSED);
       return;
     }
     if (application != null) {
@@ -266,7 +270,7 @@ final class Simulation {
     settle(
         "L2 AllComeToRest",
         SETTLE_NANOS_MAX,
-        () -> isAtRest(members()) && operator.isDone() && world.now() > faultsEndNanos);
+        () -> isAtRest(members()) && operator.isDone() && scheduler.now() > faultsEndNanos);
     settle("R32 RemovedServersStop", SETTLE_NANOS_MAX, this::haveRemovedServersStopped);
     for (Machine machine : machines) {
       if (!machine.isMember()) {
@@ -289,9 +293,9 @@ final class Simulation {
     for (Machine machine : machines) {
       machine.die(random.chance(1, 2));
     }
-    world.marks().hit(Mark.ALL_DEAD);
+    scheduler.coverage().hit(CoveragePoint.ALL_DEAD);
     for (Machine machine : members()) {
-      world.after(random.between(1, 500) * SimConfig.MILLI, machine::start);
+      scheduler.after(random.between(1, 500) * SimConfig.MILLI, machine::start);
     }
     settle("S5 SameAfterRestart", SETTLE_NANOS_MAX, () -> isAtRest(members()));
     for (Checker checker : checkers) {
@@ -361,18 +365,18 @@ final class Simulation {
     for (Machine machine : machines) {
       revive(machine);
     }
-    long end = world.now() + HOPELESS_NANOS;
-    world.at(end, () -> {});
-    while (world.now() < end) {
+    long end = scheduler.now() + HOPELESS_NANOS;
+    scheduler.at(end, () -> {});
+    while (scheduler.now() < end) {
       step();
     }
     long whole = machines.stream().filter(each -> each.counts() && !each.hasRot()).count();
     // A step that is not committed may need a voter whose disk is lost.
-    return whole < ghost.members().majority() || (operator.hasChanged() && leader() == null);
+    return whole < oracle.members().majority() || (operator.hasChanged() && leader() == null);
   }
 
   private void phase(int number) {
-    world.trace().add(world.now(), Trace.Kind.PHASE, 0, number, 0);
+    scheduler.trace().add(scheduler.now(), Trace.Kind.PHASE, 0, number, 0);
   }
 
   /**
@@ -380,10 +384,10 @@ final class Simulation {
    * leader's scan and its sweep.
    */
   private void race(Xoshiro256 own, long end, int left) {
-    world.after(
+    scheduler.after(
         own.around(RACE_EVERY_NANOS),
         () -> {
-          if (world.now() < end && left > 0) {
+          if (scheduler.now() < end && left > 0) {
             race(own, end, left - raceOnce(own));
           }
         });
@@ -394,8 +398,8 @@ final class Simulation {
     List<String> ending =
         leader == null
             ? List.of()
-            : ghost.model().leavable(leader.logTimeMillis() + RACE_AHEAD_MILLIS).stream()
-                .filter(path -> !path.startsWith(Stage.ROOT))
+            : oracle.model().leavable(leader.logTimeMillis() + RACE_AHEAD_MILLIS).stream()
+                .filter(path -> !path.startsWith(SimEnvironment.ROOT))
                 .toList();
     if (ending.isEmpty() ? !own.chance(1, 50) : own.chance(1, 4)) {
       return 0;
@@ -406,7 +410,7 @@ final class Simulation {
   }
 
   private void step() {
-    if (!world.step()) {
+    if (!scheduler.step()) {
       throw new Violation("L1 Progress", 0, "nothing will ever happen again");
     }
   }
@@ -419,12 +423,12 @@ final class Simulation {
     Machine leader = leader();
     NodeStatus status = leader == null ? null : leader.node().status();
     if (status == null || status.more().alarmZxid() == 0) {
-      alarmSinceNanos = world.now();
-    } else if (world.now() - alarmSinceNanos > ALARM_NANOS_MAX) {
-      alarmSinceNanos = world.now();
+      alarmSinceNanos = scheduler.now();
+    } else if (scheduler.now() - alarmSinceNanos > ALARM_NANOS_MAX) {
+      alarmSinceNanos = scheduler.now();
       for (Machine machine : machines) {
         if (machine.isUp() && machine.corruption().differs()) {
-          world.marks().hit(Mark.OPERATOR_RESTARTS);
+          scheduler.coverage().hit(CoveragePoint.OPERATOR_RESTARTS);
           machine.dieAndRestart(false, random.between(1, 500) * SimConfig.MILLI);
         }
       }
@@ -443,10 +447,10 @@ final class Simulation {
                             .anyMatch(other -> other != one && !one.knows(other.id())))
             .toList();
     if (lost.isEmpty()) {
-      lostSinceNanos = world.now();
-    } else if (world.now() - lostSinceNanos > LOST_NANOS_MAX) {
-      lostSinceNanos = world.now();
-      world.marks().hit(Mark.CONFIGURATION_UPDATED);
+      lostSinceNanos = scheduler.now();
+    } else if (scheduler.now() - lostSinceNanos > LOST_NANOS_MAX) {
+      lostSinceNanos = scheduler.now();
+      scheduler.coverage().hit(CoveragePoint.CONFIGURATION_UPDATED);
       lost.forEach(Machine::reconfigure);
     }
   }
@@ -455,14 +459,14 @@ final class Simulation {
    * Runs until {@code condition} holds. Reports a violation of {@code rule} if that takes too long.
    */
   private void settle(String rule, long nanosMax, BooleanSupplier condition) {
-    long end = world.now() + nanosMax;
+    long end = scheduler.now() + nanosMax;
     while (!condition.getAsBoolean()) {
-      if (world.now() >= end) {
+      if (scheduler.now() >= end) {
         throw new Violation(rule, 0, "not within " + nanosMax / SECOND + " s: " + describe());
       }
-      long next = world.now() + 10 * SimConfig.MILLI;
-      world.at(next, () -> {});
-      while (world.now() < next) {
+      long next = scheduler.now() + 10 * SimConfig.MILLI;
+      scheduler.at(next, () -> {});
+      while (scheduler.now() < next) {
         step();
       }
       operate();
@@ -488,7 +492,7 @@ final class Simulation {
     for (Machine machine : members()) {
       (machine.counts() && !machine.corruption().isAltered() ? counted : others).add(machine);
     }
-    int majority = ghost.members().majority();
+    int majority = oracle.members().majority();
     for (Machine machine : List.copyOf(counted)) {
       boolean disregarded =
           counted.stream().anyMatch(other -> other.record().disregards(machine.record()));
@@ -568,7 +572,7 @@ final class Simulation {
   /** Whether no znode is due for deletion at the leader's current log time. */
   private boolean isSwept() {
     Machine leader = leader();
-    return leader != null && ghost.model().leavable(leader.logTimeMillis()).isEmpty();
+    return leader != null && oracle.model().leavable(leader.logTimeMillis()).isEmpty();
   }
 
   /** Whether no server refuses writes for lack of disk space. */
@@ -593,8 +597,8 @@ final class Simulation {
       NodeStatus status = machine.node() == null ? null : machine.node().status();
       if (status == null
           || !status.serving()
-          || status.appliedZxid() != ghost.lastZxid()
-          || status.digest() != ghost.digestAt(ghost.lastZxid())
+          || status.appliedZxid() != oracle.lastZxid()
+          || status.digest() != oracle.digestAt(oracle.lastZxid())
           || status.more().alarmZxid() != 0) {
         return false;
       }
@@ -604,7 +608,7 @@ final class Simulation {
 
   private String describe() {
     StringBuilder text = new StringBuilder();
-    text.append(String.format("committed 0x%x", ghost.lastZxid()));
+    text.append(String.format("committed 0x%x", oracle.lastZxid()));
     for (Machine machine : machines) {
       text.append("; n").append(machine.id()).append(' ');
       if (machine.node() == null) {
@@ -654,8 +658,8 @@ final class Simulation {
 
   // --- what the parts ask ------------------------------------------------------------------------
 
-  World world() {
-    return world;
+  Scheduler scheduler() {
+    return scheduler;
   }
 
   /** An application's data is unbounded, so it must not be blamed for memory that stays full. */
@@ -675,8 +679,8 @@ final class Simulation {
     return checkers;
   }
 
-  Ghost ghost() {
-    return ghost;
+  Oracle oracle() {
+    return oracle;
   }
 
   PeerNetwork network() {
@@ -748,7 +752,7 @@ final class Simulation {
    * continue. The entry may be in its log or covered by its snapshot.
    */
   boolean allKnowLaterIncarnation(Machine server, HardState old) {
-    LogEntry later = ghost.lastNamingOtherIncarnation(server.id(), old);
+    LogEntry later = oracle.lastNamingOtherIncarnation(server.id(), old);
     return later != null
         && machines.stream()
             .filter(other -> other != server && operator.mayVote(other.id()))
@@ -778,17 +782,19 @@ final class Simulation {
   }
 
   /** Executes a step and records it. */
-  void act(Verb verb, Object... values) {
-    Step step = new Step(world.now() - foundedAtNanos, verb, values);
+  void act(StepKind kind, Object... values) {
+    Step step = new Step(scheduler.now() - foundedAtNanos, kind, values);
     done.add(step);
-    String text = world.trace().isPrinted() ? step.toString() : "";
-    world.trace().add(world.now(), Trace.Kind.FAULT, step.target(), verb.ordinal(), 0, text);
-    verb.apply(this, step.values());
-    faultsEndNanos = Math.max(faultsEndNanos, world.now() + verb.lastsNanos(step.values()));
+    String text = scheduler.trace().isPrinted() ? step.toString() : "";
+    scheduler
+        .trace()
+        .add(scheduler.now(), Trace.Kind.FAULT, step.target(), kind.ordinal(), 0, text);
+    kind.apply(this, step.values());
+    faultsEndNanos = Math.max(faultsEndNanos, scheduler.now() + kind.lastsNanos(step.values()));
   }
 
   void probe(int server, long nanos) {
-    faults.probe(server, world.now() + nanos);
+    faults.probe(server, scheduler.now() + nanos);
   }
 
   /** Mean time between two bursts of a client, so that the calls spread over the phase. */
@@ -803,7 +809,7 @@ final class Simulation {
 
   void called(SimClient client) {
     calls++;
-    called.add(new Step(world.now() - foundedAtNanos, Verb.WRITE, client.id()));
+    called.add(new Step(scheduler.now() - foundedAtNanos, StepKind.WRITE, client.id()));
   }
 
   /** The highest zxid that any client has seen. */
@@ -811,11 +817,11 @@ final class Simulation {
     return acknowledgedZxid;
   }
 
-  void answered(SimClient client, Call call) {
+  void answered(SimClient client, ClientCall call) {
     for (Checker checker : checkers) {
       checker.answered(client, call);
     }
-    if (call.outcome == Call.Outcome.ANSWERED) {
+    if (call.outcome == ClientCall.Outcome.ANSWERED) {
       shown(call.zxid);
     }
   }
@@ -830,18 +836,18 @@ final class Simulation {
   }
 
   void synced(int follower, SyncPlan.Kind kind) {
-    if (kind == SyncPlan.Kind.SNAP && !ghost.members().isVoter(follower)) {
-      world.marks().hit(Mark.OBSERVER_SNAP);
+    if (kind == SyncPlan.Kind.SNAP && !oracle.members().isVoter(follower)) {
+      scheduler.coverage().hit(CoveragePoint.OBSERVER_SNAP);
     }
-    world
-        .marks()
+    scheduler
+        .coverage()
         .hit(
             switch (kind) {
-              case NOTHING -> Mark.SYNC_NOTHING;
-              case DIFF -> Mark.SYNC_DIFF;
-              case TRUNC -> Mark.SYNC_TRUNC;
-              case TRUNC_DIFF -> Mark.SYNC_TRUNC_DIFF;
-              case SNAP -> Mark.SYNC_SNAP;
+              case NOTHING -> CoveragePoint.SYNC_NOTHING;
+              case DIFF -> CoveragePoint.SYNC_DIFF;
+              case TRUNC -> CoveragePoint.SYNC_TRUNC;
+              case TRUNC_DIFF -> CoveragePoint.SYNC_TRUNC_DIFF;
+              case SNAP -> CoveragePoint.SYNC_SNAP;
             });
   }
 }

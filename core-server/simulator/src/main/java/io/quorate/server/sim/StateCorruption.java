@@ -12,7 +12,7 @@ final class StateCorruption implements NodeObserver {
 
   private final Machine machine;
   private final Simulation simulation;
-  private final World world;
+  private final Scheduler scheduler;
   private final int id;
 
   /** Whether the state was ever altered. It may then differ until the divergence is detected. */
@@ -24,7 +24,7 @@ final class StateCorruption implements NodeObserver {
   StateCorruption(Machine machine) {
     this.machine = machine;
     simulation = machine.simulation();
-    world = machine.world();
+    scheduler = machine.scheduler();
     id = machine.id();
   }
 
@@ -59,9 +59,9 @@ final class StateCorruption implements NodeObserver {
   /** Whether the state differs from the reference. */
   boolean differs() {
     NodeStatus status = machine.node().status();
-    Ghost ghost = simulation.ghost();
-    return ghost.find(status.appliedZxid()) != null
-        && status.digest() != ghost.digestAt(status.appliedZxid());
+    Oracle oracle = simulation.oracle();
+    return oracle.find(status.appliedZxid()) != null
+        && status.digest() != oracle.digestAt(status.appliedZxid());
   }
 
   boolean wasAltered() {
@@ -73,8 +73,8 @@ final class StateCorruption implements NodeObserver {
     alterNext = false;
     altered = true;
     wasAltered = true;
-    world.marks().hit(Mark.ALTERED);
-    world.note("n" + id + " has another name for session 0x" + Long.toHexString(zxid));
+    scheduler.coverage().hit(CoveragePoint.ALTERED);
+    scheduler.note("n" + id + " has another name for session 0x" + Long.toHexString(zxid));
     StateDefect.renameSession(machine.node(), zxid, open);
   }
 }

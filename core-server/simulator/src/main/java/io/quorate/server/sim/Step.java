@@ -7,20 +7,20 @@ import java.util.List;
 import java.util.Locale;
 
 /** One action at a given time. It is one line of a {@link Scenario}. */
-record Step(long atNanos, Verb verb, List<String> values) {
+record Step(long atNanos, StepKind kind, List<String> values) {
   Step {
-    if (values.size() != verb.parameters().size()) {
+    if (values.size() != kind.parameters().size()) {
       throw new IllegalArgumentException(
-          verb + " needs " + verb.parameters() + ", found " + values);
+          kind + " needs " + kind.parameters() + ", found " + values);
     }
   }
 
-  Step(long atNanos, Verb verb, Object... values) {
-    this(atNanos, verb, Arrays.stream(values).map(Step::word).toList());
+  Step(long atNanos, StepKind kind, Object... values) {
+    this(atNanos, kind, Arrays.stream(values).map(Step::word).toList());
   }
 
   private static String word(Object value) {
-    return value instanceof Unsynced unsynced ? unsynced.word() : value.toString();
+    return value instanceof UnsyncedData unsynced ? unsynced.word() : value.toString();
   }
 
   /** For example {@code at 3.25 crash server=2 unsynced=any down-millis=300}. */
@@ -29,17 +29,17 @@ record Step(long atNanos, Verb verb, List<String> values) {
     if (words.length < 3 || !words[0].equals("at")) {
       throw new IllegalArgumentException("a step is: at SECONDS VERB NAME=VALUE..., found " + line);
     }
-    Verb verb = Verb.valueOf(words[2].toUpperCase(Locale.ROOT).replace('-', '_'));
+    StepKind kind = StepKind.valueOf(words[2].toUpperCase(Locale.ROOT).replace('-', '_'));
     List<String> values = new ArrayList<>();
     for (int i = 3; i < words.length; i++) {
       String name = words[i].substring(0, Math.max(0, words[i].indexOf('=')));
-      if (i - 3 >= verb.parameters().size() || !name.equals(verb.parameters().get(i - 3))) {
+      if (i - 3 >= kind.parameters().size() || !name.equals(kind.parameters().get(i - 3))) {
         throw new IllegalArgumentException(
-            words[2] + " takes " + verb.parameters() + " in this order, found " + line);
+            words[2] + " takes " + kind.parameters() + " in this order, found " + line);
       }
       values.add(words[i].substring(name.length() + 1));
     }
-    return new Step(seconds(words[1]), verb, values);
+    return new Step(seconds(words[1]), kind, values);
   }
 
   /** Parses seconds exactly, without floating point. */
@@ -54,28 +54,28 @@ record Step(long atNanos, Verb verb, List<String> values) {
   }
 
   Step at(long nanos) {
-    return new Step(nanos, verb, values);
+    return new Step(nanos, kind, values);
   }
 
   Step with(int parameter, String value) {
     List<String> changed = new ArrayList<>(values);
     changed.set(parameter, value);
-    return new Step(atNanos, verb, changed);
+    return new Step(atNanos, kind, changed);
   }
 
   /** Whether one of the values is only a seed for the step's random choices. */
   boolean hasDraw() {
-    return verb.parameters().contains("draw");
+    return kind.parameters().contains("draw");
   }
 
   Step withDraw(long draw) {
-    return hasDraw() ? with(verb.parameters().indexOf("draw"), String.valueOf(draw)) : this;
+    return hasDraw() ? with(kind.parameters().indexOf("draw"), String.valueOf(draw)) : this;
   }
 
   /** Whether this step is possible with the given number of servers. */
   boolean isPossibleWith(int servers) {
     for (int i = 0; i < values.size(); i++) {
-      if (verb.namesServers(i)) {
+      if (kind.namesServers(i)) {
         for (String id : values.get(i).split(",")) {
           if (Integer.parseInt(id) > servers) {
             return false;
@@ -89,7 +89,7 @@ record Step(long atNanos, Verb verb, List<String> values) {
   /** Redirects this step to the first client if its own client does not exist. */
   Step withClientsUpTo(int clients) {
     boolean beyond =
-        verb.parameters().get(0).equals("client") && target() >= SimConfig.CLIENT_ID_BASE + clients;
+        kind.parameters().get(0).equals("client") && target() >= SimConfig.CLIENT_ID_BASE + clients;
     return beyond ? with(0, String.valueOf(SimConfig.CLIENT_ID_BASE)) : this;
   }
 
@@ -97,9 +97,9 @@ record Step(long atNanos, Verb verb, List<String> values) {
   public String toString() {
     StringBuilder line = new StringBuilder("at ");
     line.append(new BigDecimal(atNanos).movePointLeft(9).stripTrailingZeros().toPlainString());
-    line.append(' ').append(verb.name().toLowerCase(Locale.ROOT).replace('_', '-'));
+    line.append(' ').append(kind.name().toLowerCase(Locale.ROOT).replace('_', '-'));
     for (int i = 0; i < values.size(); i++) {
-      line.append(' ').append(verb.parameters().get(i)).append('=').append(values.get(i));
+      line.append(' ').append(kind.parameters().get(i)).append('=').append(values.get(i));
     }
     return line.toString();
   }

@@ -49,7 +49,7 @@ final class Supervisor {
 
   private final Machine machine;
   private final Simulation simulation;
-  private final World world;
+  private final Scheduler scheduler;
   private final int id;
   private final Xoshiro256 random;
 
@@ -58,7 +58,7 @@ final class Supervisor {
   Supervisor(Machine machine) {
     this.machine = machine;
     simulation = machine.simulation();
-    world = machine.world();
+    scheduler = machine.scheduler();
     id = machine.id();
     random = machine.random();
   }
@@ -119,17 +119,17 @@ final class Supervisor {
   }
 
   private void removed() {
-    world.trace().add(world.now(), Trace.Kind.FAULT, id, 0, 0, "stops as removed");
+    scheduler.trace().add(scheduler.now(), Trace.Kind.FAULT, id, 0, 0, "stops as removed");
     if ((machine.isVoter() && machine.record().isKept())
         || !simulation.operator().wasEverRemoved(id)) {
       throw new Violation("R32 OnlyRemovedServersStop", id, "stops although it is a member");
     }
     ReplicaStatus status = machine.status();
     if (status.role() == Role.LEADER
-        && status.epoch() == Zxid.epoch(simulation.ghost().lastZxid())) {
+        && status.epoch() == Zxid.epoch(simulation.oracle().lastZxid())) {
       throw new Violation("R32 LeadersHandOver", id, "has led until its removal");
     }
-    world.marks().hit(Mark.STOPPED_AS_REMOVED);
+    scheduler.coverage().hit(CoveragePoint.STOPPED_AS_REMOVED);
     if (machine
         .isMember()) { // its id has been reused, and a lagging server has reported the old removal
       machine.wipe(random.between(200, 2_000) * MILLI);
@@ -140,11 +140,11 @@ final class Supervisor {
 
   /** Restarts a process that has detected a divergence, so that it rebuilds its state. */
   private void rebuild(Divergence divergence) {
-    world.trace().add(world.now(), Trace.Kind.FAULT, id, 0, 0, "rebuilds: " + divergence);
+    scheduler.trace().add(scheduler.now(), Trace.Kind.FAULT, id, 0, 0, "rebuilds: " + divergence);
     if (!machine.corruption().wasAltered()) {
       throw new Violation("R25 NoNeedlessRebuild", id, divergence.describe());
     }
-    world.marks().hit(Mark.REBUILT);
+    scheduler.coverage().hit(CoveragePoint.REBUILT);
     machine.die(false);
     toRebuild = divergence;
     machine.restartAfter(random.between(1, 200) * MILLI);
@@ -152,7 +152,9 @@ final class Supervisor {
 
   /** The disk is full. The process ends and is restarted until there is space again. */
   private void diskFull(StorageException e) {
-    world.trace().add(world.now(), Trace.Kind.FAULT, id, 0, 0, "disk full: " + e.getMessage());
+    scheduler
+        .trace()
+        .add(scheduler.now(), Trace.Kind.FAULT, id, 0, 0, "disk full: " + e.getMessage());
     if (machine.disk().reserveMustHold()) {
       throw new Violation(
           "R16 ReserveKeepsRunning",
@@ -160,17 +162,17 @@ final class Supervisor {
           e.getMessage() + "; files: " + machine.disk().files().listing(),
           e);
     }
-    world.marks().hit(Mark.DISK_FULL_ENDS);
+    scheduler.coverage().hit(CoveragePoint.DISK_FULL_ENDS);
     machine.die(random.chance(1, 3));
     machine.restartAfter(random.between(50, 2_000) * MILLI);
   }
 
   /** Handles a process that has halted itself, as an operator would. */
   private void ended(String reason) {
-    world.marks().hit(Mark.HALT);
-    world.trace().add(world.now(), Trace.Kind.FAULT, id, 0, 0, "ends itself: " + reason);
+    scheduler.coverage().hit(CoveragePoint.HALT);
+    scheduler.trace().add(scheduler.now(), Trace.Kind.FAULT, id, 0, 0, "ends itself: " + reason);
     if (machine.hasRot()) {
-      world.marks().hit(Mark.ROT_FOUND);
+      scheduler.coverage().hit(CoveragePoint.ROT_FOUND);
       machine.wipe(random.between(200, 2_000) * MILLI);
     } else if (machine.crashes().hasInjectedIoError()) {
       machine.crashes().forgetIoError();

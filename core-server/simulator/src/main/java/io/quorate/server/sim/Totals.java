@@ -10,7 +10,7 @@ final class Totals {
 
   /** Sums over the runs of one preset. */
   private static final class Sum {
-    final Marks marks = new Marks();
+    final Coverage coverage = new Coverage();
     long runs;
     long failed;
     long steps;
@@ -23,7 +23,7 @@ final class Totals {
       steps += result.steps();
       entries += result.entries();
       simulatedNanos += result.simulatedNanos();
-      marks.add(result.marks());
+      coverage.add(result.coverage());
     }
 
     double hours() {
@@ -47,8 +47,8 @@ final class Totals {
     return all.failed;
   }
 
-  synchronized Marks marks() {
-    return all.marks;
+  synchronized Coverage coverage() {
+    return all.coverage;
   }
 
   /** One line that says how far a batch is. */
@@ -59,8 +59,8 @@ final class Totals {
         all.runs,
         all.runs / seconds,
         all.hours(),
-        all.marks.reached(),
-        Mark.values().length,
+        all.coverage.reached(),
+        CoveragePoint.values().length,
         all.failed);
   }
 
@@ -90,17 +90,17 @@ final class Totals {
               sum.failed,
               sum.entries,
               sum.hours(),
-              sum.marks.reached()));
+              sum.coverage.reached()));
     }
     int column = 0;
-    for (Mark mark : Mark.values()) {
+    for (CoveragePoint mark : CoveragePoint.values()) {
       text.append(column++ % MARKS_PER_LINE == 0 ? System.lineSeparator() : "   ");
       text.append(
           String.format(
               Locale.ROOT,
               "%-29s %8d",
               mark.name().toLowerCase(Locale.ROOT),
-              all.marks.count(mark)));
+              all.coverage.count(mark)));
     }
     return text.toString();
   }

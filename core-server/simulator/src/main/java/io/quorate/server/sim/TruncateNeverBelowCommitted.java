@@ -11,16 +11,16 @@ import io.quorate.server.replication.Recovered;
  * acknowledge in it. The script {@code deposed-leader-cuts.txt} shows the case.
  */
 final class TruncateNeverBelowCommitted extends Checker {
-  private final Ghost ghost;
+  private final Oracle oracle;
 
-  TruncateNeverBelowCommitted(Ghost ghost) {
+  TruncateNeverBelowCommitted(Oracle oracle) {
     super("Z10");
-    this.ghost = ghost;
+    this.oracle = oracle;
   }
 
   @Override
   void truncating(Machine machine, long afterZxid) {
-    long kept = ghost.mustKeep(machine);
+    long kept = oracle.mustKeep(machine);
     require(
         afterZxid >= kept,
         machine.id(),
@@ -31,11 +31,11 @@ final class TruncateNeverBelowCommitted extends Checker {
 
   @Override
   void replacing(Machine machine, Recovered installed) {
-    long kept = ghost.mustKeep(machine);
+    long kept = oracle.mustKeep(machine);
     DurableLog next = new DurableLog();
     next.replaced(installed.log());
     require(
-        ghost.commonWith(next) >= kept,
+        oracle.commonWith(next) >= kept,
         machine.id(),
         "installs a history that ends at 0x%x though it held committed 0x%x",
         installed.log().lastZxid(),

@@ -5,23 +5,23 @@ package io.quorate.server.sim;
  * lags further does not answer pings, so its clients have left it.
  */
 final class ViewsAreRecent extends Checker {
-  private final Ghost ghost;
+  private final Oracle oracle;
   private final long nanosMax;
 
-  ViewsAreRecent(Ghost ghost, long timeoutNanos) {
+  ViewsAreRecent(Oracle oracle, long timeoutNanos) {
     super("C7");
-    this.ghost = ghost;
+    this.oracle = oracle;
     this.nanosMax = timeoutNanos;
   }
 
   @Override
-  void answered(SimClient client, Call call) {
-    if (call.outcome != Call.Outcome.ANSWERED || call.read == null || call.zxid == 0) {
+  void answered(SimClient client, ClientCall call) {
+    if (call.outcome != ClientCall.Outcome.ANSWERED || call.read == null || call.zxid == 0) {
       return;
     }
-    int next = ghost.countUpTo(call.zxid);
+    int next = oracle.countUpTo(call.zxid);
     long missedNanos =
-        next > 0 && next < ghost.size() ? call.calledAtNanos - ghost.committedAtNanos(next) : 0;
+        next > 0 && next < oracle.size() ? call.calledAtNanos - oracle.committedAtNanos(next) : 0;
     require(
         missedNanos <= nanosMax,
         client.id(),

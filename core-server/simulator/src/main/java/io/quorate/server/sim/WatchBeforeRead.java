@@ -10,18 +10,18 @@ import java.util.List;
  * client may READ. It fires before any answer that shows this change.
  */
 final class WatchBeforeRead extends Checker {
-  private final World world;
-  private final Ghost ghost;
+  private final Scheduler scheduler;
+  private final Oracle oracle;
 
-  WatchBeforeRead(World world, Ghost ghost) {
+  WatchBeforeRead(Scheduler scheduler, Oracle oracle) {
     super("W1");
-    this.world = world;
-    this.ghost = ghost;
+    this.scheduler = scheduler;
+    this.oracle = oracle;
   }
 
   @Override
-  void answered(SimClient client, Call call) {
-    if (call.outcome != Call.Outcome.ANSWERED || call.zxid == 0) {
+  void answered(SimClient client, ClientCall call) {
+    if (call.outcome != ClientCall.Outcome.ANSWERED || call.zxid == 0) {
       return;
     }
     for (SimClient.Watch watch : client.openWatches()) {
@@ -30,7 +30,7 @@ final class WatchBeforeRead extends Checker {
         // resumed watch is compared by stats and checked against the current access control list.
         continue;
       }
-      for (AppliedChange event : ghost.model().eventsOf(watch.path, watch.sinceZxid, call.zxid)) {
+      for (AppliedChange event : oracle.model().eventsOf(watch.path, watch.sinceZxid, call.zxid)) {
         require(
             !isDue(client, watch, event),
             client.id(),
@@ -51,7 +51,7 @@ final class WatchBeforeRead extends Checker {
     if (!watch.left) {
       return; // the read that sets this watch has no answer yet
     }
-    List<AppliedChange> events = ghost.model().eventsOf(watch.path, watch.sinceZxid, zxid);
+    List<AppliedChange> events = oracle.model().eventsOf(watch.path, watch.sinceZxid, zxid);
     boolean due = false;
     for (AppliedChange event : events) {
       due |= isDue(client, watch, event);
@@ -73,7 +73,7 @@ final class WatchBeforeRead extends Checker {
     }
     boolean readable = ReferenceModel.may(client.workload().identities(), Acl.READ, event.acl());
     if (!readable) {
-      world.marks().hit(Mark.EVENT_FILTERED);
+      scheduler.coverage().hit(CoveragePoint.EVENT_FILTERED);
     }
     return readable;
   }

@@ -123,7 +123,7 @@ final class Workload {
   }
 
   /** Returns the call that creates one of these parent znodes. */
-  Call found(String path) {
+  ClientCall found(String path) {
     byte[] data = path.equals(QUOTA_LIMITS) ? quotaText() : tag();
     return write(new WriteOp.Create(path, data, CreateMode.PERSISTENT));
   }
@@ -136,7 +136,7 @@ final class Workload {
    * Returns a write that saves a znode from a sweep that is already proposed. It sets data, extends
    * the lifetime, adds a child, or adds and deletes a child.
    */
-  Call race(String path) {
+  ClientCall race(String path) {
     long soon = random.between(100, 2_500);
     WriteOp.Create child =
         new WriteOp.Create(path + "/k", tag(), CreateMode.PERSISTENT_TTL, Acl.OPEN, soon, 0);
@@ -152,7 +152,7 @@ final class Workload {
   }
 
   /** Returns a call that makes a container due at once, by adding and deleting a child. */
-  Call emptiedContainer() {
+  ClientCall emptiedContainer() {
     String path = CONTAINERS + random.below(SIBLINGS);
     WriteOp child = new WriteOp.Create(path + "/k", tag(), CreateMode.PERSISTENT);
     return write(
@@ -164,7 +164,7 @@ final class Workload {
   }
 
   /** Returns a random call, other than a call of the lock. */
-  Call next() {
+  ClientCall next() {
     if (random.chance(1, 4)) {
       return random.chance(1, 3) ? readGuarded() : special();
     }
@@ -193,7 +193,7 @@ final class Workload {
           new WriteOp.SetData(COUNTERS + "/" + random.below(SIBLINGS), tag(), WriteOp.ANY_VERSION));
     } else if (choice < 54) {
       int which = random.below(SIBLINGS);
-      Call call =
+      ClientCall call =
           write(new WriteOp.SetData(REGISTERS + "/" + which, tag(), registerVersions[which]));
       call.then = () -> learnVersion(which, call.result);
       return call;
@@ -211,17 +211,17 @@ final class Workload {
   }
 
   /** A linearizable read of something that {@link #change} changes. */
-  Call probe() {
+  ClientCall probe() {
     return read(new ReadOp.Get(COUNTERS + "/" + random.below(SIBLINGS)), true, false);
   }
 
-  Call change() {
+  ClientCall change() {
     return write(
         new WriteOp.SetData(COUNTERS + "/" + random.below(SIBLINGS), tag(), WriteOp.ANY_VERSION));
   }
 
   /** Returns a write to a znode that has an access control list, a lifetime or a quota. */
-  private Call special() {
+  private ClientCall special() {
     if (random.chance(1, 6)) {
       return write(random.chance(2, 3) ? deepWrite() : hiddenWrite());
     }
@@ -293,7 +293,7 @@ final class Workload {
     };
   }
 
-  private Call readGuarded() {
+  private ClientCall readGuarded() {
     ReadOp op = guardedRead();
     boolean leavesWatch =
         op instanceof ReadOp.Get || op instanceof ReadOp.Exists || op instanceof ReadOp.Children;
@@ -388,7 +388,7 @@ final class Workload {
     return new WriteOp.Multi(ops);
   }
 
-  private Call read() {
+  private ClientCall read() {
     boolean linearizable = random.chance(1, 3);
     boolean watch = random.chance(2, 5);
     int which = random.below(SIBLINGS);
@@ -402,7 +402,7 @@ final class Workload {
           case 5 -> new ReadOp.Get(SCRATCH + "/t" + which);
           default -> new ReadOp.Exists(EPHEMERALS + "/c" + client + "-" + which);
         };
-    Call call = read(op, linearizable, watch);
+    ClientCall call = read(op, linearizable, watch);
     if (op instanceof ReadOp.Get && op.path().startsWith(REGISTERS)) {
       call.then = () -> learnVersion(which, call.result);
     }
@@ -417,8 +417,8 @@ final class Workload {
     }
   }
 
-  Call write(WriteOp op) {
-    Call call = Call.write(client, number++, op);
+  ClientCall write(WriteOp op) {
+    ClientCall call = ClientCall.write(client, number++, op);
     if (op instanceof WriteOp.Create create && create.path().startsWith(SEQUENCES + "/")) {
       call.then =
           () -> {
@@ -430,8 +430,8 @@ final class Workload {
     return call;
   }
 
-  Call read(ReadOp op, boolean linearizable, boolean watch) {
-    return Call.read(client, number++, op, linearizable, watch);
+  ClientCall read(ReadOp op, boolean linearizable, boolean watch) {
+    return ClientCall.read(client, number++, op, linearizable, watch);
   }
 
   /** Returns a path for a persistent watch. */
@@ -450,16 +450,16 @@ final class Workload {
     };
   }
 
-  Call addWatch() {
-    return Call.addWatch(client, number++);
+  ClientCall addWatch() {
+    return ClientCall.addWatch(client, number++);
   }
 
-  Call sync() {
-    return Call.sync(client, number++);
+  ClientCall sync() {
+    return ClientCall.sync(client, number++);
   }
 
-  Call close() {
-    return Call.close(client, number++);
+  ClientCall close() {
+    return ClientCall.close(client, number++);
   }
 
   /** Returns unique data that identifies this client and its next call. */

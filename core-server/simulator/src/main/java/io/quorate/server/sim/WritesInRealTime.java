@@ -12,9 +12,9 @@ final class WritesInRealTime extends Checker {
   }
 
   @Override
-  void answered(SimClient client, Call call) {
+  void answered(SimClient client, ClientCall call) {
     boolean happened =
-        call.outcome == Call.Outcome.ANSWERED
+        call.outcome == ClientCall.Outcome.ANSWERED
             && call.write != null
             && !(call.result instanceof OpResult.Failure);
     require(

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** Each checker accepts a correct history and finds the violation in a wrong one. */
 class CheckersTest {
-  private static final String ALL = Share.ALL.toString();
+  private static final String ALL = GrantWeight.ALL.toString();
 
   private final List<Entry> history = new ArrayList<>();
 
@@ -42,7 +42,7 @@ class CheckersTest {
   private List<String> violations() {
     history.sort(Comparator.comparingLong(Entry::nanos));
     List<String> found = new ArrayList<>();
-    for (Checker checker : Checker.all()) {
+    for (HistoryChecker checker : HistoryChecker.all()) {
       checker.check(history).forEach(violation -> found.add(violation.problem()));
     }
     return found;
@@ -91,11 +91,11 @@ class CheckersTest {
 
   @Test
   void readers_areTogether_andNeverBesideAWriter() {
-    hold("a", "/rw", 1, 0, 10, 100, 0, Share.READER.toString());
-    hold("b", "/rw", 2, 0, 11, 100, 0, Share.READER.toString());
+    hold("a", "/rw", 1, 0, 10, 100, 0, GrantWeight.READER.toString());
+    hold("b", "/rw", 2, 0, 11, 100, 0, GrantWeight.READER.toString());
     assertThat(violations()).isEmpty();
 
-    hold("c", "/rw", 3, 0, 12, 100, 0, Share.WRITER.toString());
+    hold("c", "/rw", 3, 0, 12, 100, 0, GrantWeight.WRITER.toString());
     assertThat(violations()).hasSize(1);
   }
 

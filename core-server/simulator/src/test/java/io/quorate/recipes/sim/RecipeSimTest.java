@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.recipes.history.Kind;
 import io.quorate.recipes.sim.RecipeSimMain.Totals;
 import io.quorate.server.mutant.Mutant;
-import io.quorate.server.sim.Stage;
+import io.quorate.server.sim.SimEnvironment;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -55,7 +55,7 @@ class RecipeSimTest {
       throws IOException, InterruptedException {
     Process elsewhere = Mutant.javaWithout(FIRST.arguments()).start();
     try (Totals totals = new Totals()) {
-      Stage.Outcome first = run(totals, FIRST);
+      SimEnvironment.Outcome first = run(totals, FIRST);
       run(totals, new Run(0, "crash", null));
       for (int next = 1; next <= NEXT_MAX && !missing(totals).isEmpty(); next++) {
         run(totals, new Run(FIRST.seed() + next, FIRST.preset(), null));
@@ -100,8 +100,8 @@ class RecipeSimTest {
     try (Totals totals = new Totals()) {
       // With these presets, most runs lose items together with a session.
       for (long seed = 0; seed < 3; seed++) {
-        run(totals, new Run(seed, "clock", Company.PARTITION));
-        run(totals, new Run(seed, "session", Company.PARTITION));
+        run(totals, new Run(seed, "clock", RecipeWorkload.PARTITION));
+        run(totals, new Run(seed, "session", RecipeWorkload.PARTITION));
       }
       System.out.println(totals.text(0));
 
@@ -115,8 +115,8 @@ class RecipeSimTest {
   void cachedLock_hasOneHolder_andOvertakesNoWaiter() {
     try (Totals totals = new Totals()) {
       for (long seed = 0; seed < 3; seed++) {
-        run(totals, new Run(seed, "clock", Company.CACHED_LOCK));
-        run(totals, new Run(seed, "session", Company.CACHED_LOCK));
+        run(totals, new Run(seed, "clock", RecipeWorkload.CACHED_LOCK));
+        run(totals, new Run(seed, "session", RecipeWorkload.CACHED_LOCK));
       }
       System.out.println(totals.text(0));
       assertThat(totals.reuses()).as("grants from the cache").isPositive();
@@ -131,8 +131,8 @@ class RecipeSimTest {
     }
   }
 
-  private static Stage.Outcome run(Totals totals, Run run) {
-    Stage.Outcome outcome = totals.run(run.seed(), run.preset(), run.job(), null);
+  private static SimEnvironment.Outcome run(Totals totals, Run run) {
+    SimEnvironment.Outcome outcome = totals.run(run.seed(), run.preset(), run.job(), null);
     assertThat(outcome.rule()).as(outcome.text()).isNull();
     return outcome;
   }

@@ -29,7 +29,7 @@ class ExplorerTest {
   void mistake_isFound(String name) throws IOException, InterruptedException {
     List<String> options =
         List.of("--writes", "1", "--partitions", "0", "--hangs", "1", "--minutes", "5");
-    assertThat(MutantHunt.of(name).mutant().run(ExplorerMain.class, options)).isEqualTo(1);
+    assertThat(ServerMutant.of(name).mutant().run(ExplorerMain.class, options)).isEqualTo(1);
   }
 
   static List<String> mistakes() {

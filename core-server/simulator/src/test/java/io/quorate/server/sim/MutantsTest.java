@@ -26,15 +26,16 @@ class MutantsTest {
   private static final List<String> QUICK =
       List.of("ack-before-fsync", "epoch-before-history", "vote-forgotten", "multi-in-parts");
 
-  static Stream<MutantHunt> hunts() {
-    return MutantHunt.ALL.stream()
-        .filter(hunt -> Boolean.getBoolean("quorate.long") || QUICK.contains(hunt.toString()));
+  static Stream<ServerMutant> mutations() {
+    return ServerMutant.ALL.stream()
+        .filter(
+            mutation -> Boolean.getBoolean("quorate.long") || QUICK.contains(mutation.toString()));
   }
 
   @ParameterizedTest
   @MethodSource("hunts")
-  void mistake_isFound(MutantHunt hunt) throws IOException, InterruptedException {
-    assertThat(hunt.mutant().run(MutantMain.class, List.of("--findings", "1"))).isZero();
+  void mistake_isFound(ServerMutant mutation) throws IOException, InterruptedException {
+    assertThat(mutation.mutant().run(MutantMain.class, List.of("--findings", "1"))).isZero();
   }
 
   /** Each script of a known bug must fail when that bug is injected. */
@@ -46,7 +47,7 @@ class MutantsTest {
   })
   void mistake_turnsItsScriptsRed(String name, String scripts)
       throws IOException, InterruptedException {
-    Mutant mutant = MutantHunt.of(name).mutant();
+    Mutant mutant = ServerMutant.of(name).mutant();
     assertThat(mutant.run(ScriptMain.class, List.of(scripts.split(" ")))).isZero();
   }
 
@@ -92,7 +93,7 @@ class MutantsTest {
                 "false"),
             "members-deposed-leader"),
         Arguments.of(
-            MutantHunt.of("newcomer-trusts-old-members").mutant(), "members-newcomer-crashes"));
+            ServerMutant.of("newcomer-trusts-old-members").mutant(), "members-newcomer-crashes"));
   }
 
   @ParameterizedTest
@@ -105,6 +106,6 @@ class MutantsTest {
   @Tag("smoke")
   @Test
   void allMistakes_canStillBeMade(@TempDir Path work) throws IOException {
-    Mutant.compileAll(MutantHunt.ALL.stream().map(MutantHunt::mutant).toList(), work);
+    Mutant.compileAll(ServerMutant.ALL.stream().map(ServerMutant::mutant).toList(), work);
   }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ScenarioTest {
   private static final Path SCENARIOS = Path.of("src/test/resources/scenarios");
 
-  /** Together these presets cover every verb. */
+  /** Together these presets cover every kind of step. */
   @ParameterizedTest
   @EnumSource(names = {"WIRE", "DAMAGE", "LOSSES", "LIMITS", "LOW_DISK"})
   void scenarioOfARun_isTheSameRun(Preset preset) {
@@ -41,6 +41,6 @@ class ScenarioTest {
     Scenario told = Scenario.parse(Files.readAllLines(file));
     assertThat(Simulation.run(told, null).violation()).isNull();
     List<String> options = List.of("--scenario", file.toString());
-    assertThat(MutantHunt.of(told.mutant()).mutant().run(SimMain.class, options)).isEqualTo(1);
+    assertThat(ServerMutant.of(told.mutant()).mutant().run(SimMain.class, options)).isEqualTo(1);
   }
 }

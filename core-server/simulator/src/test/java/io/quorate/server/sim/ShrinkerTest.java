@@ -20,7 +20,7 @@ class ShrinkerTest {
   @Test
   void shrunkScenario_isShortAndBreaksTheSameRule(@TempDir Path directory)
       throws IOException, InterruptedException {
-    Mutant mutant = MutantHunt.of("ack-before-fsync").mutant();
+    Mutant mutant = ServerMutant.of("ack-before-fsync").mutant();
     String file = directory.resolve("scenario").toString();
 
     boolean found = false;

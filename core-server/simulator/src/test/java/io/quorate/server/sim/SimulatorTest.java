@@ -27,37 +27,37 @@ class SimulatorTest {
   private static final int THREADS = 2;
 
   /** These marks are too rare to require in a short batch. */
-  private static final Set<Mark> RARE =
+  private static final Set<CoveragePoint> RARE =
       EnumSet.of(
-          Mark.OPERATOR_RESTARTS,
-          Mark.CONFIGURATION_UPDATED,
-          Mark.OVERLOADED,
-          Mark.CEILING_REACHED,
-          Mark.SNAPSHOT_POSTPONED,
-          Mark.DIFFERENCE_VANISHED,
-          Mark.LINEARIZABLE_AT_DEPOSED,
-          Mark.GUARD_REFUSED,
-          Mark.TOLD_FROM_HISTORY,
-          Mark.EVENT_FILTERED,
-          Mark.ROT_FOUND,
-          Mark.READMITTED,
-          Mark.ANSWER_REPEATED,
-          Mark.DEATH_AT_TRUNCATION,
-          Mark.EXCUSED,
-          Mark.REPAIRED,
-          Mark.OLD_IMAGE,
-          Mark.OLD_COPY,
-          Mark.ONLY_READ,
-          Mark.ZEROED_SECTOR,
-          Mark.LOST_WRITE,
-          Mark.MISDIRECTED_WRITE,
-          Mark.MISSING_FILE);
+          CoveragePoint.OPERATOR_RESTARTS,
+          CoveragePoint.CONFIGURATION_UPDATED,
+          CoveragePoint.OVERLOADED,
+          CoveragePoint.CEILING_REACHED,
+          CoveragePoint.SNAPSHOT_POSTPONED,
+          CoveragePoint.DIFFERENCE_VANISHED,
+          CoveragePoint.LINEARIZABLE_AT_DEPOSED,
+          CoveragePoint.GUARD_REFUSED,
+          CoveragePoint.TOLD_FROM_HISTORY,
+          CoveragePoint.EVENT_FILTERED,
+          CoveragePoint.ROT_FOUND,
+          CoveragePoint.READMITTED,
+          CoveragePoint.ANSWER_REPEATED,
+          CoveragePoint.DEATH_AT_TRUNCATION,
+          CoveragePoint.EXCUSED,
+          CoveragePoint.REPAIRED,
+          CoveragePoint.OLD_IMAGE,
+          CoveragePoint.OLD_COPY,
+          CoveragePoint.ONLY_READ,
+          CoveragePoint.ZEROED_SECTOR,
+          CoveragePoint.LOST_WRITE,
+          CoveragePoint.MISDIRECTED_WRITE,
+          CoveragePoint.MISSING_FILE);
 
   /**
    * A leader's log ends with entries of its own epoch. A follower that must truncate lacks them, so
    * truncation alone is never enough.
    */
-  private static final Set<Mark> NEVER = EnumSet.of(Mark.SYNC_TRUNC);
+  private static final Set<CoveragePoint> NEVER = EnumSet.of(CoveragePoint.SYNC_TRUNC);
 
   @Tag("smoke")
   @SeededTest(10)
@@ -101,9 +101,11 @@ class SimulatorTest {
     }
     System.out.println(totals.tables((System.nanoTime() - began) / 1e9));
     assertThat(failures).isEmpty();
-    for (Mark mark : Mark.values()) {
+    for (CoveragePoint mark : CoveragePoint.values()) {
       if (!NEVER.contains(mark) && (SEEDS > 50 || !RARE.contains(mark))) {
-        assertThat(totals.marks().count(mark)).as("times that %s was reached", mark).isPositive();
+        assertThat(totals.coverage().count(mark))
+            .as("times that %s was reached", mark)
+            .isPositive();
       }
     }
   }
@@ -111,12 +113,12 @@ class SimulatorTest {
   /** The fixed seeds may miss these marks, so this test tries seeds until one reaches the mark. */
   @ParameterizedTest
   @CsvSource({"DAMAGE, OLD_COPY", "LOW_DISK, ONLY_READ"})
-  void rareMark_isReachedByOneOfTheFirstSeeds(Preset preset, Mark mark) {
+  void rareMark_isReachedByOneOfTheFirstSeeds(Preset preset, CoveragePoint mark) {
     long times = 0;
     for (long seed = 0; seed < 40 && times == 0; seed++) {
       RunResult result = Simulation.run(SimConfig.draw(preset, seed), seed, null);
       assertThat(result.passed()).as("%s", result).isTrue();
-      times = result.marks().count(mark);
+      times = result.coverage().count(mark);
     }
     assertThat(times).isPositive();
   }

@@ -9,8 +9,8 @@ import io.quorate.recipes.barrier.DistributedBarrier;
 import io.quorate.recipes.barrier.DistributedCountDownLatch;
 import io.quorate.recipes.cache.TreeCache;
 import io.quorate.recipes.history.Entry;
+import io.quorate.recipes.history.GrantWeight;
 import io.quorate.recipes.history.Kind;
-import io.quorate.recipes.history.Share;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -28,7 +28,7 @@ final class CounterJob implements Job {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   /** Any number of clients may hold the barrier closed. */
-  private static final Share ANY = new Share(1, 1_000);
+  private static final GrantWeight ANY = new GrantWeight(1, 1_000);
 
   private final ClientContext context;
   private final SplittableRandom dice;

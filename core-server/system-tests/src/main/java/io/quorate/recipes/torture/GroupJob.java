@@ -5,8 +5,8 @@ import io.quorate.recipes.group.Group;
 import io.quorate.recipes.group.OwnedItem;
 import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.history.Entry;
+import io.quorate.recipes.history.GrantWeight;
 import io.quorate.recipes.history.Kind;
-import io.quorate.recipes.history.Share;
 import java.time.Duration;
 import java.util.IntSummaryStatistics;
 import java.util.List;
@@ -65,7 +65,7 @@ final class GroupJob implements Job {
   private void taken(OwnedItem item) {
     long wished = wishedNanos.getOrDefault(item.name(), begunNanos);
     String subject = PATH + "/" + item.name();
-    held.put(item.fencingToken(), new Held(context, subject, Share.ALL, item, wished));
+    held.put(item.fencingToken(), new Held(context, subject, GrantWeight.ALL, item, wished));
   }
 
   private void givenUp(OwnedItem item) {

@@ -5,8 +5,8 @@ import io.quorate.client.Op;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.history.Entry;
+import io.quorate.recipes.history.GrantWeight;
 import io.quorate.recipes.history.Kind;
-import io.quorate.recipes.history.Share;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -27,14 +27,14 @@ final class Held {
 
   private final ClientContext context;
   private final String subject;
-  private final Share share;
+  private final GrantWeight share;
   private final Grant grant;
   private volatile boolean lost;
 
   /**
    * @param wishedNanos the time of the request or earlier; 0 if unknown
    */
-  Held(ClientContext context, String subject, Share share, Grant grant, long wishedNanos) {
+  Held(ClientContext context, String subject, GrantWeight share, Grant grant, long wishedNanos) {
     this.context = context;
     this.subject = subject;
     this.share = share;
@@ -63,7 +63,7 @@ final class Held {
 
   private void writeLate() {
     store();
-    if (share.equals(Share.ALL)) {
+    if (share.equals(GrantWeight.ALL)) {
       var unused = guard(); // it records its own result
     }
   }

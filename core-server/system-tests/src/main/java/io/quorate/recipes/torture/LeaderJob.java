@@ -1,7 +1,7 @@
 package io.quorate.recipes.torture;
 
+import io.quorate.recipes.history.GrantWeight;
 import io.quorate.recipes.history.Kind;
-import io.quorate.recipes.history.Share;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.leader.Term;
 import java.util.SplittableRandom;
@@ -35,7 +35,7 @@ final class LeaderJob implements Job {
 
   private void elected(Term term) {
     context.note(Kind.ELECTED, PATH, term.fencingToken(), 0, "");
-    held = new Held(context, PATH, Share.ALL, term, queuedNanos);
+    held = new Held(context, PATH, GrantWeight.ALL, term, queuedNanos);
   }
 
   private void deposed(Term term) {

@@ -6,7 +6,7 @@ import io.quorate.Quorate;
 import io.quorate.client.UnavailableException;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
-import io.quorate.recipes.history.Share;
+import io.quorate.recipes.history.GrantWeight;
 import io.quorate.recipes.lock.DistributedLock;
 import io.quorate.recipes.lock.DistributedReadWriteLock;
 import io.quorate.recipes.lock.DistributedSemaphore;
@@ -63,32 +63,33 @@ final class LockJob implements Job {
         case 1, 2 ->
             work(
                 CATALOG,
-                Share.READER,
+                GrantWeight.READER,
                 acquire(CATALOG, () -> catalog.readLock().acquire(PATIENCE)),
                 wished);
         case 3, 4 -> {
           int count = 1 + dice.nextInt(2);
           Grant permits = acquire(POOL, () -> pool.permits(count).acquire(PATIENCE));
-          work(POOL, new Share(count, PERMITS), permits, wished);
+          work(POOL, new GrantWeight(count, PERMITS), permits, wished);
         }
         case 5 -> two(wished);
         case 6 -> overstay(wished);
         case 7 -> {
           String path = LOCKS.get(dice.nextInt(LOCKS.size()));
           DistributedLock lock = lock(path);
-          work(path, Share.ALL, impatience.timeOut(path, lock.acquireAsync(PATIENCE)), wished);
+          work(
+              path, GrantWeight.ALL, impatience.timeOut(path, lock.acquireAsync(PATIENCE)), wished);
         }
         case 8 -> {
           for (int left = dice.nextInt(5); left >= 0; left--) {
             long asked = System.nanoTime();
             Grant grant = acquire(CACHED_LOCK, () -> lock(CACHED_LOCK).acquire(PATIENCE));
-            work(CACHED_LOCK, Share.ALL, grant, asked);
+            work(CACHED_LOCK, GrantWeight.ALL, grant, asked);
           }
         }
         default -> {
           String path = LOCKS.get(dice.nextInt(LOCKS.size()));
           DistributedLock lock = lock(path);
-          work(path, Share.ALL, acquire(path, () -> lock.acquire(PATIENCE)), wished);
+          work(path, GrantWeight.ALL, acquire(path, () -> lock.acquire(PATIENCE)), wished);
         }
       }
     } catch (WaitTimeoutException | UnavailableException e) {
@@ -112,10 +113,10 @@ final class LockJob implements Job {
     return impatience.await(subject, acquiring);
   }
 
-  private void work(String subject, Share share, Grant grant, long wished)
+  private void work(String subject, GrantWeight share, Grant grant, long wished)
       throws InterruptedException {
     Held held = new Held(context, subject, share, grant, wished);
-    boolean exclusive = share.equals(Share.ALL);
+    boolean exclusive = share.equals(GrantWeight.ALL);
     for (int left = dice.nextInt(4); left >= 0; left--) {
       // Sometimes work for longer than the maximum hold time.
       context.spend(dice.nextInt(40) == 0 ? 300 : dice.nextInt(10));
@@ -135,8 +136,8 @@ final class LockJob implements Job {
     MultiLock locks = context.recipes().lockAll("/locks/b", "/locks/a");
     MultiGrant both = acquire("/locks/a", () -> locks.acquire(PATIENCE));
     List<Held> held = new ArrayList<>();
-    held.add(new Held(context, "/locks/a", Share.ALL, both.grants().get(0), wished));
-    held.add(new Held(context, "/locks/b", Share.ALL, both.grants().get(1), wished));
+    held.add(new Held(context, "/locks/a", GrantWeight.ALL, both.grants().get(0), wished));
+    held.add(new Held(context, "/locks/b", GrantWeight.ALL, both.grants().get(1), wished));
     context.spend(dice.nextInt(20));
     held.forEach(Held::store);
     held.forEach(Held::promised);
@@ -151,8 +152,8 @@ final class LockJob implements Job {
   private void overstay(long wished) throws InterruptedException {
     DistributedLock lock = lock(SHORT);
     try (Grant first = lock.acquire(PATIENCE)) {
-      Held overstayed = new Held(context, SHORT, Share.ALL, first, wished);
-      work(SHORT, Share.ALL, lock.acquire(PATIENCE), System.nanoTime());
+      Held overstayed = new Held(context, SHORT, GrantWeight.ALL, first, wished);
+      work(SHORT, GrantWeight.ALL, lock.acquire(PATIENCE), System.nanoTime());
       overstayed.store();
       context.client().join(overstayed.guard());
     }
@@ -161,13 +162,13 @@ final class LockJob implements Job {
   private void write(long wished) throws InterruptedException {
     WriteGrant writer = acquire(CATALOG, () -> catalog.writeLock().acquire(PATIENCE));
     if (dice.nextBoolean()) {
-      work(CATALOG, Share.WRITER, writer, wished);
+      work(CATALOG, GrantWeight.WRITER, writer, wished);
       return;
     }
-    Held held = new Held(context, CATALOG, Share.WRITER, writer, wished);
+    Held held = new Held(context, CATALOG, GrantWeight.WRITER, writer, wished);
     held.store();
     held.releasing();
-    work(CATALOG, Share.READER, writer.downgrade(), wished);
+    work(CATALOG, GrantWeight.READER, writer.downgrade(), wished);
   }
 
   @Override

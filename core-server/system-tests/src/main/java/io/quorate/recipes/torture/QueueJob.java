@@ -4,8 +4,8 @@ import io.quorate.Quorate;
 import io.quorate.client.GrantLostException;
 import io.quorate.client.QuorateException;
 import io.quorate.recipes.Codec;
+import io.quorate.recipes.history.GrantWeight;
 import io.quorate.recipes.history.Kind;
-import io.quorate.recipes.history.Share;
 import io.quorate.recipes.queue.Item;
 import io.quorate.recipes.queue.WorkQueue;
 import java.time.Duration;
@@ -89,7 +89,7 @@ final class QueueJob implements Job {
   private void handle(Item<String> item, int luck) throws InterruptedException {
     String name = item.value();
     context.note(Kind.TAKEN, name, item.fencingToken(), item.attempt(), "");
-    Held held = new Held(context, Held.ITEMS + name, Share.ALL, item, 0);
+    Held held = new Held(context, Held.ITEMS + name, GrantWeight.ALL, item, 0);
     context.spend(luck == 0 ? VISIBILITY.toMillis() + 500 : luck % 20);
     held.store();
     held.promised();

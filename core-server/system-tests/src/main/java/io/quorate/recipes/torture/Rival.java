@@ -3,8 +3,8 @@ package io.quorate.recipes.torture;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.recipes.history.Entry;
+import io.quorate.recipes.history.GrantWeight;
 import io.quorate.recipes.history.Kind;
-import io.quorate.recipes.history.Share;
 import io.quorate.recipes.torture.ClientProcess.Orders;
 import io.quorate.server.cli.launcher.ServerProcess;
 import io.quorate.server.faults.SocketThread;
@@ -136,7 +136,7 @@ final class Rival implements AutoCloseable {
         Matcher loss = LOSS.matcher(line);
         if (loss.find()) {
           long token = Long.parseLong(loss.group(2));
-          history.note(who, Kind.LOST, loss.group(1), token, 0, Share.ALL.toString());
+          history.note(who, Kind.LOST, loss.group(1), token, 0, GrantWeight.ALL.toString());
         }
       }
     }

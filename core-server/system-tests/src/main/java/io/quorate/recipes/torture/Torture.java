@@ -1,10 +1,10 @@
 package io.quorate.recipes.torture;
 
 import io.quorate.client.QuorateClient;
-import io.quorate.recipes.history.Checker;
 import io.quorate.recipes.history.Entry;
+import io.quorate.recipes.history.HistoryChecker;
+import io.quorate.recipes.history.HistoryViolation;
 import io.quorate.recipes.history.Kind;
-import io.quorate.recipes.history.Violation;
 import io.quorate.recipes.torture.ClientProcess.Orders;
 import io.quorate.server.process.Network;
 import io.quorate.server.process.ServerProcesses;
@@ -206,8 +206,8 @@ final class Torture {
   static List<String> judge(Path directory, PrintStream out) throws IOException {
     List<Entry> history = HistoryFile.readAll(directory);
     List<String> problems = new ArrayList<>();
-    for (Checker checker : Checker.all()) {
-      List<Violation> violations = checker.check(history);
+    for (HistoryChecker checker : HistoryChecker.all()) {
+      List<HistoryViolation> violations = checker.check(history);
       violations.stream().limit(SHOWN_MAX).forEach(each -> problems.add(each.toString()));
       if (violations.size() > SHOWN_MAX) {
         problems.add("... and " + (violations.size() - SHOWN_MAX) + " more like the last");
