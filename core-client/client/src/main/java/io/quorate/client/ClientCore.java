@@ -230,8 +230,8 @@ final class ClientCore {
       return;
     }
     try {
-      Duration patience = settings.requestTimeout().plus(CLOSE_GRACE);
-      if (!closed.await(patience.toMillis(), TimeUnit.MILLISECONDS)
+      Duration timeout = settings.requestTimeout().plus(CLOSE_GRACE);
+      if (!closed.await(timeout.toMillis(), TimeUnit.MILLISECONDS)
           || !internal.drain(CLOSE_GRACE)
           || !callbacks.drain(CLOSE_GRACE)) {
         LOG.warn("Client {} did not close in time.", clientName);

@@ -119,7 +119,7 @@ final class DefaultClientSpi implements ClientSpi {
   @Override
   public boolean isOutOfReach() {
     return core.state != ConnectionState.CONNECTED
-        && nanoTime() - core.disconnectedNanos >= SessionMachine.CLOSE_PATIENCE_NANOS;
+        && nanoTime() - core.disconnectedNanos >= SessionMachine.CLOSE_TIMEOUT_NANOS;
   }
 
   @Override

@@ -35,7 +35,7 @@ public final class Reloadable<T> {
   private volatile T value;
   private volatile String problem = "";
 
-  /** The files at the last look. Guarded by this. */
+  /** The files at the last read. Guarded by this. */
   private List<Version> versions;
 
   /**

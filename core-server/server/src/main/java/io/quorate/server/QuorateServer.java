@@ -12,7 +12,7 @@ import io.quorate.server.backup.LiveBackups;
 import io.quorate.server.backup.LogArchive;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.divergence.Divergence;
-import io.quorate.server.members.ConfigZnode;
+import io.quorate.server.members.MembersZnode;
 import io.quorate.server.metrics.Load;
 import io.quorate.server.metrics.NodeMeters;
 import io.quorate.server.metrics.ServerMeters;
@@ -27,8 +27,8 @@ import io.quorate.server.security.Security;
 import io.quorate.server.status.NodeStatus;
 import io.quorate.server.storage.Storage;
 import io.quorate.server.storage.file.FileStorage;
-import io.quorate.server.storage.file.PatientDisk;
 import io.quorate.server.storage.file.RealDisk;
+import io.quorate.server.storage.file.RetryingDisk;
 import io.quorate.server.storage.file.StorageOptions;
 import io.quorate.server.transport.EventLoops;
 import io.quorate.server.transport.client.ClientListener;
@@ -71,7 +71,7 @@ public final class QuorateServer implements AutoCloseable {
   private final ServerConfig config;
   private final ServerOptions options;
 
-  /** Guards starts and stops, which the owner and the rebuilding thread can request. */
+  /** Serializes starts and stops, which the owner and the rebuilding thread can request. */
   private final Object lifecycle = new Object();
 
   @GuardedBy("lifecycle")
@@ -319,9 +319,9 @@ public final class QuorateServer implements AutoCloseable {
       Sockets sockets = bind(at.client().port(), opened);
       RealDisk disk = RealDisk.open(at.dataDir());
       opened.add(disk);
-      StorageLog log = new StorageLog(at.serverId());
-      PatientDisk patient = new PatientDisk(options.disk().apply(disk));
-      Storage storage = new FileStorage(patient, at.serverId(), storageOptions(at), log::found);
+      StorageLogger log = new StorageLogger(at.serverId());
+      RetryingDisk retrying = new RetryingDisk(options.disk().apply(disk));
+      Storage storage = new FileStorage(retrying, at.serverId(), storageOptions(at), log::found);
       opened.add(storage);
       NodeMeters meters = new NodeMeters(options.meters(), options.clock(), at.serverId());
       StorageMeters storageMeters = new StorageMeters(options.meters(), at.serverId());
@@ -337,7 +337,7 @@ public final class QuorateServer implements AutoCloseable {
               new SecureRandom()::nextLong,
               new RebuildingFaultHandler(at.serverId(), this::rebuild, options.faults()),
               List.of(
-                  new NodeLog(at.serverId()),
+                  new NodeLogger(at.serverId()),
                   log,
                   meters,
                   recorder,
@@ -365,7 +365,7 @@ public final class QuorateServer implements AutoCloseable {
                   () -> http,
                   options.faults());
       if (at.storage().diskReserveBytes() > 0) {
-        patient.waitForRoom(node::waitsForRoom);
+        retrying.waitForRoom(node::waitsForRoom);
       }
       started = true;
       return new Running(
@@ -484,7 +484,7 @@ public final class QuorateServer implements AutoCloseable {
   }
 
   private static ReplicaConfig replicaConfig(ServerConfig config) {
-    Membership membership = ConfigZnode.membershipOf(config.ensemble().servers());
+    Membership membership = MembersZnode.membershipOf(config.ensemble().servers());
     long electionNanos = config.ensemble().electionTimeout().toNanos();
     ReplicaConfig defaults = ReplicaConfig.defaults(config.serverId(), membership);
     long cacheBytes = config.withinBudget(defaults.limits().tailCacheBytesMax());

@@ -382,9 +382,9 @@ public final class CallbackDispatcher implements SerialExecutor {
     }
   }
 
-  /** Waits until all tasks have run. Returns false if that takes longer than {@code patience}. */
-  public boolean drain(Duration patience) throws InterruptedException {
-    long left = patience.toNanos();
+  /** Waits until all tasks have run. Returns false if that takes longer than {@code timeout}. */
+  public boolean drain(Duration timeout) throws InterruptedException {
+    long left = timeout.toNanos();
     lock.lock();
     try {
       while (!runners.isEmpty() || !tasks.isEmpty()) {

@@ -38,9 +38,9 @@ final class ServerLink {
   private long retryAtNanos = LONG_AGO;
 
   /** How long to wait for the connection, and again for the response to the handshake. */
-  private long patienceNanos;
+  private long attemptTimeoutNanos;
 
-  private Patience attempt = new Patience(0, 0);
+  private ResponseTimeout attempt = new ResponseTimeout(0, 0);
 
   /** The number of attempts that have timed out since the last connection. */
   private int timeouts;
@@ -111,15 +111,15 @@ final class ServerLink {
     number++;
     server = rotation.next(now);
     connectStartedNanos = now;
-    patienceNanos = patienceNanos(timeoutNanos);
-    attempt = new Patience(now, patienceNanos);
+    attemptTimeoutNanos = attemptTimeoutNanos(timeoutNanos);
+    attempt = new ResponseTimeout(now, attemptTimeoutNanos);
   }
 
   /**
    * Starts short if the last connection came up quickly, and grows only with timeouts. A refusal
    * does not show that a server needs more time.
    */
-  private long patienceNanos(long timeoutNanos) {
+  private long attemptTimeoutNanos(long timeoutNanos) {
     long usual =
         Math.max(ATTEMPT_NANOS_MIN, Math.min(ATTEMPT_NANOS_MAX, timeoutNanos / (servers + 1)));
     if (timeouts == 0) {
@@ -132,7 +132,7 @@ final class ServerLink {
   void startHandshake(long now) {
     stage = Stage.HANDSHAKE;
     handshakeSentNanos = now;
-    attempt = new Patience(now, patienceNanos);
+    attempt = new ResponseTimeout(now, attemptTimeoutNanos);
   }
 
   /** Returns whether the attempt has timed out. */

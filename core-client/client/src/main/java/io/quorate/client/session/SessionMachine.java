@@ -43,7 +43,7 @@ public final class SessionMachine {
   private static final int UNREADABLE_MAX = 2;
 
   /** How long a closing client waits for servers that are unreachable or do not answer. */
-  public static final long CLOSE_PATIENCE_NANOS = 2_000 * MILLI;
+  public static final long CLOSE_TIMEOUT_NANOS = 2_000 * MILLI;
 
   private final SessionConfig config;
   private final ServerLink link;
@@ -566,11 +566,11 @@ public final class SessionMachine {
       return NEVER;
     }
     if (!link.isUp()) {
-      return Math.min(closeDeadline, link.downSinceNanos() + CLOSE_PATIENCE_NANOS);
+      return Math.min(closeDeadline, link.downSinceNanos() + CLOSE_TIMEOUT_NANOS);
     }
     Pending oldest = queue.oldestInFlight();
     return oldest != null && oldest.request instanceof SessionRequest.CloseSession
-        ? Math.min(closeDeadline, oldest.firstSentNanos + CLOSE_PATIENCE_NANOS)
+        ? Math.min(closeDeadline, oldest.firstSentNanos + CLOSE_TIMEOUT_NANOS)
         : closeDeadline;
   }
 

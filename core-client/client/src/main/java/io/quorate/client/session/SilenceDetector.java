@@ -33,7 +33,7 @@ final class SilenceDetector {
   private long probeAtNanos = NEVER;
 
   /** The wait for the probe; null if none was sent since the server was last heard. */
-  private @Nullable Patience probe;
+  private @Nullable ResponseTimeout probe;
 
   /** The shortest time in which this connection has answered. */
   private long roundTripNanos;
@@ -86,7 +86,7 @@ final class SilenceDetector {
       return Verdict.WAIT;
     }
     long travelNanos = 2 * roundTripNanos + bytesInFlight * NANOS_PER_BYTE;
-    probe = new Patience(now, limit - limit / 4 + travelNanos);
+    probe = new ResponseTimeout(now, limit - limit / 4 + travelNanos);
     return Verdict.PROBE;
   }
 

@@ -929,12 +929,12 @@ final class SessionMachineTest {
     write("limited", now + 1_000 * MILLI);
     fail(onlyXid(), ErrorCode.OUTCOME_UNKNOWN);
     assertThat(machine.state()).isEqualTo(SessionState.CONNECTED);
-    write("patient");
+    write("waiting");
     fail(onlyXid(), ErrorCode.OUTCOME_UNKNOWN);
     assertThat(machine.state()).isEqualTo(SessionState.LOST);
     assertThat(completed())
         .containsEntry("limited", ErrorCode.OUTCOME_UNKNOWN)
-        .containsEntry("patient", Reason.OUTCOME_UNKNOWN);
+        .containsEntry("waiting", Reason.OUTCOME_UNKNOWN);
   }
 
   // ---- deadlines --------------------------------------------------------------------------------

@@ -9,7 +9,7 @@ import io.quorate.protocol.SocketFailure;
 import io.quorate.server.Frontends;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.config.DnsConfig;
-import io.quorate.server.threads.Guard;
+import io.quorate.server.threads.FailureLogger;
 import io.quorate.server.transport.EventLoops;
 import io.quorate.server.transport.ListeningPort;
 import io.quorate.server.transport.PendingConnections;
@@ -39,7 +39,7 @@ public final class DnsServer implements Frontends.Port {
   private final ZoneReader zones;
   private final Responder responder;
   private final PendingConnections connections;
-  private final Guard guard = new Guard("a DNS connection");
+  private final FailureLogger failureLogger = new FailureLogger("a DNS connection");
 
   /** The listening TCP socket, and then the UDP sockets. */
   private final List<Channel> sockets = new ArrayList<>();
@@ -108,7 +108,7 @@ public final class DnsServer implements Frontends.Port {
         ListeningPort.bootstrap(
                 loops,
                 channel -> {
-                  TcpHandler.install(channel, responder, guard);
+                  TcpHandler.install(channel, responder, failureLogger);
                   connections.add(channel);
                 })
             .group(loops.group())

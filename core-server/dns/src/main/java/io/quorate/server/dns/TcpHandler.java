@@ -12,8 +12,8 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
-import io.quorate.server.threads.Guard;
-import io.quorate.server.transport.Unwatched;
+import io.quorate.server.threads.FailureLogger;
+import io.quorate.server.transport.Channels;
 import java.io.IOException;
 import java.util.ArrayDeque;
 
@@ -35,18 +35,18 @@ final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
   private static final int OVERHEAD_BYTES = 24;
 
   private final Responder responder;
-  private final Guard guard;
+  private final FailureLogger failureLogger;
   private final ArrayDeque<byte[]> waiting = new ArrayDeque<>();
   private int waitingBytes;
   private boolean responding;
   private boolean inputEnded;
 
-  private TcpHandler(Responder responder, Guard guard) {
+  private TcpHandler(Responder responder, FailureLogger failureLogger) {
     this.responder = responder;
-    this.guard = guard;
+    this.failureLogger = failureLogger;
   }
 
-  static void install(Channel channel, Responder responder, Guard guard) {
+  static void install(Channel channel, Responder responder, FailureLogger failureLogger) {
     channel.config().setRecvByteBufAllocator(new FixedRecvByteBufAllocator(READ_BYTES));
     channel
         .pipeline()
@@ -54,13 +54,13 @@ final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
             new LengthFieldBasedFrameDecoder(QUERY_BYTES_MAX, 0, LENGTH_BYTES, 0, LENGTH_BYTES),
             // After the decoder, so that single bytes do not keep a connection open.
             new IdleStateHandler(0, 0, IDLE_SECONDS),
-            new TcpHandler(responder, guard));
+            new TcpHandler(responder, failureLogger));
   }
 
   @Override
   protected void channelRead0(ChannelHandlerContext context, ByteBuf query) {
     if (waitingBytes > WAITING_BYTES_MAX) {
-      Unwatched.close(context.channel());
+      Channels.close(context.channel());
       return;
     }
     byte[] bytes = ByteBufUtil.getBytes(query);
@@ -77,7 +77,7 @@ final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
   private void closeIfDone(Channel channel) {
     if (inputEnded && !responding) {
-      Unwatched.close(channel);
+      Channels.close(channel);
     }
   }
 
@@ -94,7 +94,7 @@ final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
     waitingBytes -= heapBytesOf(query);
     byte[] response = responder.overTcp(query);
     if (response == null) {
-      Unwatched.close(channel);
+      Channels.close(channel);
       return;
     }
     ByteBuf frame = Unpooled.buffer(LENGTH_BYTES + response.length);
@@ -103,9 +103,9 @@ final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
         .addListener(
             written -> {
               if (written.isSuccess()) {
-                Unwatched.later(channel, () -> respondToNext(channel));
+                Channels.later(channel, () -> respondToNext(channel));
               } else {
-                Unwatched.close(channel);
+                Channels.close(channel);
               }
             });
   }
@@ -113,7 +113,7 @@ final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof IdleStateEvent) {
-      Unwatched.close(context.channel());
+      Channels.close(context.channel());
     } else if (event instanceof ChannelInputShutdownEvent) {
       inputEnded = true;
       closeIfDone(context.channel());
@@ -123,8 +123,8 @@ final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     if (!(cause instanceof IOException || cause instanceof DecoderException)) {
-      guard.report(cause);
+      failureLogger.report(cause);
     }
-    Unwatched.close(context.channel());
+    Channels.close(context.channel());
   }
 }

@@ -6,8 +6,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
 import io.quorate.server.base.NodeClock;
-import io.quorate.server.threads.Guard;
-import io.quorate.server.transport.Unwatched;
+import io.quorate.server.threads.FailureLogger;
+import io.quorate.server.transport.Channels;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +27,7 @@ final class UdpHandler extends SimpleChannelInboundHandler<DatagramPacket> {
 
   private final Responder responder;
   private final NodeClock clock;
-  private final Guard guard = new Guard("a DNS query");
+  private final FailureLogger failureLogger = new FailureLogger("a DNS query");
 
   /** By the hash of the address, so that forged addresses cannot fill the memory. */
   private final int[] largeResponses = new int[4096];
@@ -56,7 +56,7 @@ final class UdpHandler extends SimpleChannelInboundHandler<DatagramPacket> {
     byte[] response = responder.overUdp(query, mayBeLarge ? Integer.MAX_VALUE : smallBytes);
     if (response != null) {
       largeResponses[slot] += response.length > smallBytes ? 1 : 0;
-      Unwatched.write(
+      Channels.write(
           context.channel(), new DatagramPacket(Unpooled.wrappedBuffer(response), packet.sender()));
       context.flush();
     }
@@ -66,7 +66,7 @@ final class UdpHandler extends SimpleChannelInboundHandler<DatagramPacket> {
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     if (!(cause instanceof IOException)) {
-      guard.report(cause);
+      failureLogger.report(cause);
     }
   }
 }

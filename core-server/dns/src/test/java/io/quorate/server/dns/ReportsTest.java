@@ -25,7 +25,7 @@ import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
 import io.quorate.server.dns.Resolver.Response;
-import io.quorate.server.threads.Guard;
+import io.quorate.server.threads.FailureLogger;
 import io.quorate.server.transport.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -513,7 +513,9 @@ class ReportsTest {
       EmbeddedChannel channel = new EmbeddedChannel();
       channel.freezeTime();
       TcpHandler.install(
-          channel, new Responder(member.server().config().dns(), zones), new Guard("the test"));
+          channel,
+          new Responder(member.server().config().dns(), zones),
+          new FailureLogger("the test"));
 
       channel.advanceTimeBy(9, TimeUnit.SECONDS);
       channel.writeInbound(Unpooled.wrappedBuffer(new byte[1])); // half of a length

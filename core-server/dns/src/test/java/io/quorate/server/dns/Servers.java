@@ -11,7 +11,7 @@ import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerOptions;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.embedded.FreePorts;
-import io.quorate.server.threads.Guard;
+import io.quorate.server.threads.FailureLogger;
 import io.quorate.server.transport.RecordedFaults;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -27,7 +27,7 @@ final class Servers implements AutoCloseable {
   private final List<Integer> ports;
   private final Object[] settings;
   private final RecordedFaults faults = new RecordedFaults();
-  private final Logger guard = (Logger) LoggerFactory.getLogger(Guard.class);
+  private final Logger failureLogger = (Logger) LoggerFactory.getLogger(FailureLogger.class);
   private final ListAppender<ILoggingEvent> failures = new ListAppender<>();
   private final Deque<Runnable> closers = new ArrayDeque<>();
 
@@ -52,7 +52,7 @@ final class Servers implements AutoCloseable {
     this.ports = FreePorts.find(count);
     this.settings = settings;
     failures.start();
-    guard.addAppender(failures);
+    failureLogger.addAppender(failures);
   }
 
   Member start(int id) {
@@ -81,7 +81,7 @@ final class Servers implements AutoCloseable {
   @Override
   public void close() {
     closers.forEach(Runnable::run);
-    guard.detachAppender(failures);
+    failureLogger.detachAppender(failures);
     faults.close();
     faults.assertNone();
     assertThat(failures.list).as("failed tasks").isEmpty();

@@ -5,7 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.util.ReferenceCountUtil;
-import io.quorate.server.transport.Unwatched;
+import io.quorate.server.transport.Channels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -47,7 +47,7 @@ final class EventLoopTransfer extends ChannelInboundHandlerAdapter {
     Channel channel = context.channel();
     if (!moved || !channel.isActive()) {
       early.forEach(ReferenceCountUtil::release);
-      Unwatched.close(channel);
+      Channels.close(channel);
       return;
     }
     arrived.accept(channel);
@@ -59,6 +59,6 @@ final class EventLoopTransfer extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    Unwatched.close(context.channel());
+    Channels.close(context.channel());
   }
 }

@@ -3,7 +3,7 @@ package io.quorate.server.http;
 import io.netty.channel.EventLoop;
 import io.quorate.client.Subscription;
 import io.quorate.server.base.NodeClock;
-import io.quorate.server.threads.Guard;
+import io.quorate.server.threads.FailureLogger;
 import io.quorate.server.threads.Threads;
 import io.quorate.server.web.User;
 import java.time.Duration;
@@ -33,7 +33,7 @@ final class FairScheduler {
 
   private final EventLoop loop;
   private final NodeClock clock;
-  private final Guard guard = new Guard("the HTTP API");
+  private final FailureLogger failureLogger = new FailureLogger("the HTTP API");
 
   /** By sender. The first queue has the present turn, and only this one can be empty. */
   private final Map<Object, Queue<Runnable>> queues = new LinkedHashMap<>();
@@ -145,7 +145,7 @@ final class FairScheduler {
     long startNanos = clock.monotonicNanos();
     long nanos = 0;
     for (int i = 0; i < TASKS_PER_TURN && nanos < TURN.toNanos() && !tasks.isEmpty(); i++) {
-      guard.run(tasks.remove());
+      failureLogger.run(tasks.remove());
       nanos = clock.monotonicNanos() - startNanos;
     }
     busyNanos += nanos;

@@ -26,8 +26,8 @@ import io.quorate.server.config.HostPort;
 import io.quorate.server.metrics.ServerMeters;
 import io.quorate.server.threads.Lazy;
 import io.quorate.server.threads.Threads;
+import io.quorate.server.transport.Channels;
 import io.quorate.server.transport.EventLoops;
-import io.quorate.server.transport.Unwatched;
 import io.quorate.server.transport.client.Admission;
 import io.quorate.server.transport.client.ClientPort;
 import io.quorate.server.transport.client.HttpProtocol;
@@ -172,8 +172,8 @@ public final class HttpApi implements HttpProtocol {
       var unused = channel.write(response.head(false));
       channel
           .writeAndFlush(new DefaultLastHttpContent(Unpooled.wrappedBuffer(response.body())))
-          .addListener(sent -> Unwatched.closeOutput((DuplexChannel) channel));
-      Unwatched.after(channel, port.config().lingerTimeout(), () -> Unwatched.close(channel));
+          .addListener(sent -> Channels.closeOutput((DuplexChannel) channel));
+      Channels.after(channel, port.config().lingerTimeout(), () -> Channels.close(channel));
     }
 
     @Override
@@ -183,7 +183,7 @@ public final class HttpApi implements HttpProtocol {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      Unwatched.close(context.channel());
+      Channels.close(context.channel());
     }
   }
 

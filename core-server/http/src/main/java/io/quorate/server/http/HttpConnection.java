@@ -29,7 +29,7 @@ import io.quorate.recipes.internal.Futures;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.security.Remote;
 import io.quorate.server.threads.Threads;
-import io.quorate.server.transport.Unwatched;
+import io.quorate.server.transport.Channels;
 import io.quorate.server.transport.client.ClientPort;
 import io.quorate.server.transport.client.PortMeters;
 import io.quorate.server.web.HttpLogin;
@@ -162,13 +162,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
           PortMeters.Cause.SILENT,
           HttpProblem.Code.REQUEST_TIMEOUT.because("The body has not arrived in time."));
     } else {
-      Unwatched.close(channel);
+      Channels.close(channel);
     }
   }
 
   void cutOff() {
     port.meters().closed(PortMeters.Cause.TOO_SLOW);
-    Unwatched.close(channel);
+    Channels.close(channel);
     // Netty reports the end in a later turn. Until then, thousands of others can send more.
     dropInput();
     if (channel.pipeline().get(HttpServerCodec.class) != null) {
@@ -248,7 +248,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       head = request;
       closeAfter(port.config().idleTimeout());
       if (fits(HttpUtil.getContentLength(request, 0L)) && HttpUtil.is100ContinueExpected(request)) {
-        Unwatched.write(
+        Channels.write(
             channel,
             new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
         channel.flush();
@@ -335,7 +335,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
           channel.remoteAddress(),
           cause);
     }
-    Unwatched.close(channel);
+    Channels.close(channel);
   }
 
   // ---- output ----------------------------------------------------------------------------------
@@ -347,7 +347,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     accountInput();
     finished = true;
     Response response = problem.response();
-    Unwatched.write(channel, response.head(false));
+    Channels.write(channel, response.head(false));
     send(response.body(), true, this::finish);
   }
 
@@ -356,7 +356,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     finished = true;
     applyBackpressure();
     closeAfter(port.config().lingerTimeout());
-    Unwatched.closeOutput((DuplexChannel) channel);
+    Channels.closeOutput((DuplexChannel) channel);
   }
 
   /** Sends bytes in slices, so that a client that does not read holds little direct memory. */
@@ -383,7 +383,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         done -> {
           closeAfter(null);
           if (!done.isSuccess()) {
-            Unwatched.close(channel);
+            Channels.close(channel);
           } else if (to == bytes.length) {
             memory.holdAnswer(this, NOTHING);
             sent.run();
@@ -433,7 +433,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
           userQueue.next().thenCompose(turn -> api.answer(takeRequest(headers, user))),
           userQueue,
           this::answer,
-          cause -> Unwatched.close(channel));
+          cause -> Channels.close(channel));
     }
 
     /** From now on, the API counts the memory of the body. */

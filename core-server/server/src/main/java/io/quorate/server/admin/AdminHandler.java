@@ -19,7 +19,7 @@ import io.quorate.data.Identity;
 import io.quorate.server.config.Need;
 import io.quorate.server.config.UserRole;
 import io.quorate.server.security.Security;
-import io.quorate.server.transport.Unwatched;
+import io.quorate.server.transport.Channels;
 import io.quorate.server.web.HttpLogin;
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.Response;
@@ -230,7 +230,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     if (cause instanceof IOException || cause instanceof CodecException) {
       LOG.debug("admin port: closed {}: {}", context.channel().remoteAddress(), cause.toString());
-      Unwatched.close(context.channel());
+      Channels.close(context.channel());
     } else {
       fail(context.channel(), cause);
     }

@@ -18,11 +18,11 @@ import io.quorate.protocol.LogLimit;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.config.Need;
 import io.quorate.server.security.Security;
+import io.quorate.server.transport.Channels;
 import io.quorate.server.transport.EventLoops;
 import io.quorate.server.transport.ListeningPort;
 import io.quorate.server.transport.PendingConnections;
 import io.quorate.server.transport.TlsDetector;
-import io.quorate.server.transport.Unwatched;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -124,16 +124,16 @@ public final class AdminServer implements AutoCloseable {
   private void accept(SocketChannel channel) {
     Supplier<AdminHandler> present = handlers;
     if (present == null) {
-      Unwatched.close(channel);
+      Channels.close(channel);
       return;
     }
     opened.add(channel);
-    Unwatched.after(
+    Channels.after(
         channel,
         options.deadline(),
         () -> {
           if (opened.remove(channel)) {
-            Unwatched.close(channel);
+            Channels.close(channel);
           }
         });
     Runnable http = () -> serveHttp(channel, present);
@@ -141,7 +141,7 @@ public final class AdminServer implements AutoCloseable {
         () -> {
           if (security.adminTls().mode() == Need.OFF) {
             reportTls(channel, "it uses TLS, but admin.tls is off");
-            Unwatched.close(channel);
+            Channels.close(channel);
           } else {
             security.adminTls().accept(channel, http, reason -> reportTls(channel, reason));
           }

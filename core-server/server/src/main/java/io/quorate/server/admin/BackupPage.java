@@ -11,8 +11,8 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.quorate.data.Identity;
 import io.quorate.server.threads.Threads;
+import io.quorate.server.transport.Channels;
 import io.quorate.server.transport.PendingConnections;
-import io.quorate.server.transport.Unwatched;
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.Response;
 import java.io.IOException;
@@ -105,7 +105,7 @@ final class BackupPage {
           .writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT)
           .addListener(ChannelFutureListener.CLOSE);
     } else if (body.begun) {
-      Unwatched.close(channel); // without the last chunk, so that the client notices the failure
+      Channels.close(channel); // without the last chunk, so that the client notices the failure
     } else {
       AdminHandler.answer(channel, failure.response());
     }

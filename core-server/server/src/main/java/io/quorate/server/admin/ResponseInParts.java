@@ -8,7 +8,7 @@ import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponse;
-import io.quorate.server.transport.Unwatched;
+import io.quorate.server.transport.Channels;
 
 /**
  * Sends an answer with the status 200 part by part. An answer with one part has a length. A longer
@@ -33,7 +33,7 @@ public final class ResponseInParts {
       if (last) {
         head.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, part.readableBytes());
       }
-      Unwatched.write(channel, head);
+      Channels.write(channel, head);
     }
     return channel.writeAndFlush(
         last ? new DefaultLastHttpContent(part) : new DefaultHttpContent(part));

@@ -45,8 +45,10 @@ public final class Journal {
   private Actor lastActor = Actor.ENSEMBLE;
   private long droppedPages;
 
-  // The numbers of entries for the audit log: all so far, and those that it has read or lost.
+  /** How many entries were added for the audit log. */
   private long audited;
+
+  /** How many of these entries the audit log has read or lost. */
   private long taken;
 
   /**

@@ -26,7 +26,7 @@ import io.quorate.server.statemachine.Caller;
 import io.quorate.server.statemachine.Command;
 import io.quorate.server.statemachine.StateMachine;
 import io.quorate.server.status.NodeObserver;
-import io.quorate.server.threads.Guard;
+import io.quorate.server.threads.FailureLogger;
 import io.quorate.server.tree.AppliedChange;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -73,7 +73,7 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
   private final AtomicLong missedEvents = new AtomicLong();
 
   /** For the events that do not come through the node. */
-  private final Guard guard = new Guard("the audit log");
+  private final FailureLogger failureLogger = new FailureLogger("the audit log");
 
   // Confined to the node thread.
   private Position lastRecorded = Position.START;
@@ -366,23 +366,24 @@ public final class JournalRecorder implements NodeObserver, AutoCloseable {
 
   /** A client has failed to prove these identities. Thread-safe. */
   public void loginFailed(List<Identity> claimed, String reason) {
-    recordGuarded(claimed, "login", name(ErrorCode.AUTH_FAILED), reason);
+    recordOrLogFailure(claimed, "login", name(ErrorCode.AUTH_FAILED), reason);
   }
 
   /** The server begins to send a backup of this zxid. Thread-safe. */
   public void backupBegun(List<Identity> client, long zxid) {
-    recordGuarded(client, "backup", OK, "the state at " + Zxid.format(zxid));
+    recordOrLogFailure(client, "backup", OK, "the state at " + Zxid.format(zxid));
   }
 
   /** A client without the role operator has asked for a backup. Thread-safe. */
   public void backupDenied(List<Identity> client) {
-    recordGuarded(client, "backup", name(ErrorCode.NO_AUTH), "");
+    recordOrLogFailure(client, "backup", name(ErrorCode.NO_AUTH), "");
   }
 
-  private void recordGuarded(
+  private void recordOrLogFailure(
       List<Identity> client, String operation, String result, String detail) {
-    if (!guard.run(() -> recordLocal(new Caller(0, client), operation, "", result, detail))) {
-      guard.run(this::missedEvent);
+    if (!failureLogger.run(
+        () -> recordLocal(new Caller(0, client), operation, "", result, detail))) {
+      failureLogger.run(this::missedEvent);
     }
   }
 

@@ -39,7 +39,7 @@ public final class DigestExchange {
   public static final long ROUND_NANOS = 200_000_000L;
 
   /** A difference waits for so long for more answers, which may decide who is right. */
-  public static final long PATIENCE_NANOS = 500_000_000L;
+  public static final long ANSWER_TIMEOUT_NANOS = 500_000_000L;
 
   /** A round without a majority and without a difference is forgotten after so long. */
   static final long ROUND_NANOS_MAX = 5_000_000_000L;
@@ -315,7 +315,7 @@ public final class DigestExchange {
     while (rest.hasNext()) {
       DigestRound round = rest.next();
       long age = nowNanos - round.startedNanos();
-      if (age < PATIENCE_NANOS) {
+      if (age < ANSWER_TIMEOUT_NANOS) {
         return; // all later ones are younger
       }
       Verdict verdict = round.verdict();

@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the writes of clients to the {@link ConfigZnode}, and turns them into operations for the
+ * Checks the writes of clients to the {@link MembersZnode}, and turns them into operations for the
  * log. A write of a new list is a change of the members.
  */
 public final class MemberChanges {
@@ -33,13 +33,13 @@ public final class MemberChanges {
   private final ServerConfig config;
   private final ServerState server;
   private final AppliedState applied;
-  private final ConfigZnode configZnode;
+  private final MembersZnode membersZnode;
 
-  public MemberChanges(ServerConfig config, ServerState server, ConfigZnode configZnode) {
+  public MemberChanges(ServerConfig config, ServerState server, MembersZnode membersZnode) {
     this.config = config;
     this.server = server;
     applied = server.applied();
-    this.configZnode = configZnode;
+    this.membersZnode = membersZnode;
   }
 
   /** Returns the index of the operation that sets the data of the znode; -1 if there is none. */
@@ -68,7 +68,7 @@ public final class MemberChanges {
 
   private static @Nullable ServerList listIn(WriteOp op) {
     byte[] data = op instanceof WriteOp.SetData ? op.data() : null;
-    return data == null ? null : ConfigZnode.parse(new String(data, UTF_8));
+    return data == null ? null : MembersZnode.parse(new String(data, UTF_8));
   }
 
   /**
@@ -83,18 +83,18 @@ public final class MemberChanges {
     }
     boolean isReconfig = op instanceof WriteOp.SetData set && set.expectedVersion() == RECONFIG;
     if (speaksZooKeeper && !isReconfig) {
-      return keepingTheList(op, configZnode.shownTo(true).stat().version());
+      return keepingTheList(op, membersZnode.shownTo(true).stat().version());
     }
     boolean enabled = !speaksZooKeeper || config.zooKeeper().allowsReconfig();
     ServerList list = enabled ? listIn(op) : null;
     if (list == null || (!config.authenticatesPeers() && !list.isLocal())) {
       throw new Refusal(ErrorCode.BAD_ARGUMENTS, 0, 0);
     }
-    long version = configZnode.list().version();
+    long version = membersZnode.list().version();
     Refusal.unless(list.version() == version, ErrorCode.BAD_VERSION, list.version(), version);
-    requireQuorum(ConfigZnode.membershipOf(list.peers()));
+    requireQuorum(MembersZnode.membershipOf(list.peers()));
     return new WriteOp.SetData(
-        ServerList.PATH, configZnode.dataOf(list), configZnode.znode().stat().version());
+        ServerList.PATH, membersZnode.dataOf(list), membersZnode.znode().stat().version());
   }
 
   /**
@@ -105,14 +105,14 @@ public final class MemberChanges {
     List<WriteOp> ops = new ArrayList<>(op.ops());
     int[] changes =
         IntStream.range(0, ops.size()).filter(i -> indexOfChange(ops.get(i)) == 0).toArray();
-    int version = configZnode.znode().stat().version();
+    int version = membersZnode.znode().stat().version();
     for (int i = 0; i < changes.length; i++, version++) {
       WriteOp.SetData set = (WriteOp.SetData) ops.get(changes[i]);
       boolean matches =
           set.expectedVersion() == WriteOp.ANY_VERSION
               || set.expectedVersion() == (i == 0 ? shownVersion : version);
       // Only the last data of a multi stays, so the list is not repeated in the others.
-      byte[] data = i == changes.length - 1 ? configZnode.behindTheList(set.data()) : null;
+      byte[] data = i == changes.length - 1 ? membersZnode.behindTheList(set.data()) : null;
       ops.set(
           changes[i], new WriteOp.SetData(set.path(), data, matches ? version : NO_SUCH_VERSION));
     }

@@ -4,7 +4,7 @@
  * <p>The node gives the wanted list to the leader. The single steps towards it are part of the
  * consensus protocol, so {@code replication.Reconfiguration} plans them.
  *
- * <p>Starting points: {@link io.quorate.server.members.ConfigZnode}, {@link
+ * <p>Starting points: {@link io.quorate.server.members.MembersZnode}, {@link
  * io.quorate.server.members.MemberChanges}.
  */
 @NullMarked

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Counts requests by kind and outcome, and times them. Confined to the node thread, except for
  * {@link #load}.
  *
- * <p>All answers of a turn leave at its end, so that one look at the clock times them all. Of a
+ * <p>All answers of a turn leave at its end, so that one read of the clock times them all. Of a
  * long turn only the first requests are timed, which bounds the cost.
  */
 final class RequestMeters {

@@ -9,7 +9,7 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.search.Search;
-import io.quorate.server.threads.Guard;
+import io.quorate.server.threads.FailureLogger;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -39,13 +39,13 @@ public final class ServerMeters {
 
   private final MeterRegistry registry;
   private final Tags server;
-  private final Guard guard = new Guard("a meter");
+  private final FailureLogger failureLogger = new FailureLogger("a meter");
 
   /** The transports count on the node thread, where an exception would stop the server. */
-  private record GuardedCounter(Counter counter, Guard guard) implements Counter {
+  private record IsolatedCounter(Counter counter, FailureLogger failureLogger) implements Counter {
     @Override
     public void increment(double amount) {
-      guard.run(() -> counter.increment(amount));
+      failureLogger.run(() -> counter.increment(amount));
     }
 
     @Override
@@ -81,20 +81,20 @@ public final class ServerMeters {
   }
 
   public Counter counter(String name, String description, String... tags) {
-    return new GuardedCounter(
+    return new IsolatedCounter(
         Counter.builder(name).description(description).tags(server.and(tags)).register(registry),
-        guard);
+        failureLogger);
   }
 
   /** A counter of bytes. */
   public Counter bytes(String name, String description) {
-    return new GuardedCounter(
+    return new IsolatedCounter(
         Counter.builder(name)
             .description(description)
             .baseUnit("bytes")
             .tags(server)
             .register(registry),
-        guard);
+        failureLogger);
   }
 
   DistributionSummary summary(String name, String description) {

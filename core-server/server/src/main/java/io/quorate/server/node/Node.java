@@ -9,7 +9,7 @@ import io.quorate.server.codec.PeerMessageCodec;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.divergence.DigestExchange;
 import io.quorate.server.divergence.Divergence;
-import io.quorate.server.members.ConfigZnode;
+import io.quorate.server.members.MembersZnode;
 import io.quorate.server.replication.Input;
 import io.quorate.server.replication.Message;
 import io.quorate.server.replication.Recovered;
@@ -59,7 +59,7 @@ public final class Node {
   private final ServerState server;
   private final AppliedState applied;
   private final Proposals proposals;
-  private final ConfigZnode configZnode;
+  private final MembersZnode membersZnode;
   private final RequestPath requests;
   private final RequestAdmission admission;
   private final Replies replies;
@@ -91,12 +91,12 @@ public final class Node {
             config.client().suspendAfterNanos());
     applied = server.applied();
     proposals = new Proposals();
-    configZnode = new ConfigZnode(config, server);
+    membersZnode = new MembersZnode(config, server);
     requests =
         new RequestPath(
             config,
             server,
-            configZnode,
+            membersZnode,
             proposals,
             ports.secrets(),
             ports.clock(),
@@ -400,7 +400,7 @@ public final class Node {
    */
   private void reconfigure() {
     if (duties.isLeading() && server.serves() && mayPropose()) {
-      Input.Reconfigure wanted = configZnode.wanted();
+      Input.Reconfigure wanted = membersZnode.wanted();
       if (wanted != null) {
         driver.step(wanted);
       }

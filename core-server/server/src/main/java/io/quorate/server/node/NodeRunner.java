@@ -68,7 +68,7 @@ public final class NodeRunner implements PeerInbox, ClientInbox, AutoCloseable {
 
   private final CountDownLatch departed = new CountDownLatch(1);
 
-  // --- of the loop
+  // Only the event loop's thread uses the following fields.
   private @Nullable Thread loopThread;
 
   private boolean running;
@@ -105,7 +105,7 @@ public final class NodeRunner implements PeerInbox, ClientInbox, AutoCloseable {
     this.random = random;
     this.faults = faults;
     int id = config.serverId();
-    this.observers = new GuardedObservers(id, observers);
+    this.observers = new IsolatedObservers(id, observers);
     replica = new Replica(replicaConfig, random);
     // The disk does not follow a clock that a test moves.
     worker = new StorageWorker(storage, new RealClock(), this.observers);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * znode again.
  */
 final class Sweeper {
-  /** Containers looked at in one turn. */
+  /** Containers examined in one turn. */
   static final int SCAN_MAX = 10_000;
 
   /** Time after which a command that is not applied is considered lost. */

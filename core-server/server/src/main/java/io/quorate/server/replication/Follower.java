@@ -34,7 +34,7 @@ final class Follower implements Role {
   private final FollowerQuorum quorum;
 
   /** The follower looks for another leader after this silence. */
-  private final long patienceNanos;
+  private final long leaderTimeoutNanos;
 
   private Phase phase = Phase.SETTLING;
   private long syncId = NO_SYNC;
@@ -63,7 +63,7 @@ final class Follower implements Role {
     this.leader = leader;
     this.epoch = epoch;
     quorum = new FollowerQuorum(node, leader, epoch);
-    patienceNanos =
+    leaderTimeoutNanos =
         node.randomNanos(
             node.config.electionTimeoutMinNanos(), node.config.leaderSilenceMaxNanos());
   }
@@ -127,7 +127,7 @@ final class Follower implements Role {
   @Override
   public void onTick() {
     long silentNanos = node.now() - lastContactNanos;
-    if (silentNanos >= patienceNanos) {
+    if (silentNanos >= leaderTimeoutNanos) {
       long silentMillis = silentNanos / NANOS_PER_MILLI;
       node.roles.becomeSearching(
           "leader lost: no message from server " + leader + " for " + silentMillis + " ms");

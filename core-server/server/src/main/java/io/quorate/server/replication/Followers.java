@@ -23,7 +23,7 @@ final class Followers {
 
   private final NodeState node;
   private final long epoch;
-  private final TreeMap<Integer, Progress> progress = new TreeMap<>();
+  private final TreeMap<Integer, FollowerProgress> progress = new TreeMap<>();
 
   Followers(NodeState node, long epoch) {
     this.node = node;
@@ -36,7 +36,7 @@ final class Followers {
     progress.keySet().removeIf(peer -> membership.member(peer) == null);
     for (EnsembleMember member : membership.members()) {
       if (member.id() != node.id() && !contains(member.id())) {
-        progress.put(member.id(), new Progress(member.id(), node.now()));
+        progress.put(member.id(), new FollowerProgress(member.id(), node.now()));
         ask(member.id());
       }
     }
@@ -47,11 +47,11 @@ final class Followers {
   }
 
   /** All other servers in the order of their ids, whether they have a link or not. */
-  Collection<Progress> all() {
+  Collection<FollowerProgress> all() {
     return progress.values();
   }
 
-  Progress get(int peer) {
+  FollowerProgress get(int peer) {
     return Invariant.present(progress.get(peer), "not a server of the ensemble");
   }
 
@@ -78,7 +78,7 @@ final class Followers {
   // --- synchronization ---------------------------------------------------------------------------
 
   /** Chooses how to synchronize a follower at that position, and begins. */
-  void synchronize(Progress follower, Message.Position position) {
+  void synchronize(FollowerProgress follower, Message.Position position) {
     if (follower.noteLoss(position, node.incarnations(follower.peer, position.incarnation()))) {
       node.notice(
           "server %d had acknowledged entries up to %s, but its log ends at %s: its data directory was restored or lost files. It does not vote until it is synchronized"
@@ -128,7 +128,7 @@ final class Followers {
   }
 
   /** The leader heard of the follower. A snapshot that the follower still needs is kept. */
-  void heard(Progress follower) {
+  void heard(FollowerProgress follower) {
     follower.heardNanos = node.now();
     if (follower.isBehindASnapshot()) {
       node.pins.touch(follower.peer, node.now());
@@ -138,7 +138,7 @@ final class Followers {
   // --- entries -----------------------------------------------------------------------------------
 
   /** Sends the entries that may be sent. Reads them first if they are not in memory. */
-  void pump(Progress follower) {
+  void pump(FollowerProgress follower) {
     LogView log = node.log;
     while (follower.mode == Sync.STREAM
         && !follower.reading
@@ -167,7 +167,7 @@ final class Followers {
     }
   }
 
-  private void send(Progress follower, List<LogEntry> batch) {
+  private void send(FollowerProgress follower, List<LogEntry> batch) {
     long commit = node.log.committedZxid();
     node.send(
         follower.peer,
@@ -182,13 +182,13 @@ final class Followers {
   }
 
   /** Whether this server still leads, and the follower waits for a read in that mode. */
-  private boolean waits(Progress follower, Sync mode) {
+  private boolean waits(FollowerProgress follower, Sync mode) {
     return node.role().progressOf(follower.peer) == follower
         && follower.reading
         && follower.mode == mode;
   }
 
-  private void onLogRead(Progress follower, List<LogEntry> entries) {
+  private void onLogRead(FollowerProgress follower, List<LogEntry> entries) {
     follower.reading = false;
     if (entries.isEmpty()) {
       ask(follower.peer); // it needs another plan
@@ -204,7 +204,7 @@ final class Followers {
 
   // --- snapshots ---------------------------------------------------------------------------------
 
-  private void readChunks(Progress follower) {
+  private void readChunks(FollowerProgress follower) {
     long inFlightMax = (long) node.config.limits().snapshotChunkBytes() * CHUNKS_IN_FLIGHT_MAX;
     if (follower.chunkWanted(inFlightMax)) {
       follower.reading = true;
@@ -222,7 +222,7 @@ final class Followers {
     }
   }
 
-  private void onChunkRead(Progress follower, Input.SnapshotChunkRead read) {
+  private void onChunkRead(FollowerProgress follower, Input.SnapshotChunkRead read) {
     follower.reading = false;
     byte[] bytes = read.bytes();
     SnapshotFile file = new SnapshotFile(follower.plan.zxid(), read.totalLength(), read.checksum());
@@ -240,7 +240,7 @@ final class Followers {
     readChunks(follower);
   }
 
-  void onSnapshotAck(Progress follower, Message.SnapshotAck ack) {
+  void onSnapshotAck(FollowerProgress follower, Message.SnapshotAck ack) {
     if (follower.mode != Sync.SNAPSHOT || ack.syncId() != follower.syncId) {
       return;
     }
@@ -255,7 +255,7 @@ final class Followers {
 
   /** A transfer that makes no progress continues from a new position. */
   void askStalled() {
-    for (Progress follower : progress.values()) {
+    for (FollowerProgress follower : progress.values()) {
       if (follower.chunkStalled(node.now(), SNAPSHOT_STALL_NANOS)) {
         node.notice(
             "the transfer of the snapshot to server " + follower.peer + " makes no progress");
@@ -268,7 +268,7 @@ final class Followers {
 
   /** Begins a round. Servers that have not told their position are asked again. */
   void beginRound(long round) {
-    for (Progress follower : progress.values()) {
+    for (FollowerProgress follower : progress.values()) {
       switch (follower.mode) {
         case NONE -> {}
         case ASKED -> node.send(follower.peer, new Message.NewLeader(epoch));
@@ -279,7 +279,7 @@ final class Followers {
 
   /** Sends the leader's own acknowledgement to the servers that receive entries. */
   void acknowledge(Message.LeaderAck ack) {
-    for (Progress follower : progress.values()) {
+    for (FollowerProgress follower : progress.values()) {
       boolean counts =
           ack.voters().contains(new Message.CountedVoter(follower.peer, follower.incarnation));
       if (counts) {
@@ -296,14 +296,14 @@ final class Followers {
 
   /** Tells the followers of a commit that they have not been told yet. */
   void tellCommit(long round) {
-    for (Progress follower : progress.values()) {
+    for (FollowerProgress follower : progress.values()) {
       if (follower.mode == Sync.STREAM && follower.toldCommitZxid < node.log.committedZxid()) {
         heartbeat(follower, round);
       }
     }
   }
 
-  private void heartbeat(Progress follower, long round) {
+  private void heartbeat(FollowerProgress follower, long round) {
     long commit = node.log.committedZxid();
     boolean streams = follower.mode == Sync.STREAM;
     node.send(

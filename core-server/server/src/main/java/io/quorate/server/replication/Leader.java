@@ -98,7 +98,7 @@ final class Leader implements Role {
   }
 
   @Override
-  public @Nullable Progress progressOf(int peer) {
+  public @Nullable FollowerProgress progressOf(int peer) {
     return followers.contains(peer) ? followers.get(peer) : null;
   }
 
@@ -185,7 +185,7 @@ final class Leader implements Role {
   }
 
   private void onPosition(int from, Message.Position position) {
-    Progress follower = followers.get(from);
+    FollowerProgress follower = followers.get(from);
     if (follower.mode == Sync.NONE) {
       return;
     }
@@ -195,7 +195,7 @@ final class Leader implements Role {
   }
 
   private void onAck(int from, Message.Ack ack) {
-    Progress follower = followers.get(from);
+    FollowerProgress follower = followers.get(from);
     if (follower.mode == Sync.NONE) {
       return;
     }
@@ -354,7 +354,7 @@ final class Leader implements Role {
     if (member.id() == node.id()) {
       return member.voter() ? node.hardState.durable().incarnation() : 0;
     }
-    Progress follower = followers.get(member.id());
+    FollowerProgress follower = followers.get(member.id());
     if (follower.lostData || !member.voter()) {
       follower.lostData = false;
       return 0;
@@ -476,7 +476,7 @@ final class Leader implements Role {
       handOver("this server no longer votes");
     }
     recordIncarnations();
-    for (Progress follower : followers.all()) {
+    for (FollowerProgress follower : followers.all()) {
       followers.pump(follower);
     }
     acknowledge();

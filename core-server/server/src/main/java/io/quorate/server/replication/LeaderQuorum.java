@@ -31,7 +31,7 @@ final class LeaderQuorum {
           ? node.log.durableZxid()
           : Zxid.NONE;
     }
-    Progress follower = followers.get(member.id());
+    FollowerProgress follower = followers.get(member.id());
     return counts(member, follower.incarnation) ? follower.matchedZxid : Zxid.NONE;
   }
 
@@ -44,7 +44,7 @@ final class LeaderQuorum {
   /** The followers whose acknowledgements count, and whose logs grow with that of this leader. */
   List<Message.CountedVoter> countedFollowers() {
     List<Message.CountedVoter> voters = new ArrayList<>();
-    for (Progress follower : followers.all()) {
+    for (FollowerProgress follower : followers.all()) {
       if (isCounted(follower)) {
         voters.add(new Message.CountedVoter(follower.peer, follower.incarnation));
       }
@@ -52,7 +52,7 @@ final class LeaderQuorum {
     return voters;
   }
 
-  private boolean isCounted(Progress follower) {
+  private boolean isCounted(FollowerProgress follower) {
     EnsembleMember member = node.membership().member(follower.peer);
     return member != null
         && member.voter()
@@ -70,7 +70,7 @@ final class LeaderQuorum {
    */
   boolean knowsCommitsBefore(long round) {
     long committedZxid = node.log.committedZxid();
-    for (Progress follower : followers.all()) {
+    for (FollowerProgress follower : followers.all()) {
       if (follower.countedForZxid > committedZxid && !hasReported(follower, round)) {
         return false;
       }
@@ -80,7 +80,7 @@ final class LeaderQuorum {
   }
 
   /** Whether a voter has answered that round, and cannot have forgotten a commit. */
-  private boolean hasReported(Progress follower, long round) {
+  private boolean hasReported(FollowerProgress follower, long round) {
     long knownZxid = Math.max(follower.matchedZxid, node.log.committedZxid());
     return follower.round >= round
         && isCounted(follower)
@@ -96,7 +96,7 @@ final class LeaderQuorum {
     if (member.id() == node.id()) {
       return rounds.begun();
     }
-    Progress follower = followers.get(member.id());
+    FollowerProgress follower = followers.get(member.id());
     return counts(member, follower.incarnation) ? follower.round : 0;
   }
 
@@ -109,7 +109,7 @@ final class LeaderQuorum {
     if (member.id() == node.id()) {
       return true;
     }
-    Progress follower = followers.get(member.id());
+    FollowerProgress follower = followers.get(member.id());
     boolean mayCount = follower.incarnation == 0 || counts(member, follower.incarnation);
     long silence = node.now() - follower.heardNanos;
     return mayCount && silence < node.config.electionTimeoutMaxNanos();

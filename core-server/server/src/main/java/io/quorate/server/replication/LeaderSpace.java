@@ -78,10 +78,10 @@ final class LeaderSpace {
 
   /** Whether a voter that has all committed entries has more room than this leader. */
   boolean isBetterElsewhere() {
-    long patience = TIMEOUTS_BEFORE_HANDOVER * node.config.electionTimeoutMaxNanos();
+    long timeout = TIMEOUTS_BEFORE_HANDOVER * node.config.electionTimeoutMaxNanos();
     // The other disks may be filling, too, and not measured yet.
     long settling = node.config.electionTimeoutMinNanos();
-    if (node.now() - startedNanos < patience || node.now() - shortSinceNanos < settling) {
+    if (node.now() - startedNanos < timeout || node.now() - shortSinceNanos < settling) {
       return false;
     }
     Membership membership = node.membership();

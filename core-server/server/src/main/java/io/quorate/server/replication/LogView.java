@@ -64,7 +64,7 @@ final class LogView {
       if (hole.zxid() > snapshotZxid) {
         holes.put(hole.zxid(), hole);
       } else {
-        // The snapshot contains it, so it counts as purged.
+        // The snapshot covers this damaged entry, so drop the log up to it instead of repairing it.
         ids.purgeUpTo(hole.zxid());
       }
     }

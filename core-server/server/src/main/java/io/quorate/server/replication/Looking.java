@@ -220,8 +220,8 @@ final class Looking implements Role {
    */
   private boolean yieldsForSpace() {
     DiskSpace own = node.diskSpace;
-    long patience = TIMEOUTS_OF_YIELDING * node.config.electionTimeoutMaxNanos();
-    if (own.isAmple() || node.now() - startedNanos >= patience) {
+    long timeout = TIMEOUTS_OF_YIELDING * node.config.electionTimeoutMaxNanos();
+    if (own.isAmple() || node.now() - startedNanos >= timeout) {
       return false;
     }
     Membership membership = node.membership();

@@ -117,7 +117,7 @@ final class Reconfiguration {
     if (isLeader(member)) {
       return true;
     }
-    Progress follower = followers.get(member.id());
+    FollowerProgress follower = followers.get(member.id());
     return follower.mode == PeerStatus.Sync.STREAM
         && !follower.lostData
         && follower.matchedZxid >= recentZxid

@@ -550,7 +550,7 @@ public final class Replica {
 
   private PeerStatus peer(EnsembleMember member, Membership membership) {
     Message.Hello hello = node.peers.hello(member.id());
-    Progress progress = node.role().progressOf(member.id());
+    FollowerProgress progress = node.role().progressOf(member.id());
     PeerStatus.Sync sync = progress == null ? PeerStatus.Sync.NONE : progress.mode;
     boolean counts =
         member.voter()

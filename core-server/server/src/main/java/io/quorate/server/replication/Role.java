@@ -38,7 +38,7 @@ sealed interface Role permits Unfounded, Looking, Follower, Leader, Dissolved {
   }
 
   /** What a leader does for that peer; null in every other role. */
-  default @Nullable Progress progressOf(int peer) {
+  default @Nullable FollowerProgress progressOf(int peer) {
     return null;
   }
 

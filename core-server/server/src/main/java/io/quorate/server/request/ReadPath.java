@@ -9,7 +9,7 @@ import io.quorate.data.WriteOp;
 import io.quorate.data.ZnodePath;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
-import io.quorate.server.members.ConfigZnode;
+import io.quorate.server.members.MembersZnode;
 import io.quorate.server.serving.AppliedState;
 import io.quorate.server.statemachine.Caller;
 import io.quorate.server.status.Shortage;
@@ -33,11 +33,11 @@ final class ReadPath {
   private final Connections connections;
   private final WatchRegistry watches;
   private final Resumptions resumptions;
-  private final ConfigZnode configZnode;
+  private final MembersZnode membersZnode;
   private long grownBytes;
 
   ReadPath(
-      ConfigZnode configZnode,
+      MembersZnode membersZnode,
       AppliedState applied,
       Resources resources,
       Connections connections,
@@ -48,7 +48,7 @@ final class ReadPath {
     this.connections = connections;
     this.watches = watches;
     this.resumptions = resumptions;
-    this.configZnode = configZnode;
+    this.membersZnode = membersZnode;
   }
 
   /**
@@ -158,7 +158,7 @@ final class ReadPath {
     }
     Caller caller = new Caller(connection.sessionId(), identities);
     OpResult found = find(connection, read.op(), caller);
-    OpResult result = configZnode.shown(connection.client().speaksZooKeeper(), read.op(), found);
+    OpResult result = membersZnode.shown(connection.client().speaksZooKeeper(), read.op(), found);
     WatchKind kind = read.watchId() == 0 ? null : WatchKind.setBy(read.op(), result);
     return kind == null
         ? result

@@ -66,9 +66,9 @@ public final class Renewals {
                 new Confirmations.Waiter(
                     () -> !result.isDone(),
                     sessionId,
-                    () -> result.complete(look(sessionId, secretHash, listedMax, true))));
+                    () -> result.complete(read(sessionId, secretHash, listedMax, true))));
           } else {
-            result.complete(look(sessionId, secretHash, listedMax, false));
+            result.complete(read(sessionId, secretHash, listedMax, false));
           }
         };
     if (applied.machine().session(sessionId) == null) {
@@ -79,7 +79,7 @@ public final class Renewals {
     }
   }
 
-  private Outcome look(long sessionId, byte[] secretHash, int listedMax, boolean renewed) {
+  private Outcome read(long sessionId, byte[] secretHash, int listedMax, boolean renewed) {
     SessionInfo session = applied.machine().session(sessionId);
     if (session == null || !applied.machine().mayAttach(sessionId, secretHash)) {
       return new Ended();

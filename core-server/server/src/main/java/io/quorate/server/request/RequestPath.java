@@ -6,8 +6,8 @@ import io.quorate.server.access.Access;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.base.RandomSource;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.members.ConfigZnode;
 import io.quorate.server.members.MemberChanges;
+import io.quorate.server.members.MembersZnode;
 import io.quorate.server.serving.ServerState;
 import io.quorate.server.status.Observers;
 import io.quorate.server.watch.ChangeHistory;
@@ -49,7 +49,7 @@ public final class RequestPath {
   final ReadPath reads;
   final RequestQueue queue;
 
-  private final ConfigZnode configZnode;
+  private final MembersZnode membersZnode;
   private final Replies replies;
   private final RequestAdmission admission;
   private final LeaderLoss leaderLoss;
@@ -62,7 +62,7 @@ public final class RequestPath {
   public RequestPath(
       ServerConfig config,
       ServerState server,
-      ConfigZnode configZnode,
+      MembersZnode membersZnode,
       Proposals proposals,
       RandomSource secrets,
       NodeClock clock,
@@ -72,7 +72,7 @@ public final class RequestPath {
     this.proposals = proposals;
     this.clock = clock;
     this.observers = observers;
-    this.configZnode = configZnode;
+    this.membersZnode = membersZnode;
     long firingBytesMax = Math.min(FIRING_BYTES_MAX, config.memoryBudgetBytes() / FIRINGS_PART);
     watches = new WatchRegistry(firingBytesMax / WatchRegistry.FIRING_BYTES, this::mayRead);
     connections = new Connections(watches, observers, config.watches().sliceWork());
@@ -91,7 +91,7 @@ public final class RequestPath {
             secrets,
             confirmations,
             readOnlyMode);
-    MemberChanges changes = new MemberChanges(config, server, configZnode);
+    MemberChanges changes = new MemberChanges(config, server, membersZnode);
     expensive = new ExpensiveWrites(server, clock);
     writes = new WritePath(config, server, resources, proposals, connections, changes, expensive);
     identityLimits = new IdentityLimits(config.auth(), server, clock);
@@ -104,7 +104,7 @@ public final class RequestPath {
             expensive::takesMore);
     resumptions = new Resumptions(server.applied(), connections, watches, history, this::mayRead);
     reads =
-        new ReadPath(configZnode, server.applied(), resources, connections, watches, resumptions);
+        new ReadPath(membersZnode, server.applied(), resources, connections, watches, resumptions);
     // With audited reads, no data may reach a client without a line in the audit log.
     long contentBytesMax = config.audit().reads() ? 0 : firingBytesMax;
     contents = new EventContents(server.applied(), watches, identityLimits, contentBytesMax);
@@ -149,7 +149,7 @@ public final class RequestPath {
   /** Returns a view of this server, which is valid during this call of the node. */
   public ServerView view() {
     return new ServerView(
-        server, configZnode, connections, watches, proposals, readOnlyMode.isOn(), clock);
+        server, membersZnode, connections, watches, proposals, readOnlyMode.isOn(), clock);
   }
 
   private long answerBytes(RequestQueue.Request request) {

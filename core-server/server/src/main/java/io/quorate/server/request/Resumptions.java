@@ -124,7 +124,7 @@ final class Resumptions {
         return true;
       }
       for (int i = 0; i < work; i++) {
-        if (!(replay.isKnown() ? sendOrRegister() : lookAtZnode())) {
+        if (!(replay.isKnown() ? sendOrRegister() : readZnode())) {
           return false;
         }
       }
@@ -150,7 +150,7 @@ final class Resumptions {
      * Checks a watch if the history does not reach back: the zxids of a znode show which event a
      * one-shot watch missed. A client without read permission is not told, and keeps the watch.
      */
-    private boolean lookAtZnode() {
+    private boolean readZnode() {
       if (done == left.size()) {
         if (!fired.isEmpty()) {
           connections.send(connection, new ServerMessage.Events(applied.zxid(), fired));

@@ -4,7 +4,7 @@ import io.quorate.data.Identity;
 import io.quorate.data.ServerStatus;
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.ServerList;
-import io.quorate.server.members.ConfigZnode;
+import io.quorate.server.members.MembersZnode;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.serving.AppliedState;
 import io.quorate.server.serving.ServerState;
@@ -30,7 +30,7 @@ public final class ServerView {
 
   private final ServerState server;
   private final AppliedState applied;
-  private final ConfigZnode configZnode;
+  private final MembersZnode membersZnode;
   private final Connections connections;
   private final WatchRegistry watches;
   private final Proposals proposals;
@@ -68,7 +68,7 @@ public final class ServerView {
 
   ServerView(
       ServerState server,
-      ConfigZnode configZnode,
+      MembersZnode membersZnode,
       Connections connections,
       WatchRegistry watches,
       Proposals proposals,
@@ -76,7 +76,7 @@ public final class ServerView {
       NodeClock clock) {
     this.server = server;
     applied = server.applied();
-    this.configZnode = configZnode;
+    this.membersZnode = membersZnode;
     this.clock = clock;
     this.connections = connections;
     this.watches = watches;
@@ -107,7 +107,7 @@ public final class ServerView {
 
   /** The members as in {@code /zookeeper/config}. Only if {@link #state} is available. */
   public ServerList members() {
-    return configZnode.list();
+    return membersZnode.list();
   }
 
   /** The newest members that this server knows to be committed. */
@@ -117,7 +117,7 @@ public final class ServerView {
 
   /** Whether a removed or demoted server still votes. Only if {@link #state} is available. */
   public boolean hasLeavingVoters() {
-    return configZnode.hasLeavingVoters();
+    return membersZnode.hasLeavingVoters();
   }
 
   /** The watches of the clients of this server. */
@@ -132,7 +132,7 @@ public final class ServerView {
     return connections.traffic();
   }
 
-  /** Requests without an answer, over all connections; looks at each of them. */
+  /** Requests without an answer, over all connections; reads each of them. */
   public long waiting() {
     return connections.waiting();
   }

@@ -316,7 +316,7 @@ public final class StateMachine {
    * Finds containers without children, in path order.
    *
    * @param afterPath only containers above this path; empty for all
-   * @param scanMax maximum number of containers to look at
+   * @param scanMax maximum number of containers to examine
    * @param unusedBeforeMillis containers that never had a child count only if they were created
    *     before this time
    */

@@ -6,7 +6,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Starts single threads, and sets timers on event loops. A {@link Guard} logs each failure. */
+/**
+ * Starts single threads, and sets timers on event loops. A {@link FailureLogger} logs each failure.
+ */
 public final class Threads {
   private Threads() {}
 
@@ -17,21 +19,21 @@ public final class Threads {
    */
   public static CompletableFuture<Void> start(String name, Runnable task) {
     return CompletableFuture.runAsync(
-        () -> new Guard(name).run(task), run -> new Thread(run, name).start());
+        () -> new FailureLogger(name).run(task), run -> new Thread(run, name).start());
   }
 
   /** Runs a task once on an event loop. Without a delay, the loop reads its sockets first. */
   public static ScheduledFuture<?> after(
       ScheduledExecutorService loop, Duration delay, Runnable task) {
     return loop.schedule(
-        () -> new Guard("a timer").run(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+        () -> new FailureLogger("a timer").run(task), delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /** Runs a task on an event loop after each pause, also after a failure, until it is cancelled. */
   public static ScheduledFuture<?> every(
       ScheduledExecutorService loop, Duration pause, Runnable task) {
-    Guard guard = new Guard("a periodic timer");
+    FailureLogger failureLogger = new FailureLogger("a periodic timer");
     return loop.scheduleWithFixedDelay(
-        () -> guard.run(task), pause.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS);
+        () -> failureLogger.run(task), pause.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS);
   }
 }

@@ -20,7 +20,7 @@ public final class Worker implements Executor, AutoCloseable {
   private static final long IDLE_SECONDS = 5;
 
   private final ScheduledThreadPoolExecutor threads;
-  private final Guard guard;
+  private final FailureLogger failureLogger;
 
   /** Creates a worker with one thread. */
   public Worker(String name) {
@@ -29,7 +29,7 @@ public final class Worker implements Executor, AutoCloseable {
 
   /** Creates a worker that runs up to {@code threadsMax} tasks at a time. */
   public Worker(String name, int threadsMax) {
-    guard = new Guard(name);
+    failureLogger = new FailureLogger(name);
     threads =
         new ScheduledThreadPoolExecutor(
             threadsMax,
@@ -44,7 +44,7 @@ public final class Worker implements Executor, AutoCloseable {
 
   @Override
   public void execute(Runnable task) {
-    threads.execute(() -> guard.run(task));
+    threads.execute(() -> failureLogger.run(task));
   }
 
   /** Runs a task that has a result. A failure is logged, and also fails the future. */
@@ -55,7 +55,7 @@ public final class Worker implements Executor, AutoCloseable {
           try {
             result.complete(task.get());
           } catch (Throwable e) {
-            guard.report(e);
+            failureLogger.report(e);
             result.completeExceptionally(e);
           }
         });
@@ -64,14 +64,15 @@ public final class Worker implements Executor, AutoCloseable {
 
   /** Runs a task once after a delay. */
   public void after(Duration delay, Runnable task) {
-    var unused = threads.schedule(() -> guard.run(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+    var unused =
+        threads.schedule(() -> failureLogger.run(task), delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /** Runs a task now and after each pause, also after a failure, until this worker ends. */
   public void every(Duration pause, Runnable task) {
     var unused =
         threads.scheduleWithFixedDelay(
-            () -> guard.run(task), 0, pause.toNanos(), TimeUnit.NANOSECONDS);
+            () -> failureLogger.run(task), 0, pause.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /** Returns the number of tasks that wait for a thread or for their time. */

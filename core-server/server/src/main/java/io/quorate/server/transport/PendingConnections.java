@@ -54,7 +54,7 @@ public final class PendingConnections {
               .getKey();
       remove(oldest);
       evicted.accept(oldest);
-      Unwatched.close(oldest);
+      Channels.close(oldest);
     }
   }
 
@@ -69,6 +69,6 @@ public final class PendingConnections {
 
   /** Closes all counted connections. */
   public synchronized void closeAll() {
-    List.copyOf(addresses.keySet()).forEach(Unwatched::close);
+    List.copyOf(addresses.keySet()).forEach(Channels::close);
   }
 }

@@ -30,7 +30,7 @@ public final class TlsDetector extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    Unwatched.close(context.channel());
+    Channels.close(context.channel());
     if (!(cause instanceof IOException)) {
       context.fireExceptionCaught(cause);
     }

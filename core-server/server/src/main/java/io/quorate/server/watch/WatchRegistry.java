@@ -60,7 +60,7 @@ public final class WatchRegistry {
   /** Number of registrations so far. */
   private long lastOrder;
 
-  /** The progress with the newest entry; null if all its watches were looked at. */
+  /** The progress with the newest entry; null if all its watches were examined. */
   private @Nullable Cursor firing;
 
   /** Connections with events of this entry, in the order of their first events. */
@@ -317,7 +317,7 @@ public final class WatchRegistry {
     }
   }
 
-  /** The next watch to look at, for the changes of an entry. */
+  /** The next watch to examine, for the changes of an entry. */
   private final class Cursor {
     private final List<AppliedChange> changes;
 
@@ -326,10 +326,10 @@ public final class WatchRegistry {
 
     private int change;
 
-    /** The recursive watches at and above the path of the change that are still to look at. */
+    /** The recursive watches at and above the path of the change that are still to examine. */
     private List<@Nullable WatchList> above = List.of();
 
-    /** The first watch of the present path that was not looked at. It may have been removed. */
+    /** The first watch of the present path that was not examined. It may have been removed. */
     private @Nullable Watch unseen;
 
     /** The last check of a permission. The watches of a connection often follow each other. */

@@ -53,7 +53,7 @@ public final class WatchReplay {
   /**
    * Does some of the work.
    *
-   * @param work approximate number of changes and watches to look at
+   * @param work approximate number of changes and watches to examine
    * @return whether there is more to do
    */
   public boolean advance(int work) {

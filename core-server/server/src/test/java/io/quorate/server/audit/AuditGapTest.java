@@ -7,7 +7,7 @@ import io.quorate.data.OpResult;
 import io.quorate.data.WatchEvent;
 import io.quorate.data.WriteOp;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.node.GuardedObservers;
+import io.quorate.server.node.IsolatedObservers;
 import io.quorate.server.node.RealClock;
 import io.quorate.server.statemachine.ApplyResult;
 import io.quorate.server.statemachine.Command;
@@ -37,7 +37,7 @@ class AuditGapTest {
     ApplyResult closed = new ApplyResult(new OpResult.Done(), 9, List.of());
     try (JournalRecorder recorder =
         new JournalRecorder(ServerConfig.of("audit.file", file), new RealClock())) {
-      Observers observers = new GuardedObservers(1, List.of(recorder));
+      Observers observers = new IsolatedObservers(1, List.of(recorder));
 
       observers.forEach(each -> each.commandApplied(8, 1, write, broken));
       observers.forEach(each -> each.commandApplied(9, 1, new Command.CloseSession(7, 7), closed));

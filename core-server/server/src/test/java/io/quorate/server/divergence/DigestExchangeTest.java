@@ -197,7 +197,7 @@ class DigestExchangeTest {
     answer(disputed, 2, OTHER);
     answer(disputed, 3, GOOD);
     answer(disputed, 4, GOOD);
-    now += DigestExchange.PATIENCE_NANOS;
+    now += DigestExchange.ANSWER_TIMEOUT_NANOS;
     Message.DigestQuestion later = ask(Zxid.of(EPOCH, 2), GOOD);
     assertThat(exchange.alarmZxid()).isEqualTo(Zxid.of(EPOCH, 1));
     answer(later, 2, GOOD);

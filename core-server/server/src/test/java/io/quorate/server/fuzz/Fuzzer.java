@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Fuzzer {
   private static final int CASE_MILLIS_MAX = 20_000;
-  private static final int LOOK_MILLIS = 50;
+  private static final int POLL_MILLIS = 50;
   private static final int WAITING_FACTOR = 20;
 
   private final FuzzTarget target;
@@ -79,7 +79,7 @@ public final class Fuzzer {
     worker.setDaemon(true); // a hanging case must not keep the JVM alive
     worker.start();
     while (worker.isAlive()) {
-      worker.join(LOOK_MILLIS);
+      worker.join(POLL_MILLIS);
       if (worker.isAlive()
           && isTooLong(memory.getThreadCpuTime(worker.getId()) - caseBegunCpuNanos)) {
         AssertionError hang = new AssertionError("no end after " + caseMillisMax + " ms");

@@ -120,19 +120,19 @@ class AccessAndSweepTest {
 
   @Test
   void superDigest_mayDoEverything() {
-    TestEnsemble guarded = new TestEnsemble(1);
-    guarded.config = guarded.config.with("auth.super.digest", Identity.digest("root", "pw").id());
-    guarded.server(1).crash();
-    guarded.server(1).restart();
-    guarded.awaitServing();
-    TestClient client = TestClient.open(guarded, guarded.leader());
+    TestEnsemble secured = new TestEnsemble(1);
+    secured.config = secured.config.with("auth.super.digest", Identity.digest("root", "pw").id());
+    secured.server(1).crash();
+    secured.server(1).restart();
+    secured.awaitServing();
+    TestClient client = TestClient.open(secured, secured.leader());
     WriteOp config = new WriteOp.SetAcl("/zookeeper/config", Acl.OPEN, WriteOp.ANY_VERSION);
     long before = client.write(config);
     auth(client, "digest", "root:guess");
     long guessed = client.write(config);
     auth(client, "digest", "root:pw");
     long after = client.write(config);
-    guarded.settle();
+    secured.settle();
     assertThat(client.failure(before)).isEqualTo(ErrorCode.NO_AUTH);
     assertThat(client.failure(guessed)).isEqualTo(ErrorCode.NO_AUTH);
     assertThat(client.result(after)).isInstanceOf(OpResult.AclSet.class);
@@ -140,22 +140,22 @@ class AccessAndSweepTest {
 
   @Test
   void membersWrittenBeforeThePermissionIsApplied_areNotStoredUnchecked() {
-    TestEnsemble guarded = new TestEnsemble(1);
-    guarded.config = guarded.config.with("auth.super.digest", Identity.digest("root", "pw").id());
-    guarded.server(1).crash();
-    guarded.server(1).restart();
-    guarded.awaitServing();
-    TestClient root = TestClient.open(guarded, guarded.leader());
-    TestClient other = TestClient.open(guarded, guarded.leader());
+    TestEnsemble secured = new TestEnsemble(1);
+    secured.config = secured.config.with("auth.super.digest", Identity.digest("root", "pw").id());
+    secured.server(1).crash();
+    secured.server(1).restart();
+    secured.awaitServing();
+    TestClient root = TestClient.open(secured, secured.leader());
+    TestClient other = TestClient.open(secured, secured.leader());
     auth(root, "digest", "root:pw");
-    guarded.settle();
-    guarded.leader().holdDisk(true);
+    secured.settle();
+    secured.leader().holdDisk(true);
     root.write(new WriteOp.SetAcl("/zookeeper/config", Acl.OPEN, WriteOp.ANY_VERSION));
-    guarded.settle();
+    secured.settle();
     long unchecked = other.write(TestClient.set("/zookeeper/config", "x"));
-    guarded.settle();
-    guarded.leader().holdDisk(false);
-    guarded.settle();
+    secured.settle();
+    secured.leader().holdDisk(false);
+    secured.settle();
     assertThat(other.failure(unchecked)).isEqualTo(ErrorCode.BAD_VERSION);
   }
 

@@ -327,7 +327,7 @@ class DivergenceTest {
     ensemble.run(500);
     alterOnce(victim, "bad");
     client.write(TestClient.create(POISON, "good"));
-    ensemble.run(DigestExchange.PATIENCE_NANOS / 1_000_000 + 500);
+    ensemble.run(DigestExchange.ANSWER_TIMEOUT_NANOS / 1_000_000 + 500);
     assertThat(leader.status().more().alarmZxid()).isNotZero();
     assertThat(victim.divergences).isEmpty();
     long write = client.write(TestClient.create("/late", "x"));

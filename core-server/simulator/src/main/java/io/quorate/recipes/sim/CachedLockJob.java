@@ -52,11 +52,11 @@ final class CachedLockJob implements Job {
 
   private void wish() {
     boolean isLast = context.isSettling();
-    Duration patience =
+    Duration timeout =
         isLast ? Duration.ofDays(1) : random.oneIn(8) ? Duration.ZERO : random.millis(50, 6_000);
     long wished = context.monitor().nowNanos();
     CompletableFuture<Grant> asked =
-        (random.oneIn(12) ? lock : lock.cached()).acquireAsync(patience);
+        (random.oneIn(12) ? lock : lock.cached()).acquireAsync(timeout);
     context.then(
         asked,
         grant -> work(grant, wished, isLast ? () -> finished++ : this::next),
@@ -65,20 +65,20 @@ final class CachedLockJob implements Job {
           next();
         });
     if (!isLast && random.oneIn(8)) {
-      context.losePatience(asked, random);
+      context.cancelAtRandom(asked, random);
     }
   }
 
   private void work(Grant grant, long wished, Runnable then) {
     RecordedGrant held = new RecordedGrant(context, CACHED_LOCK, GrantWeight.ALL, grant, wished);
     held.store();
-    CompletableFuture<Void> step = random.oneIn(2) ? lookForWaiter(held) : held.guard();
+    CompletableFuture<Void> step = random.oneIn(2) ? checkForWaiter(held) : held.guard();
     long nanos = random.between(1, random.oneIn(20) ? 2_000 : 20) * RandomStream.MILLI;
     context.afterwards(step, () -> context.after(nanos, () -> release(held, grant, then)));
   }
 
   /** Events arrive before the answer to a later read, so the cache must know each such waiter. */
-  private CompletableFuture<Void> lookForWaiter(RecordedGrant held) {
+  private CompletableFuture<Void> checkForWaiter(RecordedGrant held) {
     return context
         .client()
         .childrenAsync(CACHED_LOCK)

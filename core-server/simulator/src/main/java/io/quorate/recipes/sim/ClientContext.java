@@ -101,10 +101,10 @@ final class ClientContext {
   void settle() {
     settling = true;
     jobs.forEach(Job::settle);
-    look();
+    poll();
   }
 
-  private void look() {
+  private void poll() {
     if (process.isDead() || closing) {
       return;
     }
@@ -112,7 +112,7 @@ final class ClientContext {
       closing = true;
       client.spi().executor().execute(client::close);
     } else {
-      environment.after(100 * RandomStream.MILLI, this::look);
+      environment.after(100 * RandomStream.MILLI, this::poll);
     }
   }
 
@@ -182,10 +182,8 @@ final class ClientContext {
     then(work, value -> next.run(), failure -> next.run());
   }
 
-  /**
-   * Simulates an impatient caller, which ends the future at a random moment and in a random way.
-   */
-  void losePatience(CompletableFuture<?> asked, RandomStream random) {
+  /** Simulates a caller that ends the future at a random moment and in a random way. */
+  void cancelAtRandom(CompletableFuture<?> asked, RandomStream random) {
     long nanos = random.between(0, (random.oneIn(2) ? 10 : 300) * RandomStream.MILLI);
     boolean cancels = random.oneIn(2);
     after(
@@ -194,7 +192,7 @@ final class ClientContext {
           boolean ended =
               cancels
                   ? asked.cancel(false)
-                  : asked.completeExceptionally(new TimeoutException("the caller lost patience"));
+                  : asked.completeExceptionally(new TimeoutException("the caller stopped waiting"));
           if (ended) {
             note(Kind.GIVEN_UP, "request", 0, 0, "");
           }

@@ -33,7 +33,7 @@ final class LockJob implements Job {
 
   /** One request for a grant. */
   private interface Wish {
-    void begin(Duration patience);
+    void begin(Duration timeout);
   }
 
   private final ClientContext context;
@@ -61,7 +61,7 @@ final class LockJob implements Job {
             this::both,
             this::write,
             this::read,
-            patience -> permits(PERMITS, patience)));
+            timeout -> permits(PERMITS, timeout)));
   }
 
   @Override
@@ -92,45 +92,45 @@ final class LockJob implements Job {
       }
       return;
     }
-    Duration patience = random.oneIn(8) ? Duration.ZERO : random.millis(50, 6_000);
+    Duration timeout = random.oneIn(8) ? Duration.ZERO : random.millis(50, 6_000);
     switch (random.below(11)) {
-      case 0 -> write(patience);
-      case 1, 2 -> read(patience);
-      case 3, 4 -> permits(1 + random.below(PERMITS), patience);
-      case 5 -> both(patience);
-      case 6 -> ending(patience);
-      case 7 -> delayed(patience);
-      case 8 -> call(patience);
-      default -> plain(patience);
+      case 0 -> write(timeout);
+      case 1, 2 -> read(timeout);
+      case 3, 4 -> permits(1 + random.below(PERMITS), timeout);
+      case 5 -> both(timeout);
+      case 6 -> ending(timeout);
+      case 7 -> delayed(timeout);
+      case 8 -> call(timeout);
+      default -> plain(timeout);
     }
   }
 
-  private void plain(Duration patience) {
-    ask(PLAIN, GrantWeight.ALL, quorate.lock(PLAIN).acquireAsync(patience));
+  private void plain(Duration timeout) {
+    ask(PLAIN, GrantWeight.ALL, quorate.lock(PLAIN).acquireAsync(timeout));
   }
 
-  private void delayed(Duration patience) {
+  private void delayed(Duration timeout) {
     DistributedLock lock = quorate.lock(DELAYED).lockDelay(Duration.ofMillis(300));
-    ask(DELAYED, GrantWeight.ALL, lock.acquireAsync(patience));
+    ask(DELAYED, GrantWeight.ALL, lock.acquireAsync(timeout));
   }
 
-  private void ending(Duration patience) {
+  private void ending(Duration timeout) {
     DistributedLock lock = quorate.lock(SHORT).maxHold(Duration.ofSeconds(2));
-    ask(SHORT, GrantWeight.ALL, lock.acquireAsync(patience));
+    ask(SHORT, GrantWeight.ALL, lock.acquireAsync(timeout));
   }
 
-  private void read(Duration patience) {
-    ask(CATALOG, GrantWeight.READER, catalog.readLock().acquireAsync(patience));
+  private void read(Duration timeout) {
+    ask(CATALOG, GrantWeight.READER, catalog.readLock().acquireAsync(timeout));
   }
 
-  private void permits(int count, Duration patience) {
-    ask(POOL, new GrantWeight(count, PERMITS), pool.permits(count).acquireAsync(patience));
+  private void permits(int count, Duration timeout) {
+    ask(POOL, new GrantWeight(count, PERMITS), pool.permits(count).acquireAsync(timeout));
   }
 
-  private void write(Duration patience) {
+  private void write(Duration timeout) {
     long wished = context.monitor().nowNanos();
     when(
-        catalog.writeLock().acquireAsync(patience),
+        catalog.writeLock().acquireAsync(timeout),
         writer -> {
           RecordedGrant held =
               new RecordedGrant(context, CATALOG, GrantWeight.WRITER, writer, wished);
@@ -164,13 +164,13 @@ final class LockJob implements Job {
   }
 
   /** Works under a lock that is released automatically. */
-  private void call(Duration patience) {
+  private void call(Duration timeout) {
     long wished = context.monitor().nowNanos();
     CompletableFuture<Void> called =
         quorate
             .lock(PLAIN)
             .callAsync(
-                patience,
+                timeout,
                 grant -> {
                   RecordedGrant held =
                       new RecordedGrant(context, PLAIN, GrantWeight.ALL, grant, wished);
@@ -194,14 +194,14 @@ final class LockJob implements Job {
           next();
         });
     if (random.oneIn(2)) {
-      context.losePatience(called, random);
+      context.cancelAtRandom(called, random);
     }
   }
 
-  private void both(Duration patience) {
+  private void both(Duration timeout) {
     long wished = context.monitor().nowNanos();
     when(
-        quorate.lockAll(SECOND, PLAIN).acquireAsync(patience),
+        quorate.lockAll(SECOND, PLAIN).acquireAsync(timeout),
         (MultiGrant both) -> {
           List<RecordedGrant> held = new ArrayList<>();
           held.add(
@@ -243,7 +243,7 @@ final class LockJob implements Job {
           next();
         });
     if (!context.isSettling() && random.oneIn(5)) {
-      context.losePatience(asked, random);
+      context.cancelAtRandom(asked, random);
     }
   }
 

@@ -75,7 +75,7 @@ final class QueueJob implements Job {
   private void produce() {
     if (context.isSettling()) {
       putsNoMore = true;
-      lookIfEmpty();
+      checkIfEmpty();
       return;
     }
     List<String> items = new ArrayList<>();
@@ -135,7 +135,7 @@ final class QueueJob implements Job {
           takeLater();
         });
     if (random.oneIn(10)) {
-      context.losePatience(taken, random);
+      context.cancelAtRandom(taken, random);
     }
   }
 
@@ -233,12 +233,12 @@ final class QueueJob implements Job {
 
   // ---- the end
 
-  private void lookIfEmpty() {
+  private void checkIfEmpty() {
     if (!crew.putsNoMore()) {
-      context.after(200 * RandomStream.MILLI, this::lookIfEmpty);
+      context.after(200 * RandomStream.MILLI, this::checkIfEmpty);
       return;
     }
-    Runnable again = () -> context.after(200 * RandomStream.MILLI, this::lookIfEmpty);
+    Runnable again = () -> context.after(200 * RandomStream.MILLI, this::checkIfEmpty);
     context.then(
         queue.sizesAsync(),
         sizes -> {

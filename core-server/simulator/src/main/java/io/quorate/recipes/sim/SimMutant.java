@@ -29,7 +29,7 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               4),
           new SimMutant(
               new Mutant(
-                  "granted-without-a-look",
+                  "granted-without-a-read",
                   RECIPES + "internal/QueuePolicy.java",
                   "return before == null ? ",
                   "return before == null || queue.atOneZxid() ? "),

@@ -24,7 +24,7 @@ final class SimProcess implements SessionIo {
   private static final long MILLI = RandomStream.MILLI;
 
   /** The longest time between two checks for due timers. The clock may run fast or jump. */
-  private static final long LOOK_NANOS = 250 * MILLI;
+  private static final long POLL_NANOS = 250 * MILLI;
 
   private record Timer(long dueNanos, long number, Runnable task) {}
 
@@ -72,7 +72,7 @@ final class SimProcess implements SessionIo {
       new PriorityQueue<>(Comparator.comparingLong(Timer::dueNanos).thenComparing(Timer::number));
   private @Nullable TaskQueue current;
   private long nextTimer;
-  private long lookAtNanos = Long.MAX_VALUE;
+  private long pollAtNanos = Long.MAX_VALUE;
   private long pausedUntilNanos;
   private boolean dead;
   private boolean ending;
@@ -138,7 +138,7 @@ final class SimProcess implements SessionIo {
   /** Interleaves the two threads at random. */
   private void work() {
     while (isAwake()) {
-      lookAtTimers();
+      pollTimers();
       List<TaskQueue> busy = queues.stream().filter(queue -> !queue.tasks.isEmpty()).toList();
       if (busy.isEmpty()) {
         return;
@@ -153,12 +153,12 @@ final class SimProcess implements SessionIo {
     return clock.nanos();
   }
 
-  private void lookAtTimers() {
+  private void pollTimers() {
     List<Runnable> due = new ArrayList<>();
     for (Timer timer = timers.peek(); timer != null; timer = timers.peek()) {
       long left = timer.dueNanos() - nanos();
       if (left > 0) {
-        lookIn(Math.min(left - left / 16 + 1_000, LOOK_NANOS));
+        pollAfter(Math.min(left - left / 16 + 1_000, POLL_NANOS));
         break;
       }
       due.add(timers.remove().task());
@@ -172,15 +172,15 @@ final class SimProcess implements SessionIo {
     io.tasks.addAll(due);
   }
 
-  private void lookIn(long delayNanos) {
+  private void pollAfter(long delayNanos) {
     long at = environment.nowNanos() + delayNanos;
-    if (at < lookAtNanos) {
-      lookAtNanos = at;
+    if (at < pollAtNanos) {
+      pollAtNanos = at;
       environment.after(
           delayNanos,
           () -> {
-            if (at == lookAtNanos) {
-              lookAtNanos = Long.MAX_VALUE;
+            if (at == pollAtNanos) {
+              pollAtNanos = Long.MAX_VALUE;
             }
             work();
           });
@@ -208,7 +208,7 @@ final class SimProcess implements SessionIo {
     Timer timer = new Timer(nanos() + delayNanos, nextTimer++, task);
     if (!ending) {
       timers.add(timer);
-      lookIn(Math.min(delayNanos - delayNanos / 16 + 1_000, LOOK_NANOS));
+      pollAfter(Math.min(delayNanos - delayNanos / 16 + 1_000, POLL_NANOS));
     }
     return () -> timers.remove(timer);
   }

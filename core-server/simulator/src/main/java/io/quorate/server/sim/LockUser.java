@@ -69,7 +69,7 @@ final class LockUser {
           if (asking && call.result instanceof OpResult.Created created) {
             path = created.path();
             token = created.stat().czxid();
-            look();
+            readQueue();
           } else {
             asking = false;
           }
@@ -77,7 +77,7 @@ final class LockUser {
     client.submit(call);
   }
 
-  private void look() {
+  private void readQueue() {
     String own = path;
     if (own == null) {
       return;
@@ -96,7 +96,7 @@ final class LockUser {
   }
 
   private void again() {
-    simulation.scheduler().after(50 * SimConfig.MILLI, this::look);
+    simulation.scheduler().after(50 * SimConfig.MILLI, this::readQueue);
   }
 
   private void monitor(String own, List<String> names) {
@@ -117,7 +117,7 @@ final class LockUser {
             if (watch != null
                 && call.result instanceof OpResult.Existence existence
                 && existence.stat() != null) {
-              watch.then = this::look;
+              watch.then = this::readQueue;
             } else {
               again();
             }

@@ -13,7 +13,7 @@ import io.quorate.server.config.HostPort;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerLine;
 import io.quorate.server.config.ServerList;
-import io.quorate.server.members.ConfigZnode;
+import io.quorate.server.members.MembersZnode;
 import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.replication.Membership;
 import io.quorate.server.statemachine.ApplyResult;
@@ -86,7 +86,7 @@ final class Operator extends Checker {
   }
 
   Membership wanted() {
-    return ConfigZnode.membershipOf(wanted.peers());
+    return MembersZnode.membershipOf(wanted.peers());
   }
 
   /** Returns what a configuration file should list now: the present and the future members. */
@@ -97,7 +97,7 @@ final class Operator extends Checker {
         all = all.with(line(member.id(), member.voter()));
       }
     }
-    return ConfigZnode.membershipOf(all.peers());
+    return MembersZnode.membershipOf(all.peers());
   }
 
   boolean hasChanged() {

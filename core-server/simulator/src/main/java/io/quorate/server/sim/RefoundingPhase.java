@@ -27,7 +27,7 @@ final class RefoundingPhase {
   private static final long MILLI = SimConfig.MILLI;
   private static final long SECOND = SimConfig.SECOND;
   private static final int SERVERS = 7;
-  private static final long PATIENCE_NANOS = 60 * SECOND;
+  private static final long TIMEOUT_NANOS = 60 * SECOND;
 
   /** How long two ensembles may serve after they can reach each other. */
   private static final long MEETING_NANOS = 1_500 * MILLI;
@@ -242,7 +242,7 @@ final class RefoundingPhase {
   }
 
   private void await(String rule, BooleanSupplier condition) {
-    long end = scheduler.now() + PATIENCE_NANOS;
+    long end = scheduler.now() + TIMEOUT_NANOS;
     while (!condition.getAsBoolean()) {
       if (scheduler.now() > end) {
         List<String> reasons = servers.stream().map(ReplicaOnlyServer::describe).toList();

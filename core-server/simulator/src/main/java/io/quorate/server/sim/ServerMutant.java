@@ -376,7 +376,7 @@ record ServerMutant(Mutant mutant, Preset preset) {
               "new Caller(write.sessionId(), List.of(),",
               Preset.CALM),
           mutation(
-              "sweep-without-second-look",
+              "sweep-without-second-read",
               STATE + "Operations.java",
               """
               if (stat.czxid() == target.czxid()
@@ -388,7 +388,7 @@ record ServerMutant(Mutant mutant, Preset preset) {
               "if ((found",
               Preset.NET),
           mutation(
-              "container-without-second-look",
+              "container-without-second-read",
               STATE + "Operations.java",
               "if (stat.czxid() == target.czxid()",
               "if (found.isContainer() || stat.czxid() == target.czxid()",
@@ -534,7 +534,7 @@ record ServerMutant(Mutant mutant, Preset preset) {
           mutation(
               "change-overwrites-change",
               SERVER + "members/MemberChanges.java",
-              "configZnode.znode().stat().version());",
+              "membersZnode.znode().stat().version());",
               "WriteOp.ANY_VERSION);",
               Preset.SLOW_DISK));
 

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Controls one client process across its restarts. Confined to the run's thread. */
 final class ClientGroup implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   private final Orders first;
   private int incarnation;
@@ -93,7 +93,7 @@ final class ClientGroup implements AutoCloseable {
   List<String> answer() throws InterruptedException {
     List<String> answer = new ArrayList<>();
     while (true) {
-      String line = lines.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+      String line = lines.poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       if (line == null) {
         throw new IllegalStateException(
             "clients %d (pid %d, %s) did not answer within %d s"
@@ -101,7 +101,7 @@ final class ClientGroup implements AutoCloseable {
                     first.process(),
                     pid(),
                     process.isAlive() ? "alive" : "dead",
-                    PATIENCE.toSeconds()));
+                    TIMEOUT.toSeconds()));
       }
       if (line.equals(ClientProcess.DONE)) {
         return answer;

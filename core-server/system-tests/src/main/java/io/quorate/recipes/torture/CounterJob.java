@@ -25,7 +25,7 @@ final class CounterJob implements Job {
   private static final String IDS = "/counters/ids";
   private static final String BARRIER = "/barriers/pause";
   private static final String CONFIG = "/config";
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /** Any number of clients may hold the barrier closed. */
   private static final GrantWeight ANY = new GrantWeight(1, 1_000);
@@ -103,7 +103,7 @@ final class CounterJob implements Job {
   public void settle() throws InterruptedException {
     loop.stop();
     try {
-      begun.await(PATIENCE);
+      begun.await(TIMEOUT);
     } catch (RuntimeException e) { // recorded
       context.failed("latch", e);
     }

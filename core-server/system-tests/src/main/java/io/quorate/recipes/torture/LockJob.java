@@ -36,13 +36,13 @@ final class LockJob implements Job {
   private static final String CATALOG = "/locks/catalog";
   private static final String POOL = "/locks/pool";
   private static final int PERMITS = 3;
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final ClientContext context;
   private final SplittableRandom dice;
   private final DistributedReadWriteLock catalog;
   private final DistributedSemaphore pool;
-  private final Impatience impatience;
+  private final RandomCancellation cancellation;
   private final Loop loop;
 
   LockJob(ClientContext context) {
@@ -51,7 +51,7 @@ final class LockJob implements Job {
     Quorate quorate = context.recipes();
     this.catalog = quorate.readWriteLock(CATALOG);
     this.pool = quorate.semaphore(POOL, PERMITS);
-    this.impatience = new Impatience(context);
+    this.cancellation = new RandomCancellation(context);
     this.loop = new Loop(context, "locks", this::step);
   }
 
@@ -64,11 +64,11 @@ final class LockJob implements Job {
             work(
                 CATALOG,
                 GrantWeight.READER,
-                acquire(CATALOG, () -> catalog.readLock().acquire(PATIENCE)),
+                acquire(CATALOG, () -> catalog.readLock().acquire(TIMEOUT)),
                 wished);
         case 3, 4 -> {
           int count = 1 + dice.nextInt(2);
-          Grant permits = acquire(POOL, () -> pool.permits(count).acquire(PATIENCE));
+          Grant permits = acquire(POOL, () -> pool.permits(count).acquire(TIMEOUT));
           work(POOL, new GrantWeight(count, PERMITS), permits, wished);
         }
         case 5 -> two(wished);
@@ -77,19 +77,22 @@ final class LockJob implements Job {
           String path = LOCKS.get(dice.nextInt(LOCKS.size()));
           DistributedLock lock = lock(path);
           work(
-              path, GrantWeight.ALL, impatience.timeOut(path, lock.acquireAsync(PATIENCE)), wished);
+              path,
+              GrantWeight.ALL,
+              cancellation.timeOut(path, lock.acquireAsync(TIMEOUT)),
+              wished);
         }
         case 8 -> {
           for (int left = dice.nextInt(5); left >= 0; left--) {
             long asked = System.nanoTime();
-            Grant grant = acquire(CACHED_LOCK, () -> lock(CACHED_LOCK).acquire(PATIENCE));
+            Grant grant = acquire(CACHED_LOCK, () -> lock(CACHED_LOCK).acquire(TIMEOUT));
             work(CACHED_LOCK, GrantWeight.ALL, grant, asked);
           }
         }
         default -> {
           String path = LOCKS.get(dice.nextInt(LOCKS.size()));
           DistributedLock lock = lock(path);
-          work(path, GrantWeight.ALL, acquire(path, () -> lock.acquire(PATIENCE)), wished);
+          work(path, GrantWeight.ALL, acquire(path, () -> lock.acquire(TIMEOUT)), wished);
         }
       }
     } catch (WaitTimeoutException | UnavailableException e) {
@@ -108,9 +111,9 @@ final class LockJob implements Job {
     };
   }
 
-  private <G> G acquire(String subject, Impatience.Acquiring<G> acquiring)
+  private <G> G acquire(String subject, RandomCancellation.Acquiring<G> acquiring)
       throws InterruptedException {
-    return impatience.await(subject, acquiring);
+    return cancellation.await(subject, acquiring);
   }
 
   private void work(String subject, GrantWeight share, Grant grant, long wished)
@@ -134,7 +137,7 @@ final class LockJob implements Job {
 
   private void two(long wished) throws InterruptedException {
     MultiLock locks = context.recipes().lockAll("/locks/b", "/locks/a");
-    MultiGrant both = acquire("/locks/a", () -> locks.acquire(PATIENCE));
+    MultiGrant both = acquire("/locks/a", () -> locks.acquire(TIMEOUT));
     List<Held> held = new ArrayList<>();
     held.add(new Held(context, "/locks/a", GrantWeight.ALL, both.grants().get(0), wished));
     held.add(new Held(context, "/locks/b", GrantWeight.ALL, both.grants().get(1), wished));
@@ -151,16 +154,16 @@ final class LockJob implements Job {
    */
   private void overstay(long wished) throws InterruptedException {
     DistributedLock lock = lock(SHORT);
-    try (Grant first = lock.acquire(PATIENCE)) {
+    try (Grant first = lock.acquire(TIMEOUT)) {
       Held overstayed = new Held(context, SHORT, GrantWeight.ALL, first, wished);
-      work(SHORT, GrantWeight.ALL, lock.acquire(PATIENCE), System.nanoTime());
+      work(SHORT, GrantWeight.ALL, lock.acquire(TIMEOUT), System.nanoTime());
       overstayed.store();
       context.client().join(overstayed.guard());
     }
   }
 
   private void write(long wished) throws InterruptedException {
-    WriteGrant writer = acquire(CATALOG, () -> catalog.writeLock().acquire(PATIENCE));
+    WriteGrant writer = acquire(CATALOG, () -> catalog.writeLock().acquire(TIMEOUT));
     if (dice.nextBoolean()) {
       work(CATALOG, GrantWeight.WRITER, writer, wished);
       return;

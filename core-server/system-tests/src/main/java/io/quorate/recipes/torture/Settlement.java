@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
  */
 final class Settlement {
   private static final String WHO = "run";
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
-  private static final Duration LAST_LOOK = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL = Duration.ofMillis(100);
 
   private final ServerProcesses servers;
@@ -47,7 +47,7 @@ final class Settlement {
     try (QuorateClient client =
         QuorateClient.builder(servers.connectString())
             .clientName(WHO)
-            .requestTimeout(PATIENCE)
+            .requestTimeout(TIMEOUT)
             .build()) {
       requireFreeLocks(client);
       emptyQueue(client);
@@ -99,7 +99,9 @@ final class Settlement {
     WorkQueue<String> queue = QueueJob.open(Quorate.on(client));
     if (!empties(queue)) {
       note(Kind.UNEXPECTED, QueueJob.PATH, 0, "never empty: " + queue.sizes());
-      for (Item<String> item = queue.poll(LAST_LOOK); item != null; item = queue.poll(LAST_LOOK)) {
+      for (Item<String> item = queue.poll(DRAIN_TIMEOUT);
+          item != null;
+          item = queue.poll(DRAIN_TIMEOUT)) {
         note(Kind.LEFT, item.value(), item.attempt(), "");
         item.ack();
       }
@@ -178,7 +180,7 @@ final class Settlement {
 
   /** Returns whether the condition becomes true before the timeout. */
   private static boolean soon(Condition condition) throws IOException, InterruptedException {
-    long endNanos = System.nanoTime() + PATIENCE.toNanos();
+    long endNanos = System.nanoTime() + TIMEOUT.toNanos();
     while (!condition.holds()) {
       if (System.nanoTime() - endNanos > 0) {
         return false;

@@ -49,7 +49,7 @@ final class Torture {
   /** This limits faults rather than time, because recovery takes longer on a busy machine. */
   private static final int FAULTS_MAX = 3 * FaultKind.values().length;
 
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final Duration POLL = Duration.ofMillis(20);
 
   private final PrintStream out;
@@ -183,12 +183,12 @@ final class Torture {
   private boolean recover(FencedStore store, HistoryFile history) {
     long some = dice.nextInt(3) == 0 ? 0 : 5L * size.processes() * size.clients();
     long enough = store.written() + some;
-    long endNanos = System.nanoTime() + PATIENCE.toNanos();
+    long endNanos = System.nanoTime() + TIMEOUT.toNanos();
     while (store.written() < enough && System.nanoTime() < endNanos) {
       LockSupport.parkNanos(POLL.toNanos());
     }
     if (store.written() < enough) {
-      String text = "nothing is broken, but nobody gets to work for " + PATIENCE.toSeconds() + " s";
+      String text = "nothing is broken, but nobody gets to work for " + TIMEOUT.toSeconds() + " s";
       history.note("run", Kind.UNEXPECTED, "recovery", 0, 0, text);
       return false;
     }

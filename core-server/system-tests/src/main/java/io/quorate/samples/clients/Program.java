@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A process that reads commands and prints answers line by line. */
 public final class Program implements AutoCloseable {
-  private static final int PATIENCE_SECONDS = 60;
+  private static final int TIMEOUT_SECONDS = 60;
 
   /** Marks the end of the output. */
   private static final String END = "(it ended)";
@@ -88,13 +88,13 @@ public final class Program implements AutoCloseable {
   public List<String> awaitLine(String text) throws InterruptedException {
     List<String> heard = new ArrayList<>();
     while (true) {
-      String line = output.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      String line = output.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       if (line == null || line.equals(END)) {
         throw new AssertionError(
             "expected a line with '"
                 + text
                 + "', found "
-                + (line == null ? "none for " + PATIENCE_SECONDS + " s" : "the end")
+                + (line == null ? "none for " + TIMEOUT_SECONDS + " s" : "the end")
                 + " after:\n"
                 + String.join("\n", heard));
       }
@@ -107,7 +107,7 @@ public final class Program implements AutoCloseable {
 
   /** Waits for the end of the program, and returns the lines that were not returned before. */
   public List<String> awaitEnd() throws InterruptedException {
-    if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+    if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       throw new AssertionError("expected the end, found a running program after:\n" + output);
     }
     List<String> rest = new ArrayList<>();

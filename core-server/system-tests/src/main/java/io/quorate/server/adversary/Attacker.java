@@ -44,7 +44,7 @@ final class Attacker implements AutoCloseable {
   record Outcome(long bytes, int failed) {}
 
   private static final int SESSION_MILLIS = 30_000;
-  private static final int PATIENCE_MILLIS = 120_000;
+  private static final int TIMEOUT_MILLIS = 120_000;
   private static final int ZOOKEEPER_NO_NODE = -101;
 
   /** Marks the request that follows all others, so that its answer is the last one. */
@@ -110,7 +110,7 @@ final class Attacker implements AutoCloseable {
     socket = open;
     writes = 0;
     open.setTcpNoDelay(true);
-    open.setSoTimeout(PATIENCE_MILLIS);
+    open.setSoTimeout(TIMEOUT_MILLIS);
     write(
         open,
         protocol == Protocol.NATIVE

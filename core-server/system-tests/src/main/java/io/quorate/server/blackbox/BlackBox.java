@@ -67,7 +67,7 @@ final class BlackBox {
   /** A session must expire after this fault. */
   private static final String END_CLIENT = "end client";
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int GROUPS = 2;
   private static final int ANSWERS_BETWEEN_FAULTS = 30;
   private static final int SHOWN_MAX = 20;
@@ -276,8 +276,8 @@ final class BlackBox {
   private List<ServerStatus> settle(ServerProcesses servers) throws InterruptedException {
     awaitWork();
     for (RecordingClient client : clients) {
-      if (!client.close(PATIENCE)) {
-        problems.add("L1 a client does not come to its end within " + PATIENCE.toSeconds() + " s");
+      if (!client.close(TIMEOUT)) {
+        problems.add("L1 a client does not come to its end within " + TIMEOUT.toSeconds() + " s");
       }
       client.end();
       if (client.outstanding() > 0) {

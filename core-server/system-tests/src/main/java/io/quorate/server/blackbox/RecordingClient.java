@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class RecordingClient implements SessionDriver.Sink {
   private static final int OUTSTANDING_MAX = 6;
   private static final int THINK_MILLIS_MAX = 40;
-  private static final int IMPATIENT_MILLIS_MAX = 1_500;
+  private static final int SHORT_TIMEOUT_MILLIS_MAX = 1_500;
 
   private final Random dice;
   private final Workload workload;
@@ -109,7 +109,7 @@ final class RecordingClient implements SessionDriver.Sink {
   private void call() {
     long deadline =
         dice.nextInt(8) == 0
-            ? nanos() + TimeUnit.MILLISECONDS.toNanos(dice.nextInt(IMPATIENT_MILLIS_MAX))
+            ? nanos() + TimeUnit.MILLISECONDS.toNanos(dice.nextInt(SHORT_TIMEOUT_MILLIS_MAX))
             : Long.MAX_VALUE;
     if (dice.nextInt(10) == 0) {
       Watch watch = new Watch(++watches, workload.register(), false);
@@ -187,13 +187,13 @@ final class RecordingClient implements SessionDriver.Sink {
    * Stops calling, waits for the pending calls and closes the session. Returns whether that
    * succeeded in time.
    */
-  boolean close(Duration patience) throws InterruptedException {
+  boolean close(Duration timeout) throws InterruptedException {
     io.execute(
         () -> {
           resting = true;
-          driver.submit(new SessionInput.Close(nanos() + patience.toNanos()));
+          driver.submit(new SessionInput.Close(nanos() + timeout.toNanos()));
         });
-    return closed.await(patience.toMillis() * 2, TimeUnit.MILLISECONDS);
+    return closed.await(timeout.toMillis() * 2, TimeUnit.MILLISECONDS);
   }
 
   /** Stops the I/O thread as if the process had died. The session is left to expire. */

@@ -31,7 +31,7 @@ public final class HttpCost {
   private static final int WARM_UP_LOCKS = 10_000;
   private static final int LOCKS_PER_ROUND = 500;
   private static final int ROUNDS = 9;
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final ServerProcesses servers;
@@ -169,7 +169,7 @@ public final class HttpCost {
   }
 
   private void javaLock() throws InterruptedException {
-    lock.acquire(PATIENCE).close();
+    lock.acquire(TIMEOUT).close();
   }
 
   private void httpLock() throws IOException {
@@ -177,7 +177,7 @@ public final class HttpCost {
     JsonNode grant =
         post(
             "locks/acquire",
-            Map.of("path", path, "lease", lease, "owner", "me", "waitMillis", PATIENCE.toMillis()));
+            Map.of("path", path, "lease", lease, "owner", "me", "waitMillis", TIMEOUT.toMillis()));
     post(
         "locks/release",
         Map.of("path", path, "lease", lease, "fencingToken", grant.path("fencingToken")));

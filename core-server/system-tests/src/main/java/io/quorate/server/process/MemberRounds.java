@@ -24,7 +24,7 @@ public final class MemberRounds {
   private static final int CLIENTS = 2;
   private static final int MACHINES = 8;
   private static final long GAP_MILLIS_MAX = 1_000;
-  private static final String PATIENCE = "--timeout=3m";
+  private static final String TIMEOUT = "--timeout=3m";
 
   private final PrintStream out = System.out;
   private final ServerProcesses servers;
@@ -109,7 +109,7 @@ public final class MemberRounds {
     servers.start(victim);
     done.join();
     if (joining != 0) {
-      servers.command("member", "promote", String.valueOf(joining), PATIENCE);
+      servers.command("member", "promote", String.valueOf(joining), TIMEOUT);
     }
     if (leaving != 0) {
       ServerProcesses.await(
@@ -139,7 +139,7 @@ public final class MemberRounds {
       command.add(servers.peerAddress(joining).toString());
       command.add("--client=" + ServerProcesses.LOOPBACK + ":" + servers.clientPort(joining));
     }
-    command.add(PATIENCE);
+    command.add(TIMEOUT);
     return command;
   }
 

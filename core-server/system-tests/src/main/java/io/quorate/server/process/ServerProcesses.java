@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class ServerProcesses implements AutoCloseable {
   public static final int SERVERS = 3;
   public static final String LOOPBACK = "127.0.0.1";
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
 
   private final List<Path> directories = new ArrayList<>();
@@ -306,10 +306,10 @@ public final class ServerProcesses implements AutoCloseable {
   }
 
   public static void await(String what, BooleanSupplier condition) {
-    long endNanos = System.nanoTime() + PATIENCE.toNanos();
+    long endNanos = System.nanoTime() + TIMEOUT.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - endNanos > 0) {
-        throw new AssertionError("waited " + PATIENCE.toSeconds() + " s in vain for " + what);
+        throw new AssertionError("waited " + TIMEOUT.toSeconds() + " s in vain for " + what);
       }
       LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
     }

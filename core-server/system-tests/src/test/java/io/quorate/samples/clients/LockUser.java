@@ -57,7 +57,7 @@ enum LockUser {
 
   static final List<LockUser> OURS = List.of(LOCK, CACHED_LOCK, READER, WRITER, ELECTION);
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   /** The clients of one party. */
   record Clients(Quorate quorate, CuratorFramework curator, Program kazoo) {}
@@ -88,14 +88,14 @@ enum LockUser {
   }
 
   private static void hold(Acquirable<? extends Grant> lock, Job job) throws Exception {
-    Grant grant = lock.acquire(PATIENCE);
+    Grant grant = lock.acquire(TIMEOUT);
     job.run();
     grant.close();
   }
 
   private static void election(Clients clients, String path, Job job) throws Exception {
     try (LeaderLatch latch = clients.quorate.leader(path, "ours").start()) {
-      latch.await(PATIENCE);
+      latch.await(TIMEOUT);
       job.run();
     }
   }

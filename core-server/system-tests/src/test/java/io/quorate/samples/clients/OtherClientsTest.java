@@ -50,7 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 class OtherClientsTest {
   private static final int TIMEOUT_MILLIS = 5_000;
   private static final int ROUNDS = 15;
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private static EmbeddedEnsemble ensemble;
 
@@ -218,8 +218,8 @@ class OtherClientsTest {
                 .build();
         ServiceProvider<Void> seenByThem =
             theirs.serviceProviderBuilder().serviceName("card").build()) {
-      ours.await(PATIENCE);
-      seenByUs.await(PATIENCE);
+      ours.await(TIMEOUT);
+      seenByUs.await(TIMEOUT);
       theirs.start();
       seenByThem.start();
       theirs.registerService(instance("10.0.0.2"));
@@ -236,7 +236,7 @@ class OtherClientsTest {
       assertThat(found.getSslPort()).isEqualTo(8080);
       assertThat(found.buildUriSpec()).isEqualTo("https://10.0.0.1:8080");
 
-      ours.drainAsync().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      ours.drainAsync().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       ensemble.await("a drained one", () -> found(seenByThem).equals(Set.of("10.0.0.2")));
     }
   }
@@ -280,7 +280,7 @@ class OtherClientsTest {
               () -> {
                 InterProcessMutex mutex = new InterProcessMutex(curator, path, new AnyPlace());
                 for (int i = 0; i < ROUNDS; i++) {
-                  assertThat(mutex.acquire(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+                  assertThat(mutex.acquire(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
                   beAlone(inside, () -> curator.getChildren().forPath(path));
                   mutex.release();
                 }
@@ -291,7 +291,7 @@ class OtherClientsTest {
               () -> {
                 DistributedLock lock = Quorate.on(client).lock(path);
                 for (int i = 0; i < ROUNDS; i++) {
-                  try (Grant grant = lock.acquire(PATIENCE)) {
+                  try (Grant grant = lock.acquire(TIMEOUT)) {
                     beAlone(inside, () -> client.children(path));
                     assertThat(grant.isHeld()).isTrue();
                   }

@@ -9,8 +9,8 @@ import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerList;
-import io.quorate.server.members.ConfigZnode;
 import io.quorate.server.members.MemberChanges;
+import io.quorate.server.members.MembersZnode;
 import io.quorate.server.request.ServerView;
 import io.quorate.server.zookeeper.protocol.ZooKeeperRequest;
 import java.time.Duration;
@@ -117,7 +117,7 @@ final class ReconfigRequests {
       Request request, boolean conditional, ServerList wanted, ServerMessage.Response response) {
     if (response.result() instanceof OpResult.DataSet set) {
       byte[] text = new ServerList(wanted.servers(), set.stat().mzxid()).toBytes();
-      ZnodeStat stat = ConfigZnode.shown(set.stat(), ConfigZnode.VERSION_OF_A_LIST, text.length);
+      ZnodeStat stat = MembersZnode.shown(set.stat(), MembersZnode.VERSION_OF_A_LIST, text.length);
       // The client gets no answer to its pings meanwhile, and gives up after two thirds.
       long polls = session.timeoutMillis() / 4 / POLL_INTERVAL.toMillis();
       awaitDepartures(
@@ -201,7 +201,7 @@ final class ReconfigRequests {
     if (result instanceof OpResult.DataSet set && op.path().equals(ServerList.PATH)) {
       byte[] data = op.data();
       int length = data == null ? 0 : data.length;
-      return new OpResult.DataSet(ConfigZnode.shown(set.stat(), set.stat().version(), length));
+      return new OpResult.DataSet(MembersZnode.shown(set.stat(), set.stat().version(), length));
     }
     return result;
   }

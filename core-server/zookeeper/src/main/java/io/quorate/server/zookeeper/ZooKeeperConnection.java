@@ -13,7 +13,7 @@ import io.quorate.server.security.LoginRefusedException;
 import io.quorate.server.security.Proof;
 import io.quorate.server.security.Security;
 import io.quorate.server.threads.Threads;
-import io.quorate.server.transport.Unwatched;
+import io.quorate.server.transport.Channels;
 import io.quorate.server.transport.client.Admission;
 import io.quorate.server.transport.client.ClientPort;
 import io.quorate.server.transport.client.ClientSocket;
@@ -103,7 +103,7 @@ public final class ZooKeeperConnection extends ClientSocket {
 
     @Override
     public void later(Runnable task) {
-      Unwatched.later(channel, task);
+      Channels.later(channel, task);
     }
 
     @Override

@@ -191,7 +191,7 @@ public final class SubtreeFollower {
   private void register() {
     WatchScope scope = depth == 0 ? WatchScope.ZNODE : WatchScope.RECURSIVE;
     // Queued on the executor like the answers, so that both keep their order.
-    Watch added = client.watch(root, scope, new WholeTransactions(executor, this::onEvents));
+    Watch added = client.watch(root, scope, new TransactionBatcher(executor, this::onEvents));
     watch = added;
     Futures.then(
         added.awaitAsync(),

@@ -103,7 +103,7 @@ public record RecipeMutant(Mutant mutant, String test) {
               "recipes.traps.LeaderContractTest#C6"),
           mutant(
               "half-a-transaction",
-              RECIPES + "internal/WholeTransactions.java",
+              RECIPES + "internal/TransactionBatcher.java",
               "newest.get(0).zxid() == event.zxid()",
               "newest.get(0).zxid() < 0",
               "recipes.RequestCountsTest#treeCache_followsWholeTransactions_withoutARead"),

@@ -34,8 +34,8 @@ final class SnapshotStore {
   private final ConcurrentSkipListMap<Long, Known> snapshots = new ConcurrentSkipListMap<>();
 
   /**
-   * Guards the creation and renaming of files. After {@link #replaced} there is none, so that the
-   * directory can be deleted.
+   * The lock for the creation and renaming of files. After {@link #replaced} there is none, so that
+   * the directory can be deleted.
    */
   private final Object names = new Object();
 

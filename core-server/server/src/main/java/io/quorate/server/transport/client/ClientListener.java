@@ -16,10 +16,10 @@ import io.quorate.server.config.Need;
 import io.quorate.server.config.TlsConfig;
 import io.quorate.server.request.ClientInbox;
 import io.quorate.server.security.Security;
+import io.quorate.server.transport.Channels;
 import io.quorate.server.transport.EventLoops;
 import io.quorate.server.transport.ListeningPort;
 import io.quorate.server.transport.PendingConnections;
-import io.quorate.server.transport.Unwatched;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -146,7 +146,7 @@ public final class ClientListener implements AutoCloseable {
   private void accept(SocketChannel channel, Need tls) {
     ProtocolDetector present = detector;
     if (present == null) {
-      Unwatched.close(channel);
+      Channels.close(channel);
       return;
     }
     meters.opened();

@@ -17,7 +17,7 @@ import io.quorate.server.request.ClientConnection;
 import io.quorate.server.request.ClientInbox;
 import io.quorate.server.security.Remote;
 import io.quorate.server.threads.Threads;
-import io.quorate.server.transport.Unwatched;
+import io.quorate.server.transport.Channels;
 import io.quorate.server.transport.client.PortMeters.Cause;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -118,7 +118,7 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
   private @Nullable ScheduledFuture<?> deadline;
   private long messages;
 
-  /** Messages at the last look for silence, or {@link #NEVER_SILENT}. */
+  /** Messages at the last read for silence, or {@link #NEVER_SILENT}. */
   private long messagesAtDeadline;
 
   /**
@@ -323,7 +323,7 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
     LOG.debug("{}: closed: {}", this, reason);
     meters.closed(Cause.TOO_SLOW);
     release();
-    Unwatched.close(channel);
+    Channels.close(channel);
   }
 
   /** Frees all buffers except those in the socket. */
@@ -387,16 +387,16 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
     }
     channel.config().setAutoRead(true);
     deadline =
-        Threads.after(channel.eventLoop(), config.lingerTimeout(), () -> Unwatched.close(channel));
+        Threads.after(channel.eventLoop(), config.lingerTimeout(), () -> Channels.close(channel));
     ByteBuf nothing = channel.alloc().buffer(0);
     channel
         .writeAndFlush(nothing)
         .addListener(
             written -> {
               if (channel instanceof DuplexChannel duplex && written.isSuccess()) {
-                Unwatched.closeOutput(duplex);
+                Channels.closeOutput(duplex);
               } else {
-                Unwatched.close(channel);
+                Channels.close(channel);
               }
             });
   }
@@ -552,7 +552,7 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
       if (wouldFlood()) {
         memory.awaitRoom(this);
       } else {
-        Unwatched.later(channel, this::parse); // the caller may be the node
+        Channels.later(channel, this::parse); // the caller may be the node
       }
     }
   }
@@ -576,6 +576,6 @@ public abstract class ClientSocket extends ChannelInboundHandlerAdapter
     } else {
       faults.fatal("client transport", cause);
     }
-    Unwatched.close(channel);
+    Channels.close(channel);
   }
 }

@@ -9,7 +9,7 @@ import io.quorate.protocol.ProtocolException;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.security.Logins;
-import io.quorate.server.transport.Unwatched;
+import io.quorate.server.transport.Channels;
 import io.quorate.server.transport.client.PortMeters.Cause;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ public final class NativeConnection extends ClientSocket {
             .of(serverId)
             .whenComplete(
                 (status, failure) ->
-                    Unwatched.later(
+                    Channels.later(
                         channel,
                         () -> {
                           if (status != null) {

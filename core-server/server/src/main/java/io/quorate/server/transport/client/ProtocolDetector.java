@@ -9,8 +9,8 @@ import io.quorate.protocol.Framing;
 import io.quorate.protocol.LogLimit;
 import io.quorate.server.config.Need;
 import io.quorate.server.threads.Threads;
+import io.quorate.server.transport.Channels;
 import io.quorate.server.transport.PendingConnections;
-import io.quorate.server.transport.Unwatched;
 import io.quorate.tls.TlsHandshake;
 import java.io.IOException;
 import java.time.Duration;
@@ -101,13 +101,13 @@ final class ProtocolDetector {
         () -> channel.pipeline().addLast(new FirstBytes(() -> admission, Need.OFF));
     port.security().clientTls().accept(channel, succeeded, failed);
     Duration timeout = port.config().handshakeTimeout();
-    Unwatched.after(
+    Channels.after(
         channel,
         timeout,
         () -> {
           if (handshakes.remove(channel)) {
             reportTls(channel, "the handshake did not finish within " + timeout.toMillis() + " ms");
-            Unwatched.close(channel);
+            Channels.close(channel);
           }
         });
   }
@@ -166,7 +166,7 @@ final class ProtocolDetector {
     private void silent(ChannelHandlerContext context) {
       port.meters().closed(PortMeters.Cause.SILENT);
       LOG.debug("client {}: closed, no first bytes in time", context.channel().remoteAddress());
-      Unwatched.close(context.channel());
+      Channels.close(context.channel());
     }
 
     @Override
@@ -192,7 +192,7 @@ final class ProtocolDetector {
         reportUnknown(channel, firstByte);
       }
       in.skipBytes(in.readableBytes());
-      Unwatched.close(channel);
+      Channels.close(channel);
     }
 
     /** Refuses plain text. Returns the handler that tells a native client why; null for others. */
@@ -225,7 +225,7 @@ final class ProtocolDetector {
             context.channel().remoteAddress(),
             cause);
       }
-      Unwatched.close(context.channel());
+      Channels.close(context.channel());
     }
   }
 }

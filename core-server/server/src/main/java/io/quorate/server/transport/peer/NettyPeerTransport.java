@@ -20,11 +20,11 @@ import io.quorate.server.peer.PeerTransport;
 import io.quorate.server.replication.EnsembleMember;
 import io.quorate.server.security.Security;
 import io.quorate.server.security.TlsPort;
+import io.quorate.server.transport.Channels;
 import io.quorate.server.transport.EventLoops;
 import io.quorate.server.transport.ListeningPort;
 import io.quorate.server.transport.PendingConnections;
 import io.quorate.server.transport.TlsDetector;
-import io.quorate.server.transport.Unwatched;
 import io.quorate.tls.TlsHandshake;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -61,7 +61,7 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
   final EventLoop loop;
   final NodeClock clock;
   final RandomSource random;
-  final PeerLog log;
+  final PeerLogger log;
   final PeerMeters meters;
   final TlsPort tls;
   private final byte[] secret;
@@ -103,7 +103,7 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     this.loop = loops.next();
     this.clock = clock;
     this.random = random;
-    this.log = new PeerLog(self, clock);
+    this.log = new PeerLogger(self, clock);
     this.meters = new PeerMeters(meters);
     this.faults = faults;
     int handshakesMax = security.config().client().pendingConnectionsMax();
@@ -284,7 +284,7 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
 
   /** Closes a connection whose first byte or TLS handshake takes too long. */
   private void limitTls(Channel channel, int peer) {
-    Unwatched.after(
+    Channels.after(
         channel,
         config.handshakeTimeout(),
         () -> {
@@ -294,7 +294,7 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
                 peer,
                 channel,
                 "no TLS handshake within " + config.handshakeTimeout().toMillis() + " ms");
-            Unwatched.close(channel);
+            Channels.close(channel);
           }
         });
   }

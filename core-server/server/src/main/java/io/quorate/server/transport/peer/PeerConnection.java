@@ -9,7 +9,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.quorate.protocol.SocketFailure;
 import io.quorate.server.config.EnsembleConfig;
 import io.quorate.server.threads.Threads;
-import io.quorate.server.transport.Unwatched;
+import io.quorate.server.transport.Channels;
 import io.quorate.tls.TlsHandshake;
 import java.io.IOException;
 import java.time.Duration;
@@ -127,7 +127,7 @@ final class PeerConnection extends ByteToMessageDecoder {
     }
     begun = true;
     ByteBuf preamble = channel.alloc().buffer(PeerFrames.PREAMBLE_BYTES);
-    Unwatched.write(channel, preamble.writeInt(PeerFrames.PREAMBLE));
+    Channels.write(channel, preamble.writeInt(PeerFrames.PREAMBLE));
     byte[] opening = handshake.opening();
     if (opening != null) {
       send(opening);
@@ -259,7 +259,7 @@ final class PeerConnection extends ByteToMessageDecoder {
           .writeAndFlush(frame(PeerHandshake.refusal(why, reason)))
           .addListener(ChannelFutureListener.CLOSE);
     } else {
-      Unwatched.close(channel);
+      Channels.close(channel);
     }
     owner.ended(this, why, reason);
   }
@@ -271,7 +271,7 @@ final class PeerConnection extends ByteToMessageDecoder {
 
   /** Queues one message for {@link #flush}. */
   void send(byte[] body) {
-    Unwatched.write(channel, frame(body));
+    Channels.write(channel, frame(body));
   }
 
   void flush() {

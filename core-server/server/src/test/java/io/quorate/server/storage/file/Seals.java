@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
  * then judge the content itself. This simulates buggy writers and damage that a checksum misses.
  */
 final class Seals {
-  private static final int SLOTS_LOOKED_AT = 1 << 12;
+  private static final int SLOTS_READ = 1 << 12;
 
   private Seals() {}
 
@@ -47,7 +47,7 @@ final class Seals {
     for (int at : new int[] {0, SegmentHeader.COPY_OFFSET}) {
       file.putInt(at + SegmentHeader.BYTES - 4, Crc32c.of(file, at, SegmentHeader.BYTES - 4));
     }
-    int capacity = Math.max(0, Math.min(SLOTS_LOOKED_AT, file.getInt(12)));
+    int capacity = Math.max(0, Math.min(SLOTS_READ, file.getInt(12)));
     long predecessor = file.getLong(24);
     for (int slot = 0; slot < capacity; slot++) {
       int at = SegmentHeader.SLOTS_OFFSET + slot * Identifier.BYTES;

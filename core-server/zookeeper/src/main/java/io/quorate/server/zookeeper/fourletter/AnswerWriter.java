@@ -4,7 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
 import io.quorate.server.request.ServerView;
-import io.quorate.server.transport.Unwatched;
+import io.quorate.server.transport.Channels;
 import io.quorate.server.transport.client.ClientPort;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -64,7 +64,7 @@ final class AnswerWriter {
           "Closed the connection of client {}, because writing a response failed.",
           channel.remoteAddress(),
           e);
-      Unwatched.close(channel);
+      Channels.close(channel);
     }
   }
 
@@ -76,9 +76,9 @@ final class AnswerWriter {
         .addListener(
             written -> {
               if (!written.isSuccess()) {
-                Unwatched.close(channel);
+                Channels.close(channel);
               } else if (more) {
-                Unwatched.later(channel, () -> send(answer));
+                Channels.later(channel, () -> send(answer));
               } else {
                 finish.run();
               }

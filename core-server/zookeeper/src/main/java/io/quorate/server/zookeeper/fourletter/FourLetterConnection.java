@@ -11,7 +11,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.quorate.server.config.FourLetterWord;
 import io.quorate.server.security.Remote;
 import io.quorate.server.threads.Threads;
-import io.quorate.server.transport.Unwatched;
+import io.quorate.server.transport.Channels;
 import io.quorate.server.transport.client.ClientPort;
 import io.quorate.server.transport.client.PortMeters;
 import java.nio.charset.StandardCharsets;
@@ -62,7 +62,7 @@ public final class FourLetterConnection extends ByteToMessageDecoder {
     }
     deadline =
         Threads.after(
-            channel.eventLoop(), Duration.ofMillis(millis), () -> Unwatched.close(channel));
+            channel.eventLoop(), Duration.ofMillis(millis), () -> Channels.close(channel));
   }
 
   @Override
@@ -86,7 +86,7 @@ public final class FourLetterConnection extends ByteToMessageDecoder {
       asked = true;
       port.meters().closed(PortMeters.Cause.UNKNOWN_PROTOCOL);
       LOG.debug("client {}: closed, there is no such word", channel.remoteAddress());
-      Unwatched.close(channel);
+      Channels.close(channel);
       return;
     }
     boolean allowed = answers.isAllowed(word);
@@ -121,9 +121,9 @@ public final class FourLetterConnection extends ByteToMessageDecoder {
     answered = true;
     closeAfter(channel, port.config().lingerTimeout().toMillis());
     if (channel instanceof DuplexChannel duplex && !duplex.isInputShutdown()) {
-      Unwatched.closeOutput(duplex);
+      Channels.closeOutput(duplex);
     } else {
-      Unwatched.close(channel);
+      Channels.close(channel);
     }
   }
 
@@ -142,7 +142,7 @@ public final class FourLetterConnection extends ByteToMessageDecoder {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event == ChannelInputShutdownEvent.INSTANCE && (answered || !asked)) {
-      Unwatched.close(context.channel());
+      Channels.close(context.channel());
     } else {
       context.fireUserEventTriggered(event);
     }
@@ -151,6 +151,6 @@ public final class FourLetterConnection extends ByteToMessageDecoder {
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     LOG.debug("client {}: closed: {}", context.channel().remoteAddress(), cause.toString());
-    Unwatched.close(context.channel());
+    Channels.close(context.channel());
   }
 }

@@ -2,7 +2,7 @@ package io.quorate.server.node;
 
 import io.quorate.server.status.NodeObserver;
 import io.quorate.server.status.Observers;
-import io.quorate.server.threads.Guard;
+import io.quorate.server.threads.FailureLogger;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -10,29 +10,30 @@ import java.util.function.Consumer;
  * Keeps the failure of an observer away from the node and from the other observers. All servers
  * apply the same entries, so such a failure would otherwise stop them all, also after a restart.
  */
-public final class GuardedObservers implements Observers {
-  private record Guarded(NodeObserver observer, Guard guard) {}
+public final class IsolatedObservers implements Observers {
+  private record Isolated(NodeObserver observer, FailureLogger failureLogger) {}
 
-  private final List<Guarded> observers;
+  private final List<Isolated> observers;
 
-  public GuardedObservers(int serverId, List<NodeObserver> observers) {
+  public IsolatedObservers(int serverId, List<NodeObserver> observers) {
     this.observers =
         observers.stream()
             .map(
                 each ->
-                    new Guarded(
-                        each, new Guard(each.getClass().getName() + " of server " + serverId)))
+                    new Isolated(
+                        each,
+                        new FailureLogger(each.getClass().getName() + " of server " + serverId)))
             .toList();
   }
 
   @Override
   public void forEach(Consumer<NodeObserver> event) {
-    for (Guarded each : observers) {
+    for (Isolated each : observers) {
       try {
         event.accept(each.observer());
       } catch (Throwable e) {
-        each.guard().report(e);
-        each.guard().run(each.observer()::missedEvent);
+        each.failureLogger().report(e);
+        each.failureLogger().run(each.observer()::missedEvent);
       }
     }
   }

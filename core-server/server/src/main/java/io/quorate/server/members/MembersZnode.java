@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *   cluster=HEX \n | list, if there was a change | 0 | 1 and the data, or nothing for null
  * </pre>
  */
-public final class ConfigZnode {
+public final class MembersZnode {
   /** As in ZooKeeper. The last line of the list has its real version. */
   public static final int VERSION_OF_A_LIST = -1;
 
@@ -55,7 +55,7 @@ public final class ConfigZnode {
   /** Where the data of a ZooKeeper client begins, with its flag; 0 if there is none. */
   private int plainFrom;
 
-  public ConfigZnode(ServerConfig config, ServerState server) {
+  public MembersZnode(ServerConfig config, ServerState server) {
     this.config = config;
     this.server = server;
     applied = server.applied();

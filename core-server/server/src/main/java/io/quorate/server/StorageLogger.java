@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Logs events of the storage that operators need to know. Called on the threads of the storage. */
-final class StorageLog implements NodeObserver {
+final class StorageLogger implements NodeObserver {
   private static final Logger LOG = LoggerFactory.getLogger(QuorateServer.class);
 
   /** Duration of a sync after which a line is logged. All writes wait for it. */
@@ -27,7 +27,7 @@ final class StorageLog implements NodeObserver {
   private long slowNanos;
   private long purgedZxid;
 
-  StorageLog(int id) {
+  StorageLogger(int id) {
     this.id = id;
   }
 

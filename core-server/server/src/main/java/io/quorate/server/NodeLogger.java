@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * <p>A line says what happened and why, followed by details as {@code key=value}. {@code
  * docs/operations/logs.md} lists the lines. The level is WARN only if an operator should act.
  */
-final class NodeLog implements NodeObserver {
+final class NodeLogger implements NodeObserver {
   private static final Logger LOG = LoggerFactory.getLogger(QuorateServer.class);
 
   /** Time without service after which a line is logged. An election takes less. */
@@ -60,7 +60,7 @@ final class NodeLog implements NodeObserver {
   private long servedNanos;
   private boolean begun;
 
-  NodeLog(int id) {
+  NodeLogger(int id) {
     this.id = id;
   }
 

@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.concurrent.ScheduledFuture;
 
 /** Calls on a channel whose future is not needed. The pipeline gets the exception of a failure. */
-public final class Unwatched {
-  private Unwatched() {}
+public final class Channels {
+  private Channels() {}
 
   /** Closes at once, even if TLS has bytes to send; {@code channelInactive} follows. */
   @SuppressWarnings("FutureReturnValueIgnored") // see the class comment
@@ -34,8 +34,8 @@ public final class Unwatched {
   }
 
   /**
-   * Runs a task on the channel's loop after the loop has looked after its other sockets. An
-   * exception goes to the pipeline.
+   * Runs a task on the channel's loop after the loop has served its other sockets. An exception
+   * goes to the pipeline.
    */
   public static void later(Channel channel, Runnable task) {
     var unused =

@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
  * The log messages of the peer transport. It repeats a message about the same server at most once a
  * minute, because a server dials again and again.
  */
-final class PeerLog {
-  private static final Logger LOG = LoggerFactory.getLogger(PeerLog.class);
+final class PeerLogger {
+  private static final Logger LOG = LoggerFactory.getLogger(PeerLogger.class);
 
   private static final long REPEAT_NANOS_MIN = TimeUnit.MINUTES.toNanos(1);
 
@@ -24,7 +24,7 @@ final class PeerLog {
   /** The limit of each message, by kind and server. */
   private final Map<String, LogLimit> limits = new TreeMap<>();
 
-  PeerLog(int self, NodeClock clock) {
+  PeerLogger(int self, NodeClock clock) {
     this.self = self;
     this.clock = clock;
   }

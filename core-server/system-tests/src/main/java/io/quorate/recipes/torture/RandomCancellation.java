@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Cancels waits at random moments: before, after and exactly at the grant. Confined to the waiting
  * thread.
  */
-final class Impatience {
+final class RandomCancellation {
   /** One of this many waits is cancelled. */
   private static final int ONE_IN = 6;
 
@@ -28,9 +28,9 @@ final class Impatience {
   private final ClientContext context;
   private final SplittableRandom dice;
 
-  Impatience(ClientContext context) {
+  RandomCancellation(ClientContext context) {
     this.context = context;
-    this.dice = context.dice("impatience");
+    this.dice = context.dice("cancellation");
   }
 
   private int micros() {
@@ -82,6 +82,6 @@ final class Impatience {
 
   private WaitTimeoutException givenUp(String what) {
     context.note(Kind.GIVEN_UP, what, 0, 0, "");
-    return new WaitTimeoutException("the caller lost patience with " + what);
+    return new WaitTimeoutException("the caller stopped waiting for " + what);
   }
 }

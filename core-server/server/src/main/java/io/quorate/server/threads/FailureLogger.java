@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Logs the failures of tasks that must not stop the server. Thread-safe. */
-public final class Guard {
-  private static final Logger LOG = LoggerFactory.getLogger(Guard.class);
+public final class FailureLogger {
+  private static final Logger LOG = LoggerFactory.getLogger(FailureLogger.class);
 
   private final String what;
 
@@ -17,7 +17,7 @@ public final class Guard {
   /**
    * @param what names the tasks in the log
    */
-  public Guard(String what) {
+  public FailureLogger(String what) {
     this.what = what;
   }
 

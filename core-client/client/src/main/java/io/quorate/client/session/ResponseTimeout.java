@@ -6,12 +6,12 @@ package io.quorate.client.session;
  * <p>If the check comes late, for example after a pause of the JVM, a response may have arrived
  * unread. The server then gets the same time once more.
  */
-final class Patience {
+final class ResponseTimeout {
   private final long nanos;
   private long deadline;
   private boolean extended;
 
-  Patience(long now, long nanos) {
+  ResponseTimeout(long now, long nanos) {
     this.nanos = nanos;
     this.deadline = now + nanos;
   }

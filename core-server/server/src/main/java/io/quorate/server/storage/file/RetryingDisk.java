@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
  * A disk whose writes can wait for free space instead of failing. A failed write can be repeated,
  * but a failed sync cannot (R16).
  */
-public final class PatientDisk extends ForwardingDisk {
+public final class RetryingDisk extends ForwardingDisk {
   /** If a write fails with less free space, the disk is full. */
   private static final long FULL_BELOW_BYTES = 1 << 20;
 
@@ -22,7 +22,7 @@ public final class PatientDisk extends ForwardingDisk {
 
   private volatile BooleanSupplier waits = () -> false;
 
-  public PatientDisk(Disk disk) {
+  public RetryingDisk(Disk disk) {
     super(disk);
   }
 
@@ -40,7 +40,7 @@ public final class PatientDisk extends ForwardingDisk {
     T run() throws IOException;
   }
 
-  private <T> T patiently(Change<T> change) throws IOException {
+  private <T> T retrying(Change<T> change) throws IOException {
     while (true) {
       try {
         return change.run();
@@ -60,7 +60,7 @@ public final class PatientDisk extends ForwardingDisk {
 
   @Override
   public void createDirectory(String name) throws IOException {
-    patiently(
+    retrying(
         () -> {
           super.createDirectory(name);
           return name;
@@ -69,12 +69,12 @@ public final class PatientDisk extends ForwardingDisk {
 
   @Override
   public File create(String name) throws IOException {
-    return patiently(() -> super.create(name));
+    return retrying(() -> super.create(name));
   }
 
   @Override
   public void rename(String from, String to) throws IOException {
-    patiently(
+    retrying(
         () -> {
           super.rename(from, to);
           return to;
@@ -83,18 +83,18 @@ public final class PatientDisk extends ForwardingDisk {
 
   @Override
   protected File wrap(String name, File file) {
-    return new PatientFile(file);
+    return new RetryingFile(file);
   }
 
-  private final class PatientFile extends ForwardingFile {
-    PatientFile(File file) {
+  private final class RetryingFile extends ForwardingFile {
+    RetryingFile(File file) {
       super(file);
     }
 
     @Override
     public void write(long offset, ByteBuffer from) throws IOException {
       int start = from.position();
-      patiently(
+      retrying(
           () -> {
             super.write(offset + from.position() - start, from);
             return from;

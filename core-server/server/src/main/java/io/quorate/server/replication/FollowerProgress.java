@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The leader's view of one follower or observer: how much of the log it has, and what is on its
  * way.
  */
-final class Progress {
+final class FollowerProgress {
   private static final SyncPlan NO_PLAN = new SyncPlan(SyncPlan.Kind.NOTHING, Zxid.NONE, 0);
 
   /** Entries that were sent in one message and are not acknowledged. */
@@ -113,7 +113,7 @@ final class Progress {
   /** The peer has lost data. It does not count until an entry of the log says so. */
   boolean lostData;
 
-  Progress(int peer, long nowNanos) {
+  FollowerProgress(int peer, long nowNanos) {
     this.peer = peer;
     heardNanos = nowNanos;
   }

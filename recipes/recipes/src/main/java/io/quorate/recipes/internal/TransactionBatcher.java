@@ -14,14 +14,14 @@ import java.util.function.Consumer;
  * one. A task that the first event adds to that queue therefore runs after the last event. Confined
  * to the I/O thread.
  */
-final class WholeTransactions implements WatchListener {
+final class TransactionBatcher implements WatchListener {
   private final Executor executor;
   private final Consumer<List<ZnodeEvent>> listener;
 
   /** The events of the newest transaction, until they are passed on. */
   private List<ZnodeEvent> newest = List.of();
 
-  WholeTransactions(Executor executor, Consumer<List<ZnodeEvent>> listener) {
+  TransactionBatcher(Executor executor, Consumer<List<ZnodeEvent>> listener) {
     this.executor = executor;
     this.listener = listener;
   }
