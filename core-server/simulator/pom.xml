@@ -30,19 +30,17 @@
       <groupId>io.quorate</groupId>
       <artifactId>quorate-recipes</artifactId>
     </dependency>
+    <!-- The programs need only its logback-test.xml. -->
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-client</artifactId>
       <type>test-jar</type>
+      <scope>runtime</scope>
     </dependency>
+    <!-- The simulated disk and the fault hooks, which the server's own tests share. -->
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-server</artifactId>
-      <type>test-jar</type>
-    </dependency>
-    <dependency>
-      <groupId>io.quorate</groupId>
-      <artifactId>quorate-recipes</artifactId>
       <type>test-jar</type>
     </dependency>
     <dependency>

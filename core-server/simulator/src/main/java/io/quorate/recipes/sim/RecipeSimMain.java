@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *   --preset P        of faults, see samples/bin/dev sim; all: in turn (default)
  *   --job NAME        partition or cached-lock alone, instead of the default jobs
  *   --threads T       seeds at a time; 1 (default) or more
- *   --mutant M        a deliberate mistake: one of SimMutant or of RecipeMutant
+ *   --mutant M        a deliberate mistake, see SimMutant
  *   --log full        one line per event
  *   --keep-going      do not stop at the first failure
  *   --minutes M       begin no further seed after that time

@@ -1,9 +1,7 @@
 package io.quorate.recipes.sim;
 
-import io.quorate.recipes.traps.RecipeMutant;
 import io.quorate.server.mutant.Mutant;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,12 +116,9 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               "calm",
               0));
 
-  /**
-   * Finds a mutant of this class or of the traps. The simulator need not detect those of the traps.
-   */
   static Mutant ofName(String name) {
-    return Stream.concat(
-            ALL.stream().map(SimMutant::edit), RecipeMutant.ALL.stream().map(RecipeMutant::mutant))
+    return ALL.stream()
+        .map(SimMutant::edit)
         .filter(mutant -> mutant.name().equals(name))
         .findFirst()
         .orElseThrow(() -> new IllegalArgumentException("unknown mutant " + name));
