@@ -8,8 +8,13 @@ const BIOME = '.ci/lint/node_modules/@biomejs/biome/bin/biome';
 const list = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '*.js', '*.mjs'];
 const files = execFileSync('git', list, { encoding: 'utf8' }).split('\0').filter(fs.existsSync);
 
-const options = ['--config-path=.ci/lint', '--error-on-warnings', ...(process.argv[2] === '--fix' ? ['--write'] : [])];
-process.exitCode = spawnSync(process.execPath, [BIOME, 'check', ...options, ...files], { stdio: 'inherit' }).status ?? 1;
+const options = [
+  '--config-path=.ci/lint/rules.jsonc',
+  '--error-on-warnings',
+  ...(process.argv[2] === '--fix' ? ['--write'] : []),
+];
+process.exitCode =
+  spawnSync(process.execPath, [BIOME, 'check', ...options, ...files], { stdio: 'inherit' }).status ?? 1;
 
 // Biome does not wrap templates and comments, and has no rule for the length of a line.
 for (const file of files) {
