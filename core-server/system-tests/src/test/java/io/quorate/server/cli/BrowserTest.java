@@ -187,7 +187,9 @@ class BrowserTest {
   private static void visitChanges(Browser browser) throws IOException {
     browser.click("Changes");
     browser.type("Path or subtree", "/greeting", Keys.ENTER);
-    check(browser, "Client\\s+\\S+\\s+set\\s+/greeting\\s+say <b>hello</b> → grüß dich\\s+console");
+    check(
+        browser,
+        "Client\\s+\\S+\\s+set\\s+/greeting\\s+say <b>hello</b> → say grüß dich\\s+console");
     browser.click("/greeting");
     check(browser, "Zxid", "- say <b>hello</b>");
     browser.click("Restore the old data");
