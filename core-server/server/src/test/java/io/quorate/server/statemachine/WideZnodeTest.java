@@ -10,10 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * A znode with very many children, at a hundredth of the million that {@code dev million-children}
- * measures on a whole server.
- */
+/** A znode with very many children. */
 class WideZnodeTest {
   private static final int CHILDREN = 10_000;
   private static final int PAGE = 700;

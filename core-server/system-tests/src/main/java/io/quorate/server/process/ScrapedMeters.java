@@ -97,10 +97,6 @@ final class ScrapedMeters {
         .orElse(0L);
   }
 
-  static String seconds(long nanos) {
-    return String.format(Locale.ROOT, "%.2f s", nanos / 1e9);
-  }
-
   static String millis(double nanos) {
     return String.format(Locale.ROOT, "%.2f ms", nanos / 1e6);
   }

@@ -157,7 +157,8 @@ final class BenchmarkMain {
       measure("network", loopback.with(network), delayed);
     }
     measure("loopback", loopback, chosen.stream().filter(each -> !each.group.isDelayed()).toList());
-    out.printf("%n%n%s%nAll figures are in %s.%n", Tables.of(results), file());
+    out.printf(
+        "%n%n%s%nAll figures are in %s.%n", Tables.of(results) + Target.table(results), file());
     if (failed.isEmpty()) {
       return 0;
     }

@@ -37,8 +37,7 @@ final class Tables {
         + roundTrip
         + Arrays.stream(Group.values())
             .map(group -> table(group, results))
-            .collect(Collectors.joining())
-        + Target.table(results);
+            .collect(Collectors.joining());
   }
 
   private static String table(Group group, Results results) {

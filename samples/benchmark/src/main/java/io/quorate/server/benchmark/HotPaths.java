@@ -1,6 +1,7 @@
 package io.quorate.server.benchmark;
 
 import io.quorate.data.CreateMode;
+import io.quorate.data.DataLimits;
 import io.quorate.data.OpResult;
 import io.quorate.data.ReadOp;
 import io.quorate.data.WriteOp;
@@ -29,6 +30,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -64,6 +66,11 @@ public class HotPaths {
   private long zxid;
   private long number;
 
+  private final WriteOp largestMulti =
+      new WriteOp.Multi(
+          IntStream.range(0, DataLimits.MULTI_OPS_MAX)
+              .<WriteOp>mapToObj(n -> new WriteOp.SetData("/app/config/znode-" + n, DATA, -1))
+              .toList());
   private final Command command;
   private final byte[] encodedCommand;
   private final LogEntry entry;
@@ -136,6 +143,22 @@ public class HotPaths {
   public ApplyResult applyMultiOfTwoSets() {
     WriteOp set = new WriteOp.SetData(PATH, DATA, -1);
     return apply(write(new WriteOp.Multi(List.of(set, set))));
+  }
+
+  /** A server applies a multi in one step, so the largest one delays all its clients this long. */
+  @Benchmark
+  @OutputTimeUnit(TimeUnit.MILLISECONDS)
+  public ApplyResult applyLargestMulti() {
+    ApplyResult result = apply(write(largestMulti));
+    if (result.answer() instanceof OpResult.Failure failure) {
+      throw new IllegalStateException("The multi was refused: " + failure);
+    }
+    return result;
+  }
+
+  @Benchmark
+  public OpResult readThousandChildren() {
+    return state.read(new ReadOp.Children("/app/config", "znode-5", 1_000));
   }
 
   @Benchmark

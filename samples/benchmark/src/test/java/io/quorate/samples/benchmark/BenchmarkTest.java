@@ -65,6 +65,8 @@ class BenchmarkTest {
   void target_comparesWithTheFastestRival() {
     assertThat(Tables.of(acrossTheNetwork()))
         .contains("round trip of the network is 2.03 ms")
+        .doesNotContain("Targets");
+    assertThat(Target.table(acrossTheNetwork()))
         .contains("| 10.0 ms | etcd, 14.0 ms | 5.00 ms | 1.40 (1.00 to 2.00) | 1.50 | NO |")
         .contains("| the leader fails: frozen | 1.5 s |  |  |  | at most 2.0 s | yes |");
   }
