@@ -1,5 +1,6 @@
 package io.quorate.server.cli.launcher;
 
+import io.quorate.server.cli.io.Platform;
 import io.quorate.server.config.ConfigParser;
 import io.quorate.server.config.Environment;
 import io.quorate.server.config.HostPort;
@@ -109,7 +110,7 @@ public final class ServerProcess {
     Path config = directory.resolve(CONFIG_FILE);
     Path log = directory.resolve(LOG_FILE);
     List<String> command = new ArrayList<>();
-    if (Files.isExecutable(Path.of("/bin/sh"))) {
+    if (!Platform.isWindows() && Files.isExecutable(Path.of("/bin/sh"))) {
       // A terminal sends Ctrl-C to the servers too. They must run until their clients have closed.
       command.addAll(List.of("/bin/sh", "-c", "trap '' INT; exec \"$@\"", "sh"));
     }

@@ -17,11 +17,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code quorate server --container} never starts empty or outdated beside data of ZooKeeper. */
 @ExtendWith(RestoredProperties.class)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "--container is for the Linux image")
 class ContainerCommandTest {
   private static final Path WRITTEN = Path.of("../zookeeper/src/test/resources/zookeeper");
 

@@ -253,8 +253,8 @@ class CommandsTest {
               get                             | 64 | Missing required parameter
               set /                           | 64 | DATA or --file is missing
               set / a --file -                | 64 | data is given twice
-              set / --file /no/such/file      | 64 | /no/such/file
-              set / --file /etc               | 64 | quorate set: /etc:
+              set / --file no-such-file      | 64 | no-such-file
+              set / --file src                | 64 | quorate set: src:
               stat /none                      | 1  | stat /none: no such znode
               rm -r /none                     | 1  | delete /none: no such znode
               rm -r /                         | 64 | would delete everything
@@ -280,26 +280,26 @@ class CommandsTest {
               quota set /                     | 64 | a limit is missing
               quota set --count-hard -7 /     | 64 | --count-hard: expected 0 to 999999999999999999
               sync --auth pass-word           | 64 | --auth: expected SCHEME:CREDENTIAL
-              sync --auth-file /etc           | 64 | quorate sync: /etc:
-              import --zookeeper-data / --data-dir /dev/null | 69 | /dev/null
+              sync --auth-file src            | 64 | quorate sync: src:
+              import --zookeeper-data / --data-dir pom.xml | 69 | pom.xml
               restore /none --at 0x100000001 --dry-run | 64 | --at needs --archive
               import /x                       | 64 | expected either [--overwrite] PATH FILE
               import /x - --dry-run           | 64 | expected either [--overwrite] PATH FILE
               import /x - --zookeeper-data /  | 64 | expected either [--overwrite] PATH FILE
               import x -                      | 64 | invalid path x
-              import /x /no/such/file         | 64 | /no/such/file: no such file or directory
+              import /x no-such-file         | 64 | no-such-file: no such file or directory
               import /x -                     | 1  | standard input: expected znodes, found none
               export /none                    | 1  | /none: no such znode
-              sync --auth-file /no/such/file  | 64 | quorate sync: /no/such/file: no such file or directory
-              ensemble --dir /dev/null/x      | 69 | quorate ensemble: /dev/null
+              sync --auth-file no-such-file  | 64 | quorate sync: no-such-file: no such file or directory
+              ensemble --dir pom.xml/x        | 69 | pom.xml
               create --acl world:anyone:r,digest:ann:r /x | 1 | entry 2 of the access control list, digest:ann,
               create --acl auth::cdrwa /x     | 1 | needs an accepted credential, and this client has none
           get / --timeout soon            | 64 | a duration with its unit
               frobnicate                      | 64 | 'frobnicate'
               ls / --connect 127.0.0.1:1 --timeout 200ms | 69 | 127.0.0.1:1
-              check /no/such/directory        | 2  | /no/such/directory
+              check no-such-directory        | 2  | no-such-directory
               ensemble --dir x --observers 9  | 64 | --observers: expected 0 to 6, found 9
-              server --config /no/such/file   | 78 | none of that name
+              server --config no-such-file   | 78 | none of that name
           """)
   void failure_isToldInOneLineWithItsExitCode(String line, int exitCode, String told) {
     CommandRun run = run(line.split(" "));

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** The variables and the paths of ZooKeeper's official container image, as of version 3.9.4. */
 public record ZooImage(Environment environment) {
-  private static final Path SOURCE = Path.of("variables ZOO_*");
+  private static final Path SOURCE = Path.of("ZOO_ variables");
   private static final String SERVERS = "ZOO_SERVERS";
   private static final String EXTRA = "ZOO_CFG_EXTRA";
 
