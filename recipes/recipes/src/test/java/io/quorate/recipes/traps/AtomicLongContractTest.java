@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 
 /** One addition; values of other types are made by the same code. */
 @Tag("slow")
-class AtomicLongContractTest extends RecipeContract {
+class AtomicLongContractTest extends StoredDataContract {
   @Override
   String recipe() {
     return "atomic long";
@@ -32,26 +32,9 @@ class AtomicLongContractTest extends RecipeContract {
   }
 
   @Override
-  int znodesLeft() {
-    return 1;
-  }
-
-  @Override
-  boolean exclusive() {
-    return false;
-  }
-
-  @Override
   Map<CommonTrap, String> instead() {
-    return Map.ofEntries(
-        Map.entry(CommonTrap.C22, "Nothing is ordered by sequential names."),
-        Map.entry(CommonTrap.C3, "It releases nothing, and C1 covers each further write."),
-        Map.entry(CommonTrap.C6, "It holds no grant."),
-        Map.entry(CommonTrap.C8, "It holds no grant."),
-        Map.entry(CommonTrap.C10, "It holds no grant."),
-        Map.entry(CommonTrap.C13, "`AtomicTrapsTest` shows that it returns to the initial value."),
-        Map.entry(CommonTrap.C17, "Writers do not wait for each other."),
-        Map.entry(CommonTrap.C18, "It has no listeners."),
-        Map.entry(CommonTrap.C19, "It has no listeners."));
+    return reasons(
+        COUNTER,
+        Map.of(CommonTrap.C13, "`AtomicTrapsTest` shows that it returns to the initial value."));
   }
 }

@@ -2,7 +2,6 @@ package io.quorate.recipes.traps;
 
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
-import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.config.ConfigSnapshot;
 import io.quorate.recipes.config.ConfigTree;
 import java.time.Duration;
@@ -12,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Several values. */
 @Tag("slow")
-class ConfigTreeContractTest extends RecipeContract {
+class ConfigTreeContractTest extends StoredDataContract {
   @Override
   String recipe() {
     return "config tree";
@@ -47,44 +46,12 @@ class ConfigTreeContractTest extends RecipeContract {
   }
 
   @Override
-  boolean counts(String where, ZnodeStat stat) {
-    return stat.dataLength() == 1;
-  }
-
-  @Override
   int znodesInEffect() {
     return 2;
   }
 
   @Override
-  int znodesLeft() {
-    return 2;
-  }
-
-  @Override
-  boolean exclusive() {
-    return false;
-  }
-
-  @Override
   Map<CommonTrap, String> instead() {
-    return Map.ofEntries(
-        Map.entry(CommonTrap.C22, "Nothing is ordered by sequential names."),
-        Map.entry(CommonTrap.C3, "It releases nothing, and C1 covers each further write."),
-        Map.entry(
-            CommonTrap.C6,
-            "The data outlives the session. `ConfigCommonTrapsTest` checks its age."),
-        Map.entry(
-            CommonTrap.C10,
-            "`ConfigCommonTrapsTest` shows that the age grows and the value catches up."),
-        Map.entry(CommonTrap.C17, "Readers do not wait for each other."),
-        Map.entry(
-            CommonTrap.C18,
-            "Listeners are not called when a session ends. `ConfigTrapsTest` uses changes"
-                + " instead."),
-        Map.entry(
-            CommonTrap.C19,
-            "Listeners are not called when a session ends. `ConfigTrapsTest` uses changes"
-                + " instead."));
+    return reasons(CONFIG, Map.of());
   }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 
 /** One id, which is a block. */
 @Tag("slow")
-class IdsContractTest extends RecipeContract {
+class IdsContractTest extends StoredDataContract {
   @Override
   String recipe() {
     return "ids";
@@ -31,26 +31,8 @@ class IdsContractTest extends RecipeContract {
   }
 
   @Override
-  int znodesLeft() {
-    return 1;
-  }
-
-  @Override
-  boolean exclusive() {
-    return false;
-  }
-
-  @Override
   Map<CommonTrap, String> instead() {
-    return Map.ofEntries(
-        Map.entry(CommonTrap.C22, "Nothing is ordered by sequential names."),
-        Map.entry(CommonTrap.C3, "It releases nothing, and C1 covers each further write."),
-        Map.entry(CommonTrap.C6, "It holds no grant."),
-        Map.entry(CommonTrap.C8, "It holds no grant."),
-        Map.entry(CommonTrap.C10, "It holds no grant."),
-        Map.entry(CommonTrap.C13, "`AtomicTrapsTest` shows that it refuses to repeat ids."),
-        Map.entry(CommonTrap.C17, "Writers do not wait for each other."),
-        Map.entry(CommonTrap.C18, "It has no listeners."),
-        Map.entry(CommonTrap.C19, "It has no listeners."));
+    return reasons(
+        COUNTER, Map.of(CommonTrap.C13, "`AtomicTrapsTest` shows that it refuses to repeat ids."));
   }
 }

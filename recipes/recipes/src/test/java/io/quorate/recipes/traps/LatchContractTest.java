@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The only count that a latch waits for, which opens it. */
 @Tag("slow")
-class LatchContractTest extends RecipeContract {
+class LatchContractTest extends StoredDataContract {
   @Override
   String recipe() {
     return "latch";
@@ -31,26 +31,13 @@ class LatchContractTest extends RecipeContract {
   }
 
   @Override
-  int znodesLeft() {
-    return 1;
-  }
-
-  @Override
-  boolean exclusive() {
-    return false;
-  }
-
-  @Override
   Map<CommonTrap, String> instead() {
-    return Map.ofEntries(
-        Map.entry(CommonTrap.C22, "Nothing is ordered by sequential names."),
-        Map.entry(CommonTrap.C3, "It releases nothing, and C1 covers each further write."),
-        Map.entry(CommonTrap.C6, "It holds no grant."),
-        Map.entry(CommonTrap.C8, "It holds no grant."),
-        Map.entry(CommonTrap.C10, "It holds no grant."),
-        Map.entry(CommonTrap.C13, "It has no owner. Waiters keep waiting until it opens."),
-        Map.entry(CommonTrap.C17, "All waiters continue at once, as intended."),
-        Map.entry(CommonTrap.C18, "It has no listeners."),
-        Map.entry(CommonTrap.C19, "It has no listeners."));
+    return reasons(
+        COUNTER,
+        Map.of(
+            CommonTrap.C13,
+            "It has no owner. Waiters keep waiting until it opens.",
+            CommonTrap.C17,
+            "All waiters continue at once, as intended."));
   }
 }

@@ -7,7 +7,6 @@ import io.quorate.client.CreateOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
-import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.cache.NearCache;
 import java.time.Duration;
@@ -18,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Values read on demand. */
 @Tag("slow")
-class NearCacheContractTest extends RecipeContract {
+class NearCacheContractTest extends StoredDataContract {
   @Override
   String recipe() {
     return "near cache";
@@ -64,38 +63,17 @@ class NearCacheContractTest extends RecipeContract {
   }
 
   @Override
-  boolean counts(String where, ZnodeStat stat) {
-    return stat.dataLength() == 1;
-  }
-
-  @Override
-  int znodesLeft() {
-    return 1;
-  }
-
-  @Override
-  boolean exclusive() {
-    return false;
-  }
-
-  @Override
   Map<CommonTrap, String> instead() {
-    return Map.ofEntries(
-        Map.entry(CommonTrap.C22, "Nothing is ordered by sequential names."),
-        Map.entry(CommonTrap.C1, "It writes nothing."),
-        Map.entry(CommonTrap.C2, "It writes nothing."),
-        Map.entry(CommonTrap.C3, "It writes nothing."),
-        Map.entry(CommonTrap.C4, "It writes nothing."),
-        Map.entry(
-            CommonTrap.C5, "It has no listeners. `NearCacheTest` shows that it stays coherent."),
-        Map.entry(CommonTrap.C6, "It holds no grant. Its age shows how outdated a value can be."),
-        Map.entry(CommonTrap.C10, "`ConfigCommonTrapsTest` shows that the age grows."),
-        Map.entry(CommonTrap.C13, "A deletion is an ordinary change. See `NearCacheTest`."),
-        Map.entry(
-            CommonTrap.C20,
-            "It decides nothing. It may show the old data of that server, and its age grows."),
-        Map.entry(CommonTrap.C17, "Readers do not wait for each other."),
-        Map.entry(CommonTrap.C18, "It has no listeners."),
-        Map.entry(CommonTrap.C19, "It has no listeners."));
+    return reasons(
+        CACHE,
+        Map.of(
+            CommonTrap.C5,
+            "It has no listeners. `NearCacheTest` shows that it stays coherent.",
+            CommonTrap.C6,
+            "It holds no grant. Its age shows how outdated a value can be.",
+            CommonTrap.C10,
+            "`ConfigCommonTrapsTest` shows that the age grows.",
+            CommonTrap.C13,
+            "A deletion is an ordinary change. See `NearCacheTest`."));
   }
 }

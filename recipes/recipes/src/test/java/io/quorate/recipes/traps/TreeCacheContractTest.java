@@ -6,7 +6,6 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.Znode;
 import io.quorate.data.Acl;
 import io.quorate.data.CreateMode;
-import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.ZnodeChange;
 import io.quorate.recipes.cache.TreeCache;
 import io.quorate.recipes.internal.Parents;
@@ -17,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 
 /** A copy of everything. */
 @Tag("slow")
-class TreeCacheContractTest extends RecipeContract {
+class TreeCacheContractTest extends StoredDataContract {
   @Override
   String recipe() {
     return "tree cache";
@@ -75,40 +74,16 @@ class TreeCacheContractTest extends RecipeContract {
   }
 
   @Override
-  boolean counts(String where, ZnodeStat stat) {
-    return stat.dataLength() == 1;
-  }
-
-  @Override
-  int znodesLeft() {
-    return 1;
-  }
-
-  @Override
-  boolean exclusive() {
-    return false;
-  }
-
-  @Override
   Map<CommonTrap, String> instead() {
-    return Map.ofEntries(
-        Map.entry(CommonTrap.C22, "Nothing is ordered by sequential names."),
-        Map.entry(CommonTrap.C1, "It writes nothing."),
-        Map.entry(CommonTrap.C2, "It writes nothing."),
-        Map.entry(CommonTrap.C3, "It writes nothing."),
-        Map.entry(CommonTrap.C4, "It writes nothing."),
-        Map.entry(CommonTrap.C6, "The data outlives the session. See `TreeCacheTest`."),
-        Map.entry(
+    return reasons(
+        CACHE,
+        Map.of(
+            CommonTrap.C6,
+            "The data outlives the session. See `TreeCacheTest`.",
             CommonTrap.C10,
-            "`TreeCacheTest` shows that the age grows and missed changes are reported."),
-        Map.entry(
-            CommonTrap.C20,
-            "It decides nothing. It may show the old data of that server, and its age grows."),
-        Map.entry(CommonTrap.C17, "Readers do not wait for each other."),
-        Map.entry(
+            "`TreeCacheTest` shows that the age grows and missed changes are reported.",
             CommonTrap.C18,
-            "Listeners are not called when a session ends. `TreeCacheTest` uses changes instead."),
-        Map.entry(
+            "Listeners are not called when a session ends. `TreeCacheTest` uses changes instead.",
             CommonTrap.C19,
             "Listeners are not called when a session ends. `TreeCacheTest` uses changes instead."));
   }
