@@ -4,6 +4,8 @@ import io.quorate.Quorate;
 import io.quorate.client.ClientSpi;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
+import io.quorate.client.Watch;
+import io.quorate.client.WatchScope;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.leader.Term;
 import java.time.Duration;
@@ -31,8 +33,6 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
 
   /** How long the first calls wait for the first result of the election. */
   private static final Duration FIRST_RESULT = Duration.ofSeconds(5);
-
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
 
   private final Quorate quorate;
   private final String path;
@@ -78,11 +78,20 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
       CompletableFuture<Boolean> first = new CompletableFuture<>();
       decided = first;
       client.spi().schedule(FIRST_RESULT, () -> first.complete(true));
-      lookForAnotherLeader(latch, client, first);
+      watchForAnotherLeader(latch, client, first);
     }
   }
 
-  private void lookForAnotherLeader(
+  /** The watch precedes the first read, so each later change leads to another read. */
+  private void watchForAnotherLeader(
+      LeaderLatch election, QuorateClient client, CompletableFuture<Boolean> decided) {
+    Watch watch =
+        client.watch(path, WatchScope.RECURSIVE, event -> readLeader(election, client, decided));
+    var unused = decided.thenRun(watch::close);
+    readLeader(election, client, decided);
+  }
+
+  private void readLeader(
       LeaderLatch election, QuorateClient client, CompletableFuture<Boolean> decided) {
     var unused =
         election
@@ -91,18 +100,14 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
                 (leader, failure) -> {
                   if (failure != null) {
                     decided.complete(true);
-                  } else if (leader.isPresent() && leader.get().sessionId() != client.sessionId()) {
+                  } else if (leader.isPresent()
+                      && leader.get().sessionId() != client.sessionId()
+                      && decided.complete(true)) {
                     LOG.info(
                         "The leader of {} is {}. This process skips its @LeaderOnly methods until"
                             + " it is elected.",
                         path,
                         leader.get().id());
-                    decided.complete(true);
-                  } else if (!decided.isDone()) {
-                    client
-                        .spi()
-                        .schedule(
-                            LOOK_AGAIN, () -> lookForAnotherLeader(election, client, decided));
                   }
                 });
   }

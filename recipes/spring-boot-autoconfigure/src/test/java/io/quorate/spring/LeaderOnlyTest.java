@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.Quorate;
 import io.quorate.client.LogLines;
 import io.quorate.client.QuorateClient;
+import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.leader.Term;
@@ -122,6 +123,29 @@ class LeaderOnlyTest {
         leadership.start();
         ensemble.await("the leader's name in the log", () -> !log.lines("is stranger.").isEmpty());
       }
+    }
+  }
+
+  @Test
+  void leaderThatIsElectedAfterTheStart_isNoticed(EmbeddedEnsemble ensemble, QuorateClient other)
+      throws InterruptedException {
+    Leadership leadership =
+        applications
+            .start(
+                ensemble, Tasks.class, ELECTION, "logging.level.io.quorate.spring.Leadership=INFO")
+            .getBean(Leadership.class);
+    leadership.stop();
+    // Nobody leads while a lock on the path is held.
+    try (Grant lock = Quorate.on(other).lock(PATH).acquire(TIMEOUT);
+        LeaderLatch stranger = Quorate.on(other).leader(PATH, "stranger").start();
+        LogLines log = new LogLines(Leadership.class)) {
+      ensemble.await("the stranger", () -> stranger.participantsAsync().join().size() == 1);
+      leadership.start();
+      ensemble.await("two participants", () -> stranger.participantsAsync().join().size() == 2);
+
+      lock.close();
+
+      ensemble.await("the leader's name in the log", () -> !log.lines("is stranger.").isEmpty());
     }
   }
 
