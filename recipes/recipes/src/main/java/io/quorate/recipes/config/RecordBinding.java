@@ -1,138 +1,120 @@
 package io.quorate.recipes.config;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
 import io.quorate.recipes.Json;
-import java.lang.invoke.MethodType;
-import java.lang.reflect.Constructor;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
-import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
-/** Creates records from text by key. */
+/** Arranges texts by key as a JSON tree, from which Jackson creates a record. */
 final class RecordBinding {
-  private static final Map<Class<?>, Function<String, Object>> PARSERS =
-      Map.of(
-          String.class, text -> text,
-          Integer.class, Integer::valueOf,
-          Long.class, Long::valueOf,
-          Double.class, RecordBinding::decimal,
-          Boolean.class, RecordBinding::bool,
-          Duration.class, RecordBinding::duration);
+  private static final ObjectMapper MAPPER =
+      JsonMapper.builder()
+          .addModules(new Jdk8Module(), new JavaTimeModule())
+          .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+          .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+          .disable(MapperFeature.USE_ANNOTATIONS)
+          .build();
 
   /** A space within a number, or a sign that applies to only one of several units. */
   private static final Pattern AMBIGUOUS_DURATION =
       Pattern.compile("[\\d.,] +[\\d.,]|^-[^P]*[a-zA-Z] *\\d|^[^P]*[a-zA-Z] *-");
 
-  /** Creates the codec at its first use, because an object mapper takes about 70 ms to start. */
-  private static final class LazyDoubles {
-    static final Codec<Double> JSON = Json.of(Double.class);
-  }
+  private static final Codec<Double> DOUBLES = Json.of(Double.class);
 
   private RecordBinding() {}
 
   static <R extends Record> R bind(Class<R> type, SortedMap<String, String> values) {
-    return type.cast(record(type, "", values));
-  }
-
-  private static Object record(Class<?> type, String prefix, SortedMap<String, String> values) {
-    RecordComponent[] components = type.getRecordComponents();
-    Object[] arguments =
-        Stream.of(components)
-            .map(each -> component(each.getGenericType(), prefix + each.getName(), values))
-            .toArray();
     try {
-      Constructor<?> constructor =
-          type.getDeclaredConstructor(
-              Stream.of(components).map(RecordComponent::getType).toArray(Class<?>[]::new));
-      constructor.setAccessible(true);
-      return constructor.newInstance(arguments);
-    } catch (InvocationTargetException e) {
+      return MAPPER.treeToValue(record(MAPPER.constructType(type), "", values), type);
+    } catch (ValueInstantiationException e) {
+      String key =
+          e.getPath().stream()
+              .map(JsonMappingException.Reference::getFieldName)
+              .collect(Collectors.joining("/"));
       throw new ConfigBindException(
-          prefix.isEmpty() ? type.getSimpleName() : prefix.substring(0, prefix.length() - 1),
-          "what the record " + type.getSimpleName() + " accepts",
+          key.isEmpty() ? type.getSimpleName() : key,
+          "what the record " + name(e.getType()) + " accepts",
           String.valueOf(e.getCause()),
           e.getCause());
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalArgumentException("cannot create a record " + type.getName(), e);
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException("Cannot create the record " + type.getName() + ".", e);
     }
   }
 
-  private static Object component(Type type, String key, SortedMap<String, String> values) {
-    if (type instanceof ParameterizedType generic && generic.getRawType() == Optional.class) {
-      Type inner = generic.getActualTypeArguments()[0];
-      boolean present =
-          isRecord(inner)
-              ? values.keySet().stream().anyMatch(each -> each.startsWith(key + "/"))
-              : values.containsKey(key);
-      return present ? Optional.of(component(inner, key, values)) : Optional.empty();
-    }
-    if (isRecord(type)) {
-      return record((Class<?>) type, key + "/", values);
-    }
-    String text = values.get(key);
-    if (text == null) {
-      throw new ConfigBindException(key, name(type), "no such key", null);
-    }
-    try {
-      return parse(type, text.strip());
-    } catch (IllegalArgumentException
-        | DateTimeException
-        | ArithmeticException
-        | CodecException e) {
-      throw new ConfigBindException(key, name(type), "'" + text + "'", e);
-    }
-  }
-
-  private static boolean isRecord(Type type) {
-    return type instanceof Class<?> plain && plain.isRecord();
-  }
-
-  private static Object parse(Type type, String text) {
-    if (type instanceof Class<?> plain) {
-      Function<String, Object> parser =
-          PARSERS.get(MethodType.methodType(plain).wrap().returnType());
-      if (parser != null) {
-        return parser.apply(text);
-      }
-      if (plain.isEnum()) {
-        return Stream.of(plain.getEnumConstants())
-            .filter(constant -> ((Enum<?>) constant).name().equals(text))
-            .findFirst()
-            .orElseThrow(IllegalArgumentException::new);
+  /** Follows the type and not the keys, because a key can have both a text and keys below it. */
+  private static JsonNode record(JavaType record, String prefix, SortedMap<String, String> values) {
+    ObjectNode fields = MAPPER.createObjectNode();
+    for (RecordComponent component : record.getRawClass().getRecordComponents()) {
+      String key = prefix + component.getName();
+      JavaType declared = MAPPER.constructType(component.getGenericType());
+      boolean optional = declared.hasRawClass(Optional.class);
+      JavaType type = optional ? declared.getContentType() : declared;
+      String text = values.get(key);
+      if (type.isRecordType()) {
+        if (!optional || values.keySet().stream().anyMatch(each -> each.startsWith(key + "/"))) {
+          fields.set(component.getName(), record(type, key + "/", values));
+        }
+      } else if (text != null) {
+        try {
+          fields.set(component.getName(), MAPPER.valueToTree(parse(type, text.strip())));
+        } catch (IllegalArgumentException
+            | DateTimeException
+            | ArithmeticException
+            | CodecException e) {
+          throw new ConfigBindException(key, name(type), "'" + text + "'", e);
+        }
+      } else if (!optional) {
+        throw new ConfigBindException(key, name(type), "no such key", null);
       }
     }
-    if (type.getTypeName().equals("java.util.List<java.lang.String>")) {
-      return text.isEmpty()
-          ? List.of()
-          : Arrays.stream(text.split(",", -1)).map(String::strip).toList();
-    }
-    throw new UnsupportedOperationException(
-        "cannot bind a component of type " + type.getTypeName() + ", see ConfigSnapshot.bind");
+    return fields;
   }
 
-  private static boolean bool(String text) {
-    if (!text.equals("true") && !text.equals("false")) {
-      throw new IllegalArgumentException(text);
-    }
-    return text.equals("true");
+  private static Object parse(JavaType type, String text) {
+    return switch (type.isEnumType() ? "enum" : type.toCanonical().replace("java.lang.", "")) {
+      case "String" -> text;
+      case "double", "Double" -> decimal(text);
+      case "java.time.Duration" -> duration(text);
+      case "java.util.List<String>" ->
+          text.isEmpty()
+              ? List.of()
+              : Arrays.stream(text.split(",", -1)).map(String::strip).toList();
+      case "enum", "int", "Integer", "long", "Long", "boolean", "Boolean" ->
+          // Jackson reads an empty text and "null" as null.
+          Optional.ofNullable(MAPPER.convertValue(text, type))
+              .orElseThrow(IllegalArgumentException::new);
+      default ->
+          throw new UnsupportedOperationException(
+              "Cannot bind a component of type "
+                  + type.toCanonical()
+                  + ". See ConfigSnapshot.bind.");
+    };
   }
 
   /** Accepts the same numbers as {@link Json}, also in forms such as .5 and +1. */
   private static double decimal(String text) {
-    var unused = LazyDoubles.JSON.decode(Codec.TEXT.encode(new BigDecimal(text).toString()));
+    var unused = DOUBLES.decode(Codec.TEXT.encode(new BigDecimal(text).toString()));
     return Double.parseDouble(text);
   }
 
@@ -148,12 +130,8 @@ final class RecordBinding {
     return Duration.parse(iso ? compact : (compact.endsWith("d") ? "P" : "PT") + compact);
   }
 
-  private static String name(Type type) {
-    if (type instanceof Class<?> plain) {
-      return plain.isEnum()
-          ? "one of " + Arrays.toString(plain.getEnumConstants())
-          : plain.getSimpleName();
-    }
-    return type.getTypeName();
+  private static String name(JavaType type) {
+    Class<?> raw = type.getRawClass();
+    return raw.isEnum() ? "one of " + Arrays.toString(raw.getEnumConstants()) : raw.getSimpleName();
   }
 }

@@ -83,6 +83,12 @@ class RecordBindingTest {
     "threads,5000000000,int",
     "bytes,1.5,long",
     "on,yes,boolean",
+    "on,1,boolean",
+    "on,'',boolean",
+    "threads,'',int",
+    "threads,null,int",
+    "mode,1,'one of [FAST, SAFE]'",
+    "mode,'','one of [FAST, SAFE]'",
     "ratio,half,double",
     "ratio,NaN,double",
     "ratio,Infinity,double",
@@ -136,6 +142,26 @@ class RecordBindingTest {
     Map<String, String> values = new TreeMap<>(GOOD);
     values.put("timeout", text);
     assertThat(bind(App.class, values).timeout()).isEqualTo(Duration.ofMillis(millis));
+  }
+
+  private record Pool(Optional<Positive> size, Optional<Integer> spare) {}
+
+  @Test
+  void nestedRecordThatRefuses_isNamedByItsKey() {
+    assertThatThrownBy(() -> bind(Pool.class, Map.of("size/n", "0")))
+        .hasMessageStartingWith("config key 'size': expected what the record Positive accepts");
+  }
+
+  @Test
+  void optionalWithAnInvalidText_isNotEmpty() {
+    assertThatThrownBy(() -> bind(Pool.class, Map.of("spare", "null")))
+        .hasMessage("config key 'spare': expected Integer, found 'null'");
+  }
+
+  @Test
+  void keysWithoutAComponent_areIgnored() {
+    assertThat(bind(Pool.class, Map.of("size", "x", "size/n", "1", "spare", "2", "spare/x", "y")))
+        .isEqualTo(new Pool(Optional.of(new Positive(1)), Optional.of(2)));
   }
 
   @Test
