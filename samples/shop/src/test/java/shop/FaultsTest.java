@@ -57,7 +57,7 @@ class FaultsTest {
   private JdbcClient db;
 
   @BeforeEach
-  void start() throws IOException {
+  void start() throws IOException, InterruptedException {
     ports.addAll(LocalShop.freePorts());
     shop = new LocalShop(ports, "--" + NoRollback.PROPERTY + "=true");
     db = JdbcClient.create(shop.database);

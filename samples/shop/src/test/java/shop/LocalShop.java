@@ -1,9 +1,9 @@
 package shop;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.quorate.recipes.postgres.PostgresServer;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.security.Users;
-import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -31,7 +31,7 @@ final class LocalShop implements AutoCloseable {
 
   final EmbeddedEnsemble ensemble;
   final HikariDataSource database = new HikariDataSource();
-  private final EmbeddedPostgres postgres;
+  private final PostgresServer postgres;
   private final List<Integer> ports;
   private final List<String> arguments;
   private final Path token;
@@ -60,7 +60,8 @@ final class LocalShop implements AutoCloseable {
   }
 
   /** Starts everything, and does not wait for the instances. */
-  LocalShop(List<Integer> ports, String... arguments) throws IOException {
+  LocalShop(List<Integer> ports, String... arguments) throws IOException, InterruptedException {
+    postgres = new PostgresServer();
     this.ports = ports;
     this.arguments = List.of(arguments);
     Path secrets = Files.createTempDirectory(Path.of("target"), "secrets").toAbsolutePath();
@@ -77,8 +78,8 @@ final class LocalShop implements AutoCloseable {
             .start();
     // Without a certificate of its own, an instance depends on its token.
     authority = ensemble.certificate("CN=unused").resolve("ca.crt");
-    postgres = EmbeddedPostgres.start();
-    database.setDataSource(postgres.getPostgresDatabase());
+    database.setJdbcUrl(postgres.url());
+    database.setUsername(PostgresServer.USER);
     Files.createDirectories(LOGS);
     ports.forEach(this::start);
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
@@ -116,10 +117,8 @@ final class LocalShop implements AutoCloseable {
             System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
             Shop.class.getName(),
             "--server.port=" + port,
-            "--spring.datasource.url="
-                + postgres.getJdbcUrl("postgres", "postgres")
-                + "&ApplicationName="
-                + port,
+            "--spring.datasource.url=" + postgres.url() + "?ApplicationName=" + port,
+            "--spring.datasource.username=" + PostgresServer.USER,
             "--server.address=127.0.0.1",
             "--quorate.session-timeout=3s",
             "--logging.level.root=INFO");
@@ -194,11 +193,7 @@ final class LocalShop implements AutoCloseable {
       instances.values().forEach(Process::destroyForcibly);
       ensemble.close();
       database.close();
-      try {
-        postgres.close();
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      postgres.close();
     }
   }
 }

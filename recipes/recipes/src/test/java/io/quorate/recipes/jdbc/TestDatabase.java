@@ -1,5 +1,6 @@
 package io.quorate.recipes.jdbc;
 
+import io.quorate.recipes.postgres.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
