@@ -68,48 +68,46 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Libraries -->
-    <netty.version>4.2.18.Final</netty.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <caffeine.version>3.2.4</caffeine.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <caffeine.version>3.3.1</caffeine.version>
     <resilience4j.version>2.4.0</resilience4j.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.18</logback.version>
+    <logback.version>1.6.10</logback.version>
     <nimbus-jose-jwt.version>10.11.1</nimbus-jose-jwt.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
-    <jline.version>4.6.0</jline.version>
+    <jline.version>4.7.0</jline.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
-    <h2.version>2.3.232</h2.version>
-    <postgresql.version>42.7.13</postgresql.version>
-    <jackson.version>2.21.8</jackson.version>
+    <h2.version>2.6.260</h2.version>
+    <postgresql.version>42.7.15</postgresql.version>
+    <jackson.version>2.23.1</jackson.version>
     <!-- The oldest that we support; samples/shop runs with newer ones, too. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <!-- Of its release train 2025.0, which belongs to this version of Spring Boot. -->
-    <spring-cloud.version>4.3.0</spring-cloud.version>
+    <spring-cloud.version>4.3.3</spring-cloud.version>
     <spring.version>6.2.19</spring.version>
     <spring-integration.version>6.5.10</spring-integration.version>
     <!-- Only for the classes that Spring Boot 4 has elsewhere. -->
-    <spring-boot-4.version>4.2.0</spring-boot-4.version>
+    <spring-boot-4.version>4.2.1</spring-boot-4.version>
     <asm.version>9.11.1</asm.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
 
     <!-- Libraries of the tests -->
-    <junit.version>5.14.4</junit.version>
+    <!-- The test kit must work with JUnit 5, which Spring Boot 3.5 uses. -->
+    <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <archunit.version>1.4.2</archunit.version>
-    <zookeeper.version>3.9.4</zookeeper.version>
+    <archunit.version>1.5.1</archunit.version>
+    <!-- The release line whose behaviour we implement. -->
+    <zookeeper.version>3.9.7</zookeeper.version>
     <curator.version>5.9.0</curator.version>
     <jetcd.version>0.8.7</jetcd.version>
+    <!-- The version that jetcd uses. -->
     <grpc.version>1.82.0</grpc.version>
-    <!-- The versions that Spring Boot 3.5.16 manages. -->
-    <mariadb.version>3.5.8</mariadb.version>
-    <mysql.version>9.7.0</mysql.version>
-    <sqlite-jdbc.version>3.49.1.0</sqlite-jdbc.version>
     <kerby.version>2.1.2</kerby.version>
-    <hibernate.version>6.6.53.Final</hibernate.version>
 
     <!-- Tools. Newer formatters than 1.28.0 and newer Error Prones than 2.42.0 do not run on JDK 17. -->
     <google-java-format.version>1.28.0</google-java-format.version>
@@ -205,7 +203,7 @@
       <dependency>
         <groupId>com.networknt</groupId>
         <artifactId>json-schema-validator</artifactId>
-        <version>1.5.8</version>
+        <version>1.5.9</version>
       </dependency>
       <dependency>
         <groupId>io.quorate</groupId>
@@ -333,32 +331,6 @@
         <groupId>org.postgresql</groupId>
         <artifactId>postgresql</artifactId>
         <version>${postgresql.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.mariadb.jdbc</groupId>
-        <artifactId>mariadb-java-client</artifactId>
-        <version>${mariadb.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.mysql</groupId>
-        <artifactId>mysql-connector-j</artifactId>
-        <version>${mysql.version}</version>
-        <exclusions>
-          <exclusion>
-            <groupId>com.google.protobuf</groupId>
-            <artifactId>protobuf-java</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>org.xerial</groupId>
-        <artifactId>sqlite-jdbc</artifactId>
-        <version>${sqlite-jdbc.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.hibernate.orm</groupId>
-        <artifactId>hibernate-community-dialects</artifactId>
-        <version>${hibernate.version}</version>
       </dependency>
       <dependency>
         <groupId>com.nimbusds</groupId>
@@ -516,12 +488,12 @@
       <dependency>
         <groupId>io.dropwizard.metrics</groupId>
         <artifactId>metrics-core</artifactId>
-        <version>4.1.12.1</version>
+        <version>4.2.40</version>
       </dependency>
       <dependency>
         <groupId>org.xerial.snappy</groupId>
         <artifactId>snappy-java</artifactId>
-        <version>1.1.10.5</version>
+        <version>1.1.10.12</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -682,7 +654,7 @@
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
           <!-- 4.x and later ask for Maven 3.9.6. -->
-          <version>3.10.2</version>
+          <version>3.10.3</version>
           <configuration>
             <!-- The compiler itself comes as an artifact of this version; none need be installed. -->
             <protocVersion>${protobuf.version}</protocVersion>
@@ -698,7 +670,7 @@
 
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
@@ -729,7 +701,8 @@
 
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <!-- 3.7 needs Maven 3.9. -->
+          <version>3.6.1</version>
           <configuration>
             <enableAssertions>true</enableAssertions>
             <forkCount>2</forkCount>
@@ -757,7 +730,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <includes>
@@ -778,7 +751,7 @@
 
         <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.7.0</version>
           <executions>
             <execution>
               <id>ground-rules</id>
@@ -791,7 +764,7 @@
                     <version>[17,)</version>
                   </requireJavaVersion>
                   <requireMavenVersion>
-                    <version>[3.8,)</version>
+                    <version>[3.8.1,)</version>
                   </requireMavenVersion>
                   <requirePluginVersions />
                   <banDuplicatePomDependencyVersions />

@@ -10,7 +10,11 @@ updates:
       - dependency-name: com.google.errorprone:*
       - dependency-name: io.github.ascopes:protobuf-maven-plugin
         update-types: [version-update:semver-major]
+      - dependency-name: org.apache.maven.plugins:maven-surefire-plugin
+        update-types: [version-update:semver-major, version-update:semver-minor]
       # We compile against the oldest release that we support.
+      - dependency-name: org.junit*
+        update-types: [version-update:semver-major]
       - dependency-name: org.springframework*
         update-types: [version-update:semver-major, version-update:semver-minor]
   - package-ecosystem: github-actions

@@ -19,7 +19,7 @@
     <!-- All code here is test code. -->
     <quorate.nullaway.flags>-Xep:NullAway:OFF</quorate.nullaway.flags>
     <maven.install.skip>true</maven.install.skip>
-    <selenium.version>4.53.0</selenium.version>
+    <selenium.version>4.55.0</selenium.version>
     <axe.version>4.11.1</axe.version>
   </properties>
 

@@ -19,9 +19,14 @@
     <quorate.module>io.quorate.recipes</quorate.module>
     <japicmp.skip>false</japicmp.skip>
     <quorate.api>io.quorate,io.quorate.*,-io.quorate.recipes.internal</quorate.api>
-    <reactor.version>3.8.5</reactor.version>
+    <reactor.version>3.9.1</reactor.version>
     <kotlinx-coroutines.version>1.11.0</kotlinx-coroutines.version>
-    <hikaricp.version>6.3.3</hikaricp.version>
+    <!-- The Spring module tests the older versions that Spring Boot 3.5 manages. -->
+    <hibernate.version>7.4.18.Final</hibernate.version>
+    <mariadb.version>4.0.0</mariadb.version>
+    <mysql.version>26.10.0</mysql.version>
+    <sqlite.version>3.55.0.0</sqlite.version>
+    <hikaricp.version>7.1.0</hikaricp.version>
   </properties>
 
   <dependencies>
@@ -106,16 +111,19 @@
     <dependency>
       <groupId>org.mariadb.jdbc</groupId>
       <artifactId>mariadb-java-client</artifactId>
+      <version>${mariadb.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.mysql</groupId>
       <artifactId>mysql-connector-j</artifactId>
+      <version>${mysql.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.xerial</groupId>
       <artifactId>sqlite-jdbc</artifactId>
+      <version>${sqlite.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -133,6 +141,7 @@
     <dependency>
       <groupId>org.hibernate.orm</groupId>
       <artifactId>hibernate-community-dialects</artifactId>
+      <version>${hibernate.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

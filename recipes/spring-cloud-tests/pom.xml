@@ -17,6 +17,7 @@
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
+    <spring-cloud-zookeeper.version>4.3.0</spring-cloud-zookeeper.version>
   </properties>
 
   <dependencyManagement>
@@ -63,13 +64,13 @@
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-starter-zookeeper-config</artifactId>
-      <version>${spring-cloud.version}</version>
+      <version>${spring-cloud-zookeeper.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-starter-zookeeper-discovery</artifactId>
-      <version>${spring-cloud.version}</version>
+      <version>${spring-cloud-zookeeper.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

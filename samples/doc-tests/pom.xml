@@ -20,8 +20,8 @@
     <redisson.version>4.8.0</redisson.version>
     <hazelcast.version>5.7.0</hazelcast.version>
     <jedis.version>8.0.2</jedis.version>
-    <awssdk.version>2.59.7</awssdk.version>
-    <kafka.version>3.9.1</kafka.version>
+    <awssdk.version>2.61.4</awssdk.version>
+    <kafka.version>3.9.2</kafka.version>
   </properties>
 
   <dependencies>
