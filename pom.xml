@@ -12,7 +12,6 @@
 
   <name>Quorate</name>
   <description>A coordination service: replicated tree, sessions, watches, and recipes on top.</description>
-  <url>https://quorate.io</url>
 
   <licenses>
     <license>
@@ -24,14 +23,8 @@
   <developers>
     <developer>
       <name>The Quorate developers</name>
-      <email>dev@quorate.io</email>
     </developer>
   </developers>
-
-  <scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
-    <connection>scm:git:https://quorate.io/quorate.git</connection>
-    <url>https://quorate.io/source</url>
-  </scm>
 
   <modules>
     <module>core-client/client</module>
@@ -918,7 +911,6 @@
           -Xep:IncrementInForLoopAndHeader:ERROR
           -Xep:InputStreamSlowMultibyteRead:ERROR
           -Xep:IntLongMath:ERROR
-          -Xep:InterruptedExceptionSwallowed:OFF
           -Xep:JavaLangClash:ERROR
           -Xep:LockNotBeforeTry:ERROR
           -Xep:LogicalAssignment:ERROR
@@ -951,8 +943,7 @@
           -Xep:UnsafeFinalization:ERROR
           -Xep:UnsynchronizedOverridesSynchronized:ERROR
           -Xep:VariableNameSameAsType:ERROR
-          -Xep:WaitNotInLoop:ERROR
-          -Xep:WakelockReleasedDangerously:OFF</quorate.errorprone.flags>
+          -Xep:WaitNotInLoop:ERROR</quorate.errorprone.flags>
         <!-- Only in packages marked @NullMarked: the architecture test asks for the mark in each of ours. -->
         <quorate.nullaway.flags>-Xep:NullAway:ERROR
           -XepOpt:NullAway:OnlyNullMarked=true

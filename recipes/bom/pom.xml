@@ -12,7 +12,6 @@
 
   <name>Quorate BOM</name>
   <description>The versions of all libraries of Quorate.</description>
-  <url>https://quorate.io</url>
 
   <licenses>
     <license>
@@ -24,14 +23,8 @@
   <developers>
     <developer>
       <name>The Quorate developers</name>
-      <email>dev@quorate.io</email>
     </developer>
   </developers>
-
-  <scm>
-    <connection>scm:git:https://quorate.io/quorate.git</connection>
-    <url>https://quorate.io/source</url>
-  </scm>
 
   <dependencyManagement>
     <dependencies>
