@@ -196,7 +196,8 @@
       <dependency>
         <groupId>com.networknt</groupId>
         <artifactId>json-schema-validator</artifactId>
-        <version>1.5.9</version>
+        <!-- Version 3 needs Jackson 3. -->
+        <version>2.0.8</version>
       </dependency>
       <dependency>
         <groupId>io.quorate</groupId>
@@ -674,8 +675,9 @@
                 serial: we serialize nothing by Java's means; exceptions need no serialVersionUID.
                 try: `try (var lease = acquire())` with an unused variable is our idiom for scopes.
                 classfile: annotations of libraries whose own annotation jars are not on the path.
+                fallthrough: protoc generates such switches. Error Prone checks our own code for them.
               -->
-              <arg>-Xlint:all,-processing,-serial,-try,-classfile</arg>
+              <arg>-Xlint:all,-processing,-serial,-try,-classfile,-fallthrough</arg>
               <arg>-Werror</arg>
             </compilerArgs>
           </configuration>
@@ -901,6 +903,7 @@
           -Xep:EmptyCatch:ERROR
           -Xep:EqualsUnsafeCast:ERROR
           -Xep:EqualsUsingHashCode:ERROR
+          -Xep:FallThrough:ERROR
           -Xep:Finalize:ERROR
           -Xep:Finally:ERROR
           -Xep:FloatCast:ERROR

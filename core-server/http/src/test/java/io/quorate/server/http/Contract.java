@@ -5,14 +5,12 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.networknt.schema.JsonMetaSchema;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.NonValidationKeyword;
+import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaLocation;
-import com.networknt.schema.SpecVersion;
-import com.networknt.schema.ValidationMessage;
-import com.networknt.schema.oas.OpenApi30;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.dialect.Dialect;
+import com.networknt.schema.dialect.OpenApi30;
+import com.networknt.schema.keyword.NonValidationKeyword;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,25 +24,14 @@ import java.util.stream.Stream;
 /** Checks requests and responses against the OpenAPI description, with an independent validator. */
 public final class Contract {
   private static final String RESOURCE = "io/quorate/server/http/openapi.json";
-  private static final JsonSchemaFactory SCHEMAS =
-      JsonSchemaFactory.getInstance(
-          SpecVersion.VersionFlag.V4,
-          factory ->
-              factory
-                  .metaSchema(
-                      JsonMetaSchema.builder(OpenApi30.getInstance())
-                          .keywords(
-                              Stream.of(
-                                      "openapi",
-                                      "info",
-                                      "servers",
-                                      "security",
-                                      "paths",
-                                      "components")
-                                  .map(NonValidationKeyword::new)
-                                  .toList())
-                          .build())
-                  .defaultMetaSchemaIri(OpenApi30.getInstance().getIri()));
+  private static final SchemaRegistry SCHEMAS =
+      SchemaRegistry.withDialect(
+          Dialect.builder(OpenApi30.getInstance())
+              .keywords(
+                  Stream.of("openapi", "info", "servers", "security", "paths", "components")
+                      .map(NonValidationKeyword::new)
+                      .toList())
+              .build());
   private static final JsonNode DOCUMENT = HttpJson.read(new Description().text());
 
   /** As a double, 1e400 would be infinite, which the validator cannot compare. */
@@ -52,7 +39,7 @@ public final class Contract {
       new ObjectMapper().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
 
   /** Compiling a schema takes much longer than a request. */
-  private static final Map<String, JsonSchema> COMPILED = new ConcurrentHashMap<>();
+  private static final Map<String, Schema> COMPILED = new ConcurrentHashMap<>();
 
   private Contract() {}
 
@@ -147,7 +134,7 @@ public final class Contract {
             pointer, it -> SCHEMAS.getSchema(SchemaLocation.of("classpath:" + RESOURCE + "#" + it)))
         .validate(value)
         .stream()
-        .map(ValidationMessage::toString)
+        .map(Object::toString)
         .toList();
   }
 }

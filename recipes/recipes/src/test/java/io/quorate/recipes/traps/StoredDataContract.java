@@ -21,15 +21,16 @@ abstract class StoredDataContract extends RecipeContract {
   /** Reasons for a configuration. */
   static final Map<CommonTrap, String> CONFIG =
       Map.of(
-          CommonTrap.C6, "The data outlives the session. `ConfigCommonTrapsTest` checks its age.",
+          CommonTrap.C6,
+          "The data outlives the session. `ConfigCommonTrapsTest` checks its age.",
           CommonTrap.C10,
-              "`ConfigCommonTrapsTest` shows that the age grows and the value catches up.",
+          "`ConfigCommonTrapsTest` shows that the age grows and the value catches up.",
           CommonTrap.C18,
-              "Listeners are not called when a session ends. `ConfigTrapsTest` uses changes"
-                  + " instead.",
+          "Listeners are not called when a session ends. `ConfigTrapsTest` uses changes"
+              + " instead.",
           CommonTrap.C19,
-              "Listeners are not called when a session ends. `ConfigTrapsTest` uses changes"
-                  + " instead.");
+          "Listeners are not called when a session ends. `ConfigTrapsTest` uses changes"
+              + " instead.");
 
   /** Reasons for a recipe that only reads. */
   static final Map<CommonTrap, String> CACHE =
