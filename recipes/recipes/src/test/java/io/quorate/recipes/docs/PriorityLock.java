@@ -9,7 +9,6 @@ import io.quorate.recipes.Codec;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
 import java.time.Duration;
-import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -17,7 +16,8 @@ import java.util.concurrent.TimeUnit;
 record PriorityLock(Quorate quorate, String path) {
   Grant acquire(int priority, Duration timeout) throws InterruptedException {
     Deadline deadline = Deadline.after(timeout, System::nanoTime);
-    String ticketPath = tickets() + "/" + priority + "_" + UUID.randomUUID();
+    long number = quorate.atomicLong(path + "-numbers").incrementAndGet();
+    String ticketPath = tickets() + "/" + priority + "_" + number;
     Semaphore changes = new Semaphore(0);
     try (var ticket = quorate.persistentNode(ticketPath, Codec.TEXT, "").start();
         Watch watch =
