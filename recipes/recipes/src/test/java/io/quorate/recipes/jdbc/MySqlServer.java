@@ -31,7 +31,11 @@ final class MySqlServer {
       port = free.getLocalPort();
     }
     address = "jdbc:%s://127.0.0.1:%d/".formatted(mariaDb ? "mariadb" : "mysql", port);
-    options = "?connectTimeout=20000&" + System.getProperty("quorate.mysql.options", "");
+    // MariaDB's driver requires TLS by default, and this server has no certificate.
+    options =
+        "?connectTimeout=20000&"
+            + (mariaDb ? "sslMode=disable&" : "")
+            + System.getProperty("quorate.mysql.options", "");
     String program =
         mariaDb
             ? "/usr/sbin/mariadbd"
