@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class FourLetterWordsTest {
   private static final Pattern NUMBER = Pattern.compile("0x[0-9a-f]+|-?[0-9]+(\\.[0-9]+)?");
-  private static final Pattern VERSION = Pattern.compile("3\\.9\\.4-\\S+, built on .*");
+  private static final Pattern VERSION = Pattern.compile("3\\.9\\.7-\\S+, built on .*");
 
   /** The keys of ZooKeeper's {@code conf} that Quorate does not have. */
   private static final Set<String> NO_SUCH_SETTING =

@@ -155,6 +155,7 @@ final class ZooCfgUnused {
           unused("snapshots are not compressed", "snapshot.compression.method"),
           unused("the metric quorate.server.log.sync shows how slow the disk is", "fsync."),
           // Operations.
+          unused("the results of a multi that reads have a fixed limit of 8 MiB", "multiRead."),
           unused(
               "the admin port serves only commands that read; see"
                   + " docs/operations/migrate-from-zookeeper.md",

@@ -12,7 +12,7 @@ import java.util.Map;
 /** Writes the answers to {@code srvr} and {@code mntr}. */
 final class ServerTexts {
   /** The release of ZooKeeper with which the answers are compatible. */
-  private static final String ZOOKEEPER_VERSION = "3.9.4";
+  private static final String ZOOKEEPER_VERSION = "3.9.7";
 
   private final ServerInfo info;
   final MeterFigures meters;
