@@ -2,7 +2,7 @@ package io.quorate.server.admin;
 
 import io.quorate.server.base.NodeClock;
 import io.quorate.server.config.UserRole;
-import io.quorate.server.json.Json;
+import io.quorate.server.json.JsonLine;
 import io.quorate.server.status.NodeStatus;
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.Response;
@@ -70,7 +70,7 @@ public final class AdminPages {
       case "/ready":
         return verdict(probes().ready());
       case "/status":
-        return new Response(OK, JSON, Json.of(status.get().toServerStatus(clock)) + "\n");
+        return new Response(OK, JSON, JsonLine.of(status.get().toServerStatus(clock)) + "\n");
       case "/metrics":
         if (scrape == null) {
           throw HttpProblem.Code.NO_SUCH_ENDPOINT.because(

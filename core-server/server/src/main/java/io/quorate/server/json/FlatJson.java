@@ -14,7 +14,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes an object as one line of JSON. Unlike {@link Json}, it loads few classes, so the node
+ * Writes an object as one line of JSON. Unlike {@link JsonLine}, it loads few classes, so the node
  * thread may call it.
  */
 public final class FlatJson {

@@ -73,7 +73,11 @@ class BrowserTest {
         visitTree(browser, leader.url());
         visitAllOnAPhone(browser, leader.url(), crowd.client().sessionId(), zxid);
       }
-      assertThat(browser.errors()).isEmpty();
+      // A view can ask for a znode or a session that has just gone, and Chromium logs each 404.
+      assertThat(browser.errors())
+          .allMatch(
+              error ->
+                  error.matches(".*/console/api/(znode|children|session)\\?.* status of 404 .*"));
       assertThat(browser.requests())
           .isNotEmpty()
           .allMatch(each -> each.startsWith(leader.url() + "/") || each.startsWith("data:"));

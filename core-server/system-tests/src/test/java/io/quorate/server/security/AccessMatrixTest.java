@@ -79,7 +79,7 @@ class AccessMatrixTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Pattern REFUSAL =
-      Pattern.compile("not permitted|requires an identity|needs the role|expected a token");
+      Pattern.compile("not permitted|requires an identity|needs the role");
 
   private enum Actor {
     OWNER("billing"),
@@ -811,7 +811,7 @@ class AccessMatrixTest {
               .header("Quorate-Permit", permit);
       for (Actor actor : EnumSet.complementOf(EnumSet.of(Actor.ADMIN))) {
         Answer answer = ask(actor, server.adminPort(), call);
-        assertThat(answer.status()).as("%s: %s", actor, answer).isIn(403, 404);
+        assertThat(answer.status()).as("%s: %s", actor, answer).isIn(refusalOf(actor), 404);
         assertThat(answer.body()).doesNotContain(SECRET);
       }
       int audited = auditLog().size();
@@ -899,7 +899,7 @@ class AccessMatrixTest {
         boolean signedIn = remote ? actor == Actor.VIEWER : actor != Actor.ANONYMOUS;
         var assertion = assertThat(answer).as("%s, remote: %s", actor, remote);
         if (!signedIn && !name.equals("me")) {
-          assertion.startsWith("HTTP/1.1 403").doesNotContain(SECRET);
+          assertion.startsWith("HTTP/1.1 " + refusalOf(actor)).doesNotContain(SECRET);
         } else if (confidential.isEmpty()) {
           assertion.startsWith("HTTP/1.1 200").doesNotContain(SECRET);
         } else if (Allowed.READERS.includes(actor)) {
@@ -911,11 +911,16 @@ class AccessMatrixTest {
     }
   }
 
+  private static int refusalOf(Actor actor) {
+    return actor == Actor.ANONYMOUS ? 401 : 403;
+  }
+
   private void checkEdit(String name) throws IOException {
     String edit = "{\"action\":\"SET\",\"path\":\"/billing/config\"}";
     for (Actor actor : Actor.values()) {
       String answer = http(actor, false, "/console/api/" + name, edit);
-      assertThat(answer.matches("(?s)HTTP/1.1 403.*the role (operator|viewer).*"))
+      assertThat(
+              answer.matches("(?s)HTTP/1.1 " + refusalOf(actor) + ".*the role (operator|viewer).*"))
           .as("%s: %s", actor, answer)
           .isEqualTo(actor != Actor.ADMIN);
     }

@@ -81,8 +81,7 @@ record BackupDownload(String url, InputStream body) {
     if (status == HttpURLConnection.HTTP_UNAUTHORIZED
         || status == HttpURLConnection.HTTP_FORBIDDEN) {
       throw new CommandFailure(
-          ExitCodes.FAILED,
-          "%s: %s Use --token-file, --auth or --tls to log in.".formatted(url, reason));
+          ExitCodes.FAILED, "%s: %s See --token-file, --auth and --tls.".formatted(url, reason));
     }
     throw new IOException(reason);
   }

@@ -2,7 +2,7 @@ package io.quorate.server.cli.io;
 
 import io.quorate.client.SessionLostException;
 import io.quorate.client.UnavailableException;
-import io.quorate.server.json.Json;
+import io.quorate.server.json.JsonLine;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -56,7 +56,7 @@ public final class Display {
   }
 
   private <V extends Record & View> void print(CliContext context, V view) {
-    (json ? List.of(Json.of(view)) : view.lines()).forEach(context.out()::println);
+    (json ? List.of(JsonLine.of(view)) : view.lines()).forEach(context.out()::println);
   }
 
   /** Returns a time in whole seconds, and how long ago it was by the clock of this machine. */

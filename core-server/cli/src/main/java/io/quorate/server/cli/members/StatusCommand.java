@@ -6,7 +6,7 @@ import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
 import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.ExitCodes;
-import io.quorate.server.json.Json;
+import io.quorate.server.json.JsonLine;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -62,7 +62,7 @@ public final class StatusCommand implements Callable<Integer> {
     List<ServerStatus> answers = survey.statuses();
     List<String> alarms = survey.alarms();
     if (json) {
-      quorate.print(Json.of(new JsonOutput(answers, alarms)));
+      quorate.print(JsonLine.of(new JsonOutput(answers, alarms)));
     } else {
       survey.table(HEADINGS, StatusCommand::row).forEach(quorate::print);
       for (ServerStatus status : answers) {

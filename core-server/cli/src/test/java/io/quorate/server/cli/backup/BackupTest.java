@@ -163,7 +163,7 @@ class BackupTest extends BackupFixture {
     Path file = Files.writeString(directory.resolve("backup"), "the previous backup");
 
     assertThat(run(FAILED, "backup", url, path("backup"), "--tls", trust).err())
-        .contains("Log in as an operator");
+        .contains("needs the role operator", "Log in with", "--token-file");
     assertThat(
             run(
                     FAILED,

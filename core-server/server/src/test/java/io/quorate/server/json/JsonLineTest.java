@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class JsonTest {
+class JsonLineTest {
   record Names(List<String> names) {
     public boolean isEmpty() {
       return names.isEmpty();
@@ -18,7 +18,7 @@ class JsonTest {
     List<String> names = List.of("ä\"\n\u0085\u2028\ud800");
 
     assertThat(FlatJson.of(Map.of("names", names)))
-        .isEqualTo(Json.of(new Names(names)))
+        .isEqualTo(JsonLine.of(new Names(names)))
         .isEqualTo("{\"names\":[\"ä\\\"\\n\\u0085\\u2028\\ud800\"]}");
   }
 }

@@ -17,16 +17,18 @@ import java.util.HexFormat;
 /**
  * Writes records as one line of JSON. The first call is slow, because it loads Jackson's mapper.
  */
-public final class Json {
+public final class JsonLine {
   private static final ObjectMapper MAPPER =
       new ObjectMapper(FlatJson.newFactory())
           .setVisibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
           .registerModule(
               new SimpleModule().addSerializer(Instant.class, ToStringSerializer.instance))
+          .registerModule(
+              new SimpleModule().addSerializer(Instant.class, ToStringSerializer.instance))
           .addMixIn(ServerStatus.class, HexFields.class)
           .addMixIn(ServerStatus.Peer.class, HexFields.class);
 
-  private Json() {}
+  private JsonLine() {}
 
   public static String of(Record value) {
     try {
