@@ -126,11 +126,11 @@ record ServerMutant(Mutant mutant, Preset preset) {
                               .toList()));
                       """)
                   .and(
-                      "  void heard(Progress follower) {\n",
+                      "  void heard(FollowerProgress follower) {\n",
                       """
                       private final java.util.Set<Integer> unacknowledged = new java.util.HashSet<>();
 
-                      void heard(Progress follower) {
+                      void heard(FollowerProgress follower) {
                         if (follower.matchedZxid >= Zxid.of(epoch, 0)) {
                           unacknowledged.remove(follower.peer);
                         }

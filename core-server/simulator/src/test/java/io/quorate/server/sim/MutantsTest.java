@@ -33,7 +33,7 @@ class MutantsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("hunts")
+  @MethodSource("mutations")
   void mistake_isFound(ServerMutant mutation) throws IOException, InterruptedException {
     assertThat(mutation.mutant().run(MutantMain.class, List.of("--findings", "1"))).isZero();
   }
