@@ -10,6 +10,7 @@ import io.quorate.server.audit.JournalRecorder;
 import io.quorate.server.backup.LastBackup;
 import io.quorate.server.backup.LiveBackups;
 import io.quorate.server.backup.LogArchive;
+import io.quorate.server.config.Platform;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.divergence.Divergence;
 import io.quorate.server.members.MembersZnode;
@@ -234,7 +235,7 @@ public final class QuorateServer implements AutoCloseable {
   }
 
   private void warnAboutMachine() {
-    if (!RealDisk.SYNCS_DIRECTORIES) {
+    if (Platform.isWindows()) {
       LOG.warn(
           "Use this server only for development. Java cannot sync a directory on Windows, so a"
               + " power failure can lose acknowledged writes. server={}",

@@ -1,6 +1,7 @@
 package io.quorate.server.cli.io;
 
 import io.quorate.server.config.Environment;
+import io.quorate.server.config.Platform;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.util.function.BooleanSupplier;

@@ -1,5 +1,6 @@
 package io.quorate.server.cli.io;
 
+import io.quorate.server.config.Platform;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

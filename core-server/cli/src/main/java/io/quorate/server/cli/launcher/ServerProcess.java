@@ -1,10 +1,10 @@
 package io.quorate.server.cli.launcher;
 
-import io.quorate.server.cli.io.Platform;
 import io.quorate.server.config.ConfigParser;
 import io.quorate.server.config.Environment;
 import io.quorate.server.config.HostPort;
 import io.quorate.server.config.PeerAddress;
+import io.quorate.server.config.Platform;
 import io.quorate.server.config.ServerConfig;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -3,8 +3,8 @@ package io.quorate.server.cli.recipe;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.quorate.server.cli.io.Failures;
-import io.quorate.server.cli.io.Platform;
 import io.quorate.server.cli.io.PrivateFiles;
+import io.quorate.server.config.Platform;
 import io.quorate.server.storage.file.RealDisk;
 import java.io.IOException;
 import java.nio.channels.Channels;

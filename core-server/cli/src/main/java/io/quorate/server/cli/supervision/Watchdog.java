@@ -2,7 +2,7 @@ package io.quorate.server.cli.supervision;
 
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.ExitCodes;
-import io.quorate.server.cli.io.Platform;
+import io.quorate.server.config.Platform;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;

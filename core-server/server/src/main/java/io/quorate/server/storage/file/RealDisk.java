@@ -1,5 +1,6 @@
 package io.quorate.server.storage.file;
 
+import io.quorate.server.config.Platform;
 import io.quorate.server.storage.Disk;
 import io.quorate.server.storage.StorageException;
 import java.io.File;
@@ -27,10 +28,6 @@ import org.jspecify.annotations.Nullable;
  * 0700; an existing one keeps its mode.
  */
 public final class RealDisk implements Disk, AutoCloseable {
-  /** False on Windows, where a power failure can therefore lose a new file. */
-  public static final boolean SYNCS_DIRECTORIES =
-      !System.getProperty("os.name").startsWith("Windows");
-
   static final String LOCK = "lock";
 
   private final Path root;
@@ -239,7 +236,7 @@ public final class RealDisk implements Disk, AutoCloseable {
    * Windows it does nothing, because Java cannot open a directory there.
    */
   public static void syncNames(Path directory) throws IOException {
-    if (SYNCS_DIRECTORIES) {
+    if (!Platform.isWindows()) {
       try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
         names.force(true);
       }

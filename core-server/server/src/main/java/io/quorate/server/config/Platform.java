@@ -1,4 +1,4 @@
-package io.quorate.server.cli.io;
+package io.quorate.server.config;
 
 /** Tells which operating system runs this process. */
 public final class Platform {
