@@ -10,6 +10,7 @@ import io.quorate.server.replication.SyncPlan;
 import io.quorate.server.storage.Disk;
 import io.quorate.server.storage.Storage;
 import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -195,7 +196,13 @@ public final class FileStorage implements Storage {
     staged = null;
     history = next;
     old.close();
-    Layout.delete(disk, Layout.ROOT, Layout.history(old.id()));
+    try {
+      Layout.delete(disk, Layout.ROOT, Layout.history(old.id()));
+    } catch (DirectoryNotEmptyException e) {
+      // Windows and NFS keep a deleted file while the snapshot thread has it open.
+      report.accept(
+          Layout.history(old.id()) + " still has an open file, so the next start deletes it");
+    }
     return next.recovered(switched.hardState());
   }
 
@@ -272,6 +279,9 @@ public final class FileStorage implements Storage {
       History open = history;
       if (open != null) {
         open.close();
+      }
+      if (staged != null) {
+        staged.close();
       }
     } catch (IOException e) {
       report.accept("close failed: " + e);

@@ -73,14 +73,16 @@ public final class ImportedHistory {
   /** The same files as after the leader has sent this snapshot. */
   private static void writeHistory(Disk disk, SnapshotMeta meta, Iterator<ByteBuffer> blocks)
       throws IOException {
-    StagedHistory history = new StagedHistory(disk, HISTORY_ID, StorageOptions.DEFAULT, text -> {});
-    SnapshotWriter snapshot = new SnapshotWriter(history.incoming(), meta);
-    while (blocks.hasNext()) {
-      snapshot.write(blocks.next());
+    try (StagedHistory history =
+        new StagedHistory(disk, HISTORY_ID, StorageOptions.DEFAULT, text -> {})) {
+      SnapshotWriter snapshot = new SnapshotWriter(history.incoming(), meta);
+      while (blocks.hasNext()) {
+        snapshot.write(blocks.next());
+      }
+      snapshot.finish();
+      Expect.that(history.seal() != null, "the snapshot reads back differently");
+      history.finish();
     }
-    snapshot.finish();
-    Expect.that(history.seal() != null, "the snapshot reads back differently");
-    history.finish();
   }
 
   private static void clearQuietly(Disk disk) {

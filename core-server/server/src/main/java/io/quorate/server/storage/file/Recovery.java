@@ -49,10 +49,15 @@ final class Recovery {
         SuperblockFile.open(disk, damage -> report.accept("superblock " + damage));
     deleteUnfinished(Layout.ROOT);
     SuperblockFile open = found == null ? begin() : found;
-    boolean owned = open.current().nodeId() != Superblock.NOBODY;
-    open.save(owned ? open.current() : open.current().of(nodeId));
-    checkOwner(open.current().nodeId());
-    return open;
+    try {
+      boolean owned = open.current().nodeId() != Superblock.NOBODY;
+      open.save(owned ? open.current() : open.current().of(nodeId));
+      checkOwner(open.current().nodeId());
+      return open;
+    } catch (IOException | StorageException e) {
+      open.close();
+      throw e;
+    }
   }
 
   /** Deletes unfinished files and makes the remaining names durable. */

@@ -4,6 +4,7 @@ import io.quorate.server.base.Invariant;
 import io.quorate.server.replication.LogEntry;
 import io.quorate.server.replication.SnapshotMeta;
 import io.quorate.server.storage.Disk;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A history that the leader sends. It counts when the superblock names it; recovery deletes it
  * otherwise. Confined to the log thread.
  */
-final class StagedHistory {
+final class StagedHistory implements Closeable {
   /** Frequent syncs keep the last one short. */
   private static final long SYNC_EVERY_BYTES = 16 << 20;
 
@@ -127,10 +128,16 @@ final class StagedHistory {
 
   /** Deletes the history. */
   void drop() throws IOException {
+    close();
+    Layout.delete(disk, Layout.ROOT, directory);
+  }
+
+  /** Closes the files, and keeps them. */
+  @Override
+  public void close() throws IOException {
     incoming.close();
     if (log != null) {
       log.close();
     }
-    Layout.delete(disk, Layout.ROOT, directory);
   }
 }
