@@ -113,6 +113,9 @@
     <!-- Modules with an API turn this off. It has an effect only with -Papi. -->
     <japicmp.skip>true</japicmp.skip>
 
+    <!-- The search for unused dependencies needs the compiled tests. -->
+    <quorate.analysisPhase>test-compile</quorate.analysisPhase>
+
     <!-- Surefire -->
     <quorate.tags />
     <quorate.excludedTags>long | programs | (slow &amp; !smoke)</quorate.excludedTags>
@@ -642,6 +645,19 @@
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.11.0</version>
+          <configuration>
+            <failOnWarning>true</failOnWarning>
+            <!-- The analysis reports only unused dependencies. A module may use a transitive one. -->
+            <ignoredUsedUndeclaredDependencies>*</ignoredUsedUndeclaredDependencies>
+            <ignoreAllNonTestScoped>true</ignoreAllNonTestScoped>
+            <ignoredUnusedDeclaredDependencies>
+              <!-- Every module inherits these test libraries, even if it has no tests. -->
+              <ignore>org.junit.jupiter:junit-jupiter</ignore>
+              <ignore>org.junit.platform:junit-platform-launcher</ignore>
+              <ignore>org.assertj:assertj-core</ignore>
+              <ignore>com.tngtech.archunit:archunit-junit5</ignore>
+            </ignoredUnusedDeclaredDependencies>
+          </configuration>
         </plugin>
 
         <plugin>
@@ -784,7 +800,7 @@
   </build>
 
   <profiles>
-    <!-- Formatting, Error Prone and NullAway. They triple the time to compile; `.ci/run` uses them. -->
+    <!-- Formatting, Error Prone, NullAway and unused dependencies. They triple the time to compile; `.ci/run` uses them. -->
     <profile>
       <id>checks</id>
       <build>
@@ -846,6 +862,18 @@
           </plugins>
         </pluginManagement>
         <plugins>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>unused-dependencies</id>
+                <phase>${quorate.analysisPhase}</phase>
+                <goals>
+                  <goal>analyze-only</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <!-- Classes from a build without the checks would count as up to date. -->
             <artifactId>maven-clean-plugin</artifactId>

@@ -46,11 +46,6 @@
       <artifactId>quorate-dns</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.google.errorprone</groupId>
-      <artifactId>error_prone_annotations</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -101,17 +96,6 @@
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-http</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.networknt</groupId>
-      <artifactId>json-schema-validator</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.quorate</groupId>
       <artifactId>quorate-embedded</artifactId>
       <scope>test</scope>
     </dependency>
@@ -154,6 +138,23 @@
             </goals>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <configuration>
+          <ignoredUnusedDeclaredDependencies combine.children="append">
+            <!-- Service providers for the server, JLine and SLF4J. -->
+            <ignore>*:quorate-console</ignore>
+            <ignore>*:quorate-dns</ignore>
+            <ignore>*:jline-terminal-jni</ignore>
+            <ignore>*:logback-classic</ignore>
+            <!-- The server issues certificates with it, but declares it as optional. -->
+            <ignore>*:bcpkix-jdk18on</ignore>
+            <!-- ZooKeeper's server needs these, but does not declare them. -->
+            <ignore>*:metrics-core</ignore>
+            <ignore>*:snappy-java</ignore>
+          </ignoredUnusedDeclaredDependencies>
+        </configuration>
       </plugin>
     </plugins>
   </build>

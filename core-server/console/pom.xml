@@ -98,4 +98,24 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <configuration>
+          <ignoredUnusedDeclaredDependencies combine.children="append">
+            <!-- Files for the browser. -->
+            <ignore>*:preact</ignore>
+            <ignore>*:htm</ignore>
+            <ignore>*:uplot</ignore>
+            <!-- The embedded servers find it as a service provider. -->
+            <ignore>*:quorate-zookeeper</ignore>
+            <!-- SLF4J finds it as a service provider. -->
+            <ignore>*:logback-classic</ignore>
+          </ignoredUnusedDeclaredDependencies>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

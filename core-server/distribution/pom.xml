@@ -39,12 +39,6 @@
       <classifier>linux-aarch_64</classifier>
       <scope>runtime</scope>
     </dependency>
-    <dependency>
-      <groupId>io.quorate</groupId>
-      <artifactId>quorate-client</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -85,6 +79,17 @@
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <configuration>
+          <ignoredUnusedDeclaredDependencies combine.children="append">
+            <!-- This module packages them. -->
+            <ignore>*:quorate-cli</ignore>
+            <ignore>*:logstash-logback-encoder</ignore>
+            <ignore>*:netty-transport-native-epoll</ignore>
+          </ignoredUnusedDeclaredDependencies>
+        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -26,11 +26,6 @@
       <groupId>io.quorate</groupId>
       <artifactId>quorate-server</artifactId>
     </dependency>
-    <dependency>
-      <groupId>com.google.errorprone</groupId>
-      <artifactId>error_prone_annotations</artifactId>
-      <scope>provided</scope>
-    </dependency>
     <!-- Only for those who use the JUnit extension. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -59,4 +54,18 @@
       <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <configuration>
+          <ignoredUnusedDeclaredDependencies combine.children="append">
+            <!-- The server issues certificates with it, but declares it as optional. -->
+            <ignore>*:bcpkix-jdk18on</ignore>
+          </ignoredUnusedDeclaredDependencies>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -86,6 +86,20 @@
           <rulesToSkip>dependencyConvergence</rulesToSkip>
         </configuration>
       </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <configuration>
+          <ignoredUnusedDeclaredDependencies combine.children="append">
+            <!-- bin/run starts the tests with it. -->
+            <ignore>*:junit-platform-console</ignore>
+            <!-- ZooKeeper's server needs these, but does not declare them. -->
+            <ignore>*:metrics-core</ignore>
+            <ignore>*:snappy-java</ignore>
+            <!-- SLF4J finds it as a service provider. -->
+            <ignore>*:slf4j-nop</ignore>
+          </ignoredUnusedDeclaredDependencies>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 </project>

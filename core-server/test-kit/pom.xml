@@ -119,12 +119,6 @@
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
-    <!-- The Javadoc of the embedded ensemble needs these. -->
-    <dependency>
-      <groupId>com.google.errorprone</groupId>
-      <artifactId>error_prone_annotations</artifactId>
-      <scope>provided</scope>
-    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
@@ -137,8 +131,9 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-autoconfigure</artifactId>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-context</artifactId>
+      <version>${spring.version}</version>
       <scope>provided</scope>
     </dependency>
   </dependencies>
@@ -169,6 +164,28 @@
               <include>org.bouncycastle:*</include>
             </includes>
           </artifactSet>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <configuration>
+          <ignoredUnusedDeclaredDependencies combine.children="append">
+            <!-- This module packages them. -->
+            <ignore>*:quorate-server</ignore>
+            <ignore>*:quorate-zookeeper</ignore>
+            <ignore>*:quorate-http</ignore>
+            <ignore>*:quorate-dns</ignore>
+            <ignore>*:netty-codec-http</ignore>
+            <ignore>*:netty-codec-dns</ignore>
+            <ignore>*:netty-codec-compression</ignore>
+            <ignore>*:bcpkix-jdk18on</ignore>
+            <!-- The packaged server needs them. -->
+            <ignore>*:quorate-all</ignore>
+            <ignore>*:micrometer-registry-prometheus</ignore>
+            <ignore>*:nimbus-jose-jwt</ignore>
+            <!-- The Javadoc of the embedded ensemble needs it. -->
+            <ignore>*:junit-jupiter-api</ignore>
+          </ignoredUnusedDeclaredDependencies>
         </configuration>
       </plugin>
     </plugins>

@@ -29,11 +29,6 @@
       <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.google.errorprone</groupId>
-      <artifactId>error_prone_annotations</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-client</artifactId>
       <type>test-jar</type>
@@ -101,6 +96,20 @@
             </goals>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <configuration>
+          <ignoredUnusedDeclaredDependencies combine.children="append">
+            <!-- SLF4J finds it as a service provider. -->
+            <ignore>*:logback-classic</ignore>
+            <!-- ZooKeeper's server needs these, but does not declare them. -->
+            <ignore>*:metrics-core</ignore>
+            <ignore>*:snappy-java</ignore>
+            <!-- ZooKeeper's shell needs it, but does not declare it. -->
+            <ignore>*:commons-cli</ignore>
+          </ignoredUnusedDeclaredDependencies>
+        </configuration>
       </plugin>
     </plugins>
   </build>

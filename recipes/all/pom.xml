@@ -24,12 +24,6 @@
       <groupId>io.quorate</groupId>
       <artifactId>quorate-recipes</artifactId>
     </dependency>
-    <!-- For the Javadoc. -->
-    <dependency>
-      <groupId>com.google.errorprone</groupId>
-      <artifactId>error_prone_annotations</artifactId>
-      <scope>provided</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -53,6 +47,15 @@
           </artifactSet>
           <!-- What is not inside stays a dependency: the application's versions of it are the ones used. -->
           <promoteTransitiveDependencies>true</promoteTransitiveDependencies>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <configuration>
+          <ignoredUnusedDeclaredDependencies combine.children="append">
+            <!-- This module packages it. -->
+            <ignore>*:quorate-recipes</ignore>
+          </ignoredUnusedDeclaredDependencies>
         </configuration>
       </plugin>
     </plugins>

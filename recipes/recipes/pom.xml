@@ -39,11 +39,6 @@
       <artifactId>jspecify</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.google.errorprone</groupId>
-      <artifactId>error_prone_annotations</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
@@ -182,6 +177,20 @@
             </goals>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <configuration>
+          <ignoredUnusedDeclaredDependencies combine.children="append">
+            <!-- JDBC drivers and dialects, which the tests select by URL or by name. -->
+            <ignore>*:postgresql</ignore>
+            <ignore>*:mariadb-java-client</ignore>
+            <ignore>*:mysql-connector-j</ignore>
+            <ignore>*:hibernate-community-dialects</ignore>
+            <!-- The embedded servers find it as a service provider. -->
+            <ignore>*:quorate-zookeeper</ignore>
+          </ignoredUnusedDeclaredDependencies>
+        </configuration>
       </plugin>
     </plugins>
   </build>

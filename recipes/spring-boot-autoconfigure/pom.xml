@@ -228,6 +228,29 @@
           </classpathDependencyExcludes>
         </configuration>
       </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <configuration>
+          <ignoredUnusedDeclaredDependencies combine.children="append">
+            <!-- A starter has no classes of its own. -->
+            <ignore>*:spring-boot-starter-actuator</ignore>
+            <ignore>*:spring-boot-starter-web</ignore>
+            <ignore>*:spring-boot-starter-validation</ignore>
+            <ignore>*:spring-boot-starter-data-jpa</ignore>
+            <!-- It has the superclass of LoadBalancerClientFactory. -->
+            <ignore>*:spring-cloud-context</ignore>
+            <!-- MatrixTest compiles code against it. -->
+            <ignore>*:rxjava</ignore>
+            <!-- JDBC drivers and dialects, which the tests select by URL or by name. -->
+            <ignore>*:h2</ignore>
+            <ignore>*:sqlite-jdbc</ignore>
+            <ignore>*:postgresql</ignore>
+            <ignore>*:mariadb-java-client</ignore>
+            <ignore>*:mysql-connector-j</ignore>
+            <ignore>*:hibernate-community-dialects</ignore>
+          </ignoredUnusedDeclaredDependencies>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 </project>

@@ -17,6 +17,8 @@
 
   <properties>
     <quorate.module>io.quorate.spring.starter</quorate.module>
+    <!-- This module compiles its tests in the phase package. -->
+    <quorate.analysisPhase>verify</quorate.analysisPhase>
   </properties>
 
   <dependencies>
@@ -79,6 +81,16 @@
             <classpathDependencyExclude>io.netty:*</classpathDependencyExclude>
             <classpathDependencyExclude>com.google.protobuf:*</classpathDependencyExclude>
           </classpathDependencyExcludes>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <configuration>
+          <ignoredUnusedDeclaredDependencies combine.children="append">
+            <!-- The starter exists to bring these. -->
+            <ignore>*:quorate-spring-boot-autoconfigure</ignore>
+            <ignore>*:quorate-all</ignore>
+          </ignoredUnusedDeclaredDependencies>
         </configuration>
       </plugin>
     </plugins>

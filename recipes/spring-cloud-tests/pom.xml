@@ -90,4 +90,24 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <configuration>
+          <ignoredUnusedDeclaredDependencies combine.children="append">
+            <!-- Spring Boot finds it on the class path. -->
+            <ignore>*:quorate-spring-boot-autoconfigure</ignore>
+            <!-- A starter has no classes of its own. -->
+            <ignore>*:spring-cloud-starter-zookeeper-config</ignore>
+            <ignore>*:spring-cloud-starter-zookeeper-discovery</ignore>
+            <ignore>*:spring-boot-starter-web</ignore>
+            <!-- The embedded servers find it as a service provider. -->
+            <ignore>*:quorate-zookeeper</ignore>
+          </ignoredUnusedDeclaredDependencies>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

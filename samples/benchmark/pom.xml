@@ -61,11 +61,6 @@
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>
-    <dependency>
-      <groupId>com.google.errorprone</groupId>
-      <artifactId>error_prone_annotations</artifactId>
-      <scope>provided</scope>
-    </dependency>
     <!--
       What the benchmark measures against, in processes of its own. Without its Netty, which is older
       than ours, and which it does not use unless told to.
@@ -131,6 +126,18 @@
         <configuration>
           <!-- `dev hot-paths` runs the processor of JMH. -->
           <proc>none</proc>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <configuration>
+          <ignoredUnusedDeclaredDependencies combine.children="append">
+            <!-- ZooKeeper's server needs these, but does not declare them. -->
+            <ignore>*:metrics-core</ignore>
+            <ignore>*:snappy-java</ignore>
+            <!-- `dev hot-paths` runs this annotation processor. -->
+            <ignore>*:jmh-generator-annprocess</ignore>
+          </ignoredUnusedDeclaredDependencies>
         </configuration>
       </plugin>
     </plugins>

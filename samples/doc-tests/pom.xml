@@ -42,11 +42,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.google.errorprone</groupId>
-      <artifactId>error_prone_annotations</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-recipes</artifactId>
       <scope>test</scope>
@@ -154,4 +149,23 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <configuration>
+          <ignoredUnusedDeclaredDependencies combine.children="append">
+            <!-- MigrationPageTest compiles the examples of the pages against these. -->
+            <ignore>*:curator-x-discovery</ignore>
+            <ignore>*:curator-x-async</ignore>
+            <ignore>*:curator-test</ignore>
+            <ignore>*:grpc-stub</ignore>
+            <!-- The AWS SDK finds it as a service provider. -->
+            <ignore>*:url-connection-client</ignore>
+          </ignoredUnusedDeclaredDependencies>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>
