@@ -49,7 +49,6 @@ final class LocalClients {
         Caffeine.newBuilder()
             .executor(Runnable::run)
             .expireAfterAccess(IDLE_MAX)
-            .maximumSize(server.config().client().connectionsMax())
             .<User, Entry>removalListener(
                 (user, entry, cause) -> Objects.requireNonNull(entry).client().close())
             .build();
@@ -58,12 +57,12 @@ final class LocalClients {
 
   /** Returns the client of a user. Its futures and listeners run on the event loop. */
   QuorateClient of(User user) {
-    return clients.get(user, this::connect).client();
+    return use(user).client();
   }
 
   /** Runs a read whose size depends on the tree, within the limits of {@link ReadLimiter}. */
   <T> CompletableFuture<T> read(User user, Function<QuorateClient, CompletableFuture<T>> read) {
-    Entry entry = clients.get(user, this::connect);
+    Entry entry = use(user);
     return entry.reads().run(entry.client(), read);
   }
 
@@ -71,6 +70,18 @@ final class LocalClients {
   <T> CompletableFuture<T> readLatest(
       User user, Function<QuorateClient, CompletableFuture<T>> read) {
     return of(user).syncAsync().thenCompose(done -> read(user, read));
+  }
+
+  /**
+   * Closes the client that was idle longest if there are too many. Caffeine's own size limit would
+   * close those of new users, which have requests under way.
+   */
+  private Entry use(User user) {
+    Entry entry = clients.get(user, this::connect);
+    if (clients.estimatedSize() > server.config().client().connectionsMax()) {
+      clients.invalidateAll(clients.policy().expireAfterAccess().orElseThrow().oldest(1).keySet());
+    }
+    return entry;
   }
 
   private Entry connect(User user) {
