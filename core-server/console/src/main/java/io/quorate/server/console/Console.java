@@ -90,7 +90,12 @@ public final class Console implements WebConsole {
   private Response call(String method, Request request, Budget budget) {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     long startNanos = threads.getCurrentThreadCpuTime();
-    Object data = api.get().call(method, request, budget);
+    Object data;
+    try {
+      data = api.get().call(method, request, budget);
+    } catch (HttpProblem problem) {
+      return problem.response(); // the worker would log it as a fault of the server
+    }
     long cpuMillis = TimeUnit.NANOSECONDS.toMillis(threads.getCurrentThreadCpuTime() - startNanos);
     return Response.ok(
         ConsoleJson.write(new Result(data, System.currentTimeMillis(), cpuMillis * PAUSE_FACTOR)));

@@ -12,6 +12,7 @@ import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.ServiceZnodes;
 import io.quorate.server.access.AclText;
+import io.quorate.server.faults.CapturedLog;
 import io.quorate.server.security.Users;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -246,5 +247,23 @@ class AccessTest extends ConsoleFixture {
     skippedNanos.set(TimeUnit.MINUTES.toNanos(11));
     assertThat(edit.get().problem()).contains("Editing is not enabled");
     assertThat(get("znode?path=/a").at("/value/text").asText()).isEqualTo("newer");
+  }
+
+  @Test
+  void mistakeOfTheCaller_isNotLoggedAsAnError() {
+    start(1);
+    try (CapturedLog log = new CapturedLog()) {
+      assertThat(request("znode?path=x%0Aforged", null).status()).isEqualTo(400);
+      headers += "Via: proxy\r\n";
+      assertThat(request("summary", null).status()).isEqualTo(401);
+      assertThat(log.text()).doesNotContain("ERROR", "forged");
+    }
+  }
+
+  @Test
+  void nameOfLocalhost_mayHaveCapitals() {
+    start(1);
+    headers = "Host: LOCALHOST\r\n";
+    assertThat(request("summary", null).status()).isEqualTo(200);
   }
 }

@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 public record User(List<Identity> identities, UserRole role, String via) {
   /** Another site can point its own name to this server (DNS rebinding), but not these names. */
   private static final Pattern SAFE_HOST =
-      Pattern.compile("(localhost|[0-9.]+|\\[[0-9a-fA-F:.]+])(:[0-9]+)?");
+      Pattern.compile("(?i)(localhost|[0-9.]+|\\[[0-9a-fA-F:.]+])(:[0-9]+)?");
 
   /** A proxy on this machine makes every client look local. */
   private static final Set<String> PROXY_HEADERS =
