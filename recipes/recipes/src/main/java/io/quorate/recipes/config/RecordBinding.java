@@ -7,9 +7,12 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.deser.std.StdDelegatingDeserializer;
 import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.StdConverter;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.quorate.recipes.Codec;
@@ -31,6 +34,10 @@ final class RecordBinding {
   private static final ObjectMapper MAPPER =
       JsonMapper.builder()
           .addModules(new Jdk8Module(), new JavaTimeModule())
+          .addModule(
+              new SimpleModule()
+                  .addDeserializer(
+                      List.class, new StdDelegatingDeserializer<>(new ImmutableList())))
           .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
           .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
           .disable(MapperFeature.USE_ANNOTATIONS)
@@ -43,6 +50,14 @@ final class RecordBinding {
   private static final Codec<Double> DOUBLES = Json.of(Double.class);
 
   private RecordBinding() {}
+
+  /** All readers of a configuration share its record. */
+  private static final class ImmutableList extends StdConverter<String[], List<String>> {
+    @Override
+    public List<String> convert(String[] items) {
+      return List.of(items);
+    }
+  }
 
   static <R extends Record> R bind(Class<R> type, SortedMap<String, String> values) {
     try {

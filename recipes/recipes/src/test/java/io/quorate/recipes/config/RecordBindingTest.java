@@ -61,6 +61,11 @@ class RecordBindingTest {
   }
 
   @Test
+  void list_isImmutable_becauseReadersShareIt() {
+    assertThat(bind(App.class, GOOD).hosts()).isUnmodifiable();
+  }
+
+  @Test
   void everyType_isBound() {
     assertThat(bind(App.class, GOOD))
         .isEqualTo(
