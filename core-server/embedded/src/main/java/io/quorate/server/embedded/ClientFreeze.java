@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * not affected.
  */
 final class ClientFreeze {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(10);
 
   private ClientFreeze() {}
 
@@ -35,7 +35,7 @@ final class ClientFreeze {
         thaw.countDown();
         throw new IllegalStateException(
             "a callback of client '%s' is still running after %s"
-                .formatted(client.clientName(), PATIENCE));
+                .formatted(client.clientName(), WAIT_TIMEOUT));
       }
     }
     return thaw::countDown;
@@ -53,6 +53,6 @@ final class ClientFreeze {
             Thread.currentThread().interrupt();
           }
         });
-    return blocked.await(PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
+    return blocked.await(WAIT_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
   }
 }

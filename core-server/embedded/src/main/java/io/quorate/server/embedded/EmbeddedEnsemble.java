@@ -39,16 +39,16 @@ import org.jspecify.annotations.Nullable;
  * leader within half a second. By default they do not sync their files: data survives {@link
  * #kill}, like SIGKILL, but not a crash of the machine. See {@link Builder#fsync}.
  *
- * <p>Every method waits until its effect is visible, at most {@link #PATIENCE}. Then it throws an
- * {@link IllegalStateException} that names the missing effect and the state of each server. Use it
- * from one thread at a time; only {@link #client} is thread-safe.
+ * <p>Every method waits until its effect is visible, at most {@link #WAIT_TIMEOUT}. Then it throws
+ * an {@link IllegalStateException} that names the missing effect and the state of each server. Use
+ * it from one thread at a time; only {@link #client} is thread-safe.
  *
  * <p>A method that takes the id of a server throws {@link IllegalArgumentException} if there is no
  * such server.
  */
 public final class EmbeddedEnsemble implements AutoCloseable {
   /** Longest time that a method of this class waits. */
-  public static final Duration PATIENCE = Duration.ofSeconds(30);
+  public static final Duration WAIT_TIMEOUT = Duration.ofSeconds(30);
 
   /** Shortest session timeout that the servers accept. */
   public static final Duration SESSION_TIMEOUT_MIN = Duration.ofMillis(750);
@@ -201,7 +201,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
 
   /** {@return the id of the leader, after waiting until one serves} */
   public int leader() {
-    awaitLeader(PATIENCE);
+    awaitLeader(WAIT_TIMEOUT);
     return leading().map(EmbeddedServer::id).orElseGet(this::leader);
   }
 
@@ -286,7 +286,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     applyIsolation();
     List<EmbeddedServer> voters = servers.stream().filter(s -> !s.isObserver()).toList();
     if (2 * voters.stream().filter(EmbeddedServer::isRunning).count() > voters.size()) {
-      awaitLeader(PATIENCE);
+      awaitLeader(WAIT_TIMEOUT);
     }
   }
 
@@ -432,13 +432,13 @@ public final class EmbeddedEnsemble implements AutoCloseable {
   }
 
   /**
-   * Waits for a condition, at most {@link #PATIENCE}.
+   * Waits for a condition, at most {@link #WAIT_TIMEOUT}.
    *
    * @param what describes the condition in the message of the exception
    * @param condition checked on the calling thread
    */
   public void await(String what, BooleanSupplier condition) {
-    await(what, PATIENCE, condition);
+    await(what, WAIT_TIMEOUT, condition);
   }
 
   /**
@@ -599,7 +599,8 @@ public final class EmbeddedEnsemble implements AutoCloseable {
      * Starts the servers, and waits until all of them serve clients.
      *
      * @return the ensemble, which you must close
-     * @throws IllegalStateException if they do not serve within {@link EmbeddedEnsemble#PATIENCE}
+     * @throws IllegalStateException if they do not serve within {@link
+     *     EmbeddedEnsemble#WAIT_TIMEOUT}
      */
     public EmbeddedEnsemble start() {
       EmbeddedEnsemble ensemble = new EmbeddedEnsemble(this);

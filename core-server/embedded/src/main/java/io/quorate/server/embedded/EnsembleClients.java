@@ -73,7 +73,7 @@ final class EnsembleClients {
     all.clear();
     try {
       for (Thread thread : closing) {
-        thread.join(EmbeddedEnsemble.PATIENCE.toMillis());
+        thread.join(EmbeddedEnsemble.WAIT_TIMEOUT.toMillis());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

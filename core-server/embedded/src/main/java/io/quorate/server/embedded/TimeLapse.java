@@ -35,7 +35,7 @@ final class TimeLapse {
   private static final Duration LAST_STEPS = Duration.ofSeconds(1);
 
   /** Longest real time for an answer. */
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(5);
 
   private static final long POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
 
@@ -141,9 +141,9 @@ final class TimeLapse {
     }
   }
 
-  /** Returns whether the condition became true within {@link #PATIENCE}. */
+  /** Returns whether the condition became true within {@link #WAIT_TIMEOUT}. */
   private static boolean await(BooleanSupplier condition) {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + WAIT_TIMEOUT.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - end > 0) {
         return false;

@@ -13,11 +13,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class ClientFreezeTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(60);
 
   private static ConnectionState take(BlockingQueue<ConnectionState> states)
       throws InterruptedException {
-    return states.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    return states.poll(WAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   @Test
@@ -25,7 +25,7 @@ class ClientFreezeTest {
     FakeClock clock = new FakeClock();
     try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(1);
         QuorateClient frozen =
-            clock.clientBuilder(ensemble.connectString()).requestTimeout(PATIENCE).build()) {
+            clock.clientBuilder(ensemble.connectString()).requestTimeout(WAIT_TIMEOUT).build()) {
       frozen.create("/f", null);
       BlockingQueue<ConnectionState> states = new LinkedBlockingQueue<>();
       frozen.onStateChange(states::add);

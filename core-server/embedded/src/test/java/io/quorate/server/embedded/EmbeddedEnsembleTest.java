@@ -182,7 +182,7 @@ class EmbeddedEnsembleTest {
     ensemble.ids().forEach(ensemble::restart);
 
     assertThat(client.get("/all").data()).isEqualTo(bytes("1"));
-    ensemble.awaitLeader(EmbeddedEnsemble.PATIENCE);
+    ensemble.awaitLeader(EmbeddedEnsemble.WAIT_TIMEOUT);
   }
 
   private static byte[] bytes(String text) {

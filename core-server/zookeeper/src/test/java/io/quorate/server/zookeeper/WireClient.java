@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Speaks ZooKeeper's protocol frame by frame, one request at a time. */
 final class WireClient implements AutoCloseable {
-  private static final int PATIENCE_MILLIS = 30_000;
+  private static final int WAIT_TIMEOUT_MILLIS = 30_000;
 
   /** An answer; the body is empty if there is an error. */
   record Answer(ReplyCodec.Header header, ZooKeeperReply body, int bytes) {}
@@ -39,8 +39,8 @@ final class WireClient implements AutoCloseable {
   WireClient(InetSocketAddress server, Handshake.Hello hello) {
     try {
       socket = new Socket();
-      socket.connect(server, PATIENCE_MILLIS);
-      socket.setSoTimeout(PATIENCE_MILLIS);
+      socket.connect(server, WAIT_TIMEOUT_MILLIS);
+      socket.setSoTimeout(WAIT_TIMEOUT_MILLIS);
       socket.setTcpNoDelay(true);
       in = new DataInputStream(socket.getInputStream());
       socket.getOutputStream().write(ClientFrames.encode(hello));

@@ -8,7 +8,7 @@ import java.net.Socket;
 
 /** Sends four-letter words, as monitors do. */
 final class WordClient {
-  private static final int PATIENCE_MILLIS = 5_000;
+  private static final int WAIT_TIMEOUT_MILLIS = 5_000;
 
   private WordClient() {}
 
@@ -30,8 +30,8 @@ final class WordClient {
 
   private static String ask(InetSocketAddress server, byte[] word, boolean ends) {
     try (Socket socket = new Socket()) {
-      socket.connect(server, PATIENCE_MILLIS);
-      socket.setSoTimeout(PATIENCE_MILLIS);
+      socket.connect(server, WAIT_TIMEOUT_MILLIS);
+      socket.setSoTimeout(WAIT_TIMEOUT_MILLIS);
       socket.getOutputStream().write(word);
       if (ends) {
         socket.shutdownOutput();

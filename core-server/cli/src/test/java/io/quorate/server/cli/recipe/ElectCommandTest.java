@@ -20,7 +20,7 @@ import org.junit.jupiter.api.condition.OS;
 @Tag("slow")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux can supervise a command")
 class ElectCommandTest extends ProgramFixture {
-  private static final Duration TIMEOUT = EmbeddedEnsemble.PATIENCE;
+  private static final Duration TIMEOUT = EmbeddedEnsemble.WAIT_TIMEOUT;
   private static final String WORK =
       "echo $$ >pid; echo $QUORATE_FENCING_TOKEN >>tokens; exec sleep 600";
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 @QuorateEnsemble(servers = 1)
 @Tag("slow")
 class RecipeCommandsTest {
-  private static final Duration TIMEOUT = EmbeddedEnsemble.PATIENCE;
+  private static final Duration TIMEOUT = EmbeddedEnsemble.WAIT_TIMEOUT;
 
   private final EmbeddedEnsemble ensemble;
   private final Quorate ann;

@@ -237,7 +237,7 @@ class RegisterCommandTest extends ProgramFixture {
   @Test
   void idOfAPredecessor_isTakenOverWhenItIsFree() throws InterruptedException {
     try (Registration old = quorate.register(name, Instance.at("old", 1).id("one")).start()) {
-      old.await(EmbeddedEnsemble.PATIENCE);
+      old.await(EmbeddedEnsemble.WAIT_TIMEOUT);
       register(SERVE);
       awaitChecks(5);
     }
