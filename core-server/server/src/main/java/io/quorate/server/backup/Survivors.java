@@ -83,10 +83,8 @@ public final class Survivors {
     }
     var unused = progress.begin("Verifying the files in " + directory, Progress.BYTES);
     CheckReport report = StoreChecker.check(directory);
-    for (CheckReport.Finding finding : report.findings()) {
-      if (finding.consequence() == CheckReport.Consequence.OTHER_VERSION) {
-        throw new BackupException(directory + ": " + finding.what() + ".");
-      }
+    if (report.otherVersion().isPresent()) {
+      throw new BackupException(directory + ": " + report.otherVersion().get() + ".");
     }
     HardState hardState = report.summary().hardState();
     if (hardState == null || hardState.clusterId() == 0) {

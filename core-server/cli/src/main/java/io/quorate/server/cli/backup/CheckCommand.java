@@ -58,6 +58,9 @@ public final class CheckCommand implements Callable<Integer> {
                   + " the server or copy the directory for a reliable result.");
     }
     CheckReport report = StoreChecker.check(directory);
+    if (report.otherVersion().isPresent()) {
+      throw new CommandFailure(ExitCodes.UNREADABLE, report.otherVersion().get());
+    }
     report.summary().lines().forEach(context.out()::println);
     report.findings().forEach(finding -> context.out().println("finding: " + finding));
     String verdict = report.sound() ? "sound" : "NOT SOUND";

@@ -6,6 +6,7 @@ import io.quorate.server.replication.LogIdentifiers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The result of {@link StoreChecker}. */
@@ -129,6 +130,14 @@ public record CheckReport(Summary summary, List<Finding> findings) {
     private static String line(String format, Object... args) {
       return String.format(Locale.ROOT, format, args);
     }
+  }
+
+  /** Returns the explanation if another version of Quorate wrote the directory. */
+  public Optional<String> otherVersion() {
+    return findings.stream()
+        .filter(each -> each.consequence() == Consequence.OTHER_VERSION)
+        .map(Finding::what)
+        .findFirst();
   }
 
   /** Whether all data is intact. */
