@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.leader.LeaderSelector;
@@ -23,7 +22,7 @@ import org.apache.zookeeper.Watcher;
 
 /**
  * The locks and elections of several libraries, each with its defaults. Curator and kazoo are the
- * real libraries. For go-zookeeper and for earlier builds of Quorate, this follows their rules.
+ * real libraries. For go-zookeeper, this follows its rules.
  */
 enum LockUser {
   LOCK((c, path, job) -> hold(c.quorate.lock(path), job)),
@@ -146,27 +145,11 @@ enum LockUser {
           String[] parts = name.split(name.contains(separator) ? separator : "__", -1);
           return Integer.parseInt(parts[parts.length - 1]);
         };
-    queue(clients.curator, path, prefix, name -> true, number, job);
-  }
-
-  private static void earlier(Clients clients, String prefix, String awaited, String path, Job job)
-      throws Exception {
-    queue(
-        clients.curator,
-        path,
-        prefix,
-        name -> name.matches("(" + awaited + ")[0-9]{10}"),
-        name -> Integer.parseInt(name.substring(name.length() - 10)),
-        job);
+    queue(clients.curator, path, prefix, number, job);
   }
 
   private static void queue(
-      CuratorFramework client,
-      String path,
-      String prefix,
-      Predicate<String> competes,
-      ToIntFunction<String> number,
-      Job job)
+      CuratorFramework client, String path, String prefix, ToIntFunction<String> number, Job job)
       throws Exception {
     String own =
         client
@@ -178,7 +161,7 @@ enum LockUser {
     while (true) {
       Optional<String> before =
           client.getChildren().forPath(path).stream()
-              .filter(name -> competes.test(name) && number.applyAsInt(name) < ownNumber)
+              .filter(name -> number.applyAsInt(name) < ownNumber)
               .max(Comparator.comparingInt(number));
       if (before.isEmpty()) {
         break;

@@ -2,16 +2,11 @@ package io.quorate.samples.clients;
 
 import static io.quorate.samples.clients.LockUser.CACHED_LOCK;
 import static io.quorate.samples.clients.LockUser.CURATOR_LATCH;
-import static io.quorate.samples.clients.LockUser.EARLIER_ELECTION;
-import static io.quorate.samples.clients.LockUser.EARLIER_READER;
-import static io.quorate.samples.clients.LockUser.EARLIER_WRITER;
-import static io.quorate.samples.clients.LockUser.ELECTION;
 import static io.quorate.samples.clients.LockUser.GO;
 import static io.quorate.samples.clients.LockUser.KAZOO_READER;
 import static io.quorate.samples.clients.LockUser.LOCK;
 import static io.quorate.samples.clients.LockUser.OURS;
 import static io.quorate.samples.clients.LockUser.READER;
-import static io.quorate.samples.clients.LockUser.WRITER;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -108,13 +103,7 @@ class MixedLocksTest {
     if (next == GO && !isLock) {
       return Outcome.FAILS;
     }
-    boolean ignores =
-        (next == CURATOR_LATCH && isLock)
-            || (next == EARLIER_ELECTION && holder != ELECTION)
-            || ((next == EARLIER_READER || next == EARLIER_WRITER)
-                && holder != READER
-                && holder != WRITER);
-    return ignores ? Outcome.IGNORES : Outcome.WAITS;
+    return next == CURATOR_LATCH && isLock ? Outcome.IGNORES : Outcome.WAITS;
   }
 
   @ParameterizedTest(name = "{0} holds, {1} {2}")
