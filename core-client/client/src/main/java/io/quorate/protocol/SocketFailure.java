@@ -23,6 +23,7 @@ public final class SocketFailure {
             .findFirst()
             .orElse("")
             .replaceFirst("^\\w+\\(\\.\\.\\) failed( with error\\(-?\\d+\\))?: ", "")
-            .replaceFirst(": [^\\s/]*+/\\S+:\\d+$", "");
+            .replaceFirst(": [^\\s/]*+/\\S+:\\d+$", "")
+            .replaceFirst(": (getsockopt|connect|bind|no further information)$", ""); // Windows
   }
 }

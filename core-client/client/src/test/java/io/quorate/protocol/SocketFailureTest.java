@@ -15,7 +15,9 @@ class SocketFailureTest {
         + " refused",
     "bind(..) failed with error(-98): Address already in use, Address already in use",
     "connection timed out after 2000 ms: a/10.0.0.1:2181, connection timed out after 2000 ms",
-    "Connection refused: no further information, Connection refused: no further information",
+    "Connection refused: no further information, Connection refused",
+    "Connection refused: getsockopt: /127.0.0.1:1, Connection refused",
+    "Address already in use: bind, Address already in use",
   })
   void reason_hasNoSystemCallsAndAddresses(String message, String reason) {
     assertThat(SocketFailure.reason(new IOException(message))).isEqualTo(reason);
