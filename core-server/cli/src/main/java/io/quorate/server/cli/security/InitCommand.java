@@ -113,9 +113,10 @@ public final class InitCommand implements Callable<Integer> {
     Authority authority = files.createAuthority();
     for (PeerAddress server : servers) {
       String host = server.address().host();
-      writeServer(authority, host, List.of(host));
+      String directory = directoryOf(host);
+      writeServer(authority, directory, List.of(host));
       files.write(
-          host + "/quorate.conf",
+          directory + "/quorate.conf",
           template("quorate.conf")
               .formatted(
                   server.id(),
@@ -130,8 +131,9 @@ public final class InitCommand implements Callable<Integer> {
         template("prometheus.yml").formatted(addresses(DEFAULTS.admin().port(), "\", \"")));
     files.write("monitoring/alerts.yaml", template("alerts.yaml"));
     files.write("monitoring/dashboard.json", template("dashboard.json"));
-    String start =
-        (shareMachine ? START_HERE : START_ON_HOSTS).formatted(String.join(" ", hosts), files.root);
+    String directories =
+        hosts.stream().map(InitCommand::directoryOf).collect(Collectors.joining(" "));
+    String start = (shareMachine ? START_HERE : START_ON_HOSTS).formatted(directories, files.root);
     HostPort console = new HostPort(hosts.get(0), DEFAULTS.admin().port());
     context.out().print(template("machines.txt").formatted(files.root, start, console));
     if (hosts.size() < 3) {
@@ -139,6 +141,11 @@ public final class InitCommand implements Callable<Integer> {
           .err()
           .println("warning: with fewer than three servers, the failure of one stops the ensemble");
     }
+  }
+
+  /** Windows forbids the colons of an IPv6 address in a file name. */
+  private static String directoryOf(String host) {
+    return host.replace(':', '_');
   }
 
   private List<PeerAddress> checkedServers() {

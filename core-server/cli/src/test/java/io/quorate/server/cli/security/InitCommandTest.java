@@ -47,15 +47,16 @@ class InitCommandTest {
 
   @Test
   void eachHost_getsASecureConfiguration_andNoOtherSecret() throws IOException {
-    succeed("init n1 10.0.0.2 fd00::3");
+    assertThat(succeed("init n1 10.0.0.2 fd00::3")).contains("n1 10.0.0.2 fd00__3");
 
     List<String> hosts = List.of("n1", "10.0.0.2", "fd00::3");
     for (String host : hosts) {
-      ServerConfig config = ConfigParser.read(root.resolve(host + "/quorate.conf"));
+      Path directory = root.resolve(host.replace(':', '_'));
+      ServerConfig config = ConfigParser.read(directory.resolve("quorate.conf"));
       assertThat(config.self().address().host()).isEqualTo(host);
       assertThat(config.unencryptedPorts()).isEmpty();
       assertThat(config.auth().required()).isTrue();
-      assertThat(root.resolve(host).toFile().list())
+      assertThat(directory.toFile().list())
           .containsExactlyInAnyOrder(
               "quorate.conf",
               "tls.crt",
