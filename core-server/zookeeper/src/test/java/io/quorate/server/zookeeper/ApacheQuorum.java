@@ -23,7 +23,7 @@ final class ApacheQuorum implements AutoCloseable {
     address = new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(2));
     Files.writeString(directory.resolve("myid"), "1");
     Path file = directory.resolve("zoo.cfg");
-    Files.writeString(
+    ZooCfgFiles.write(
         file,
         """
         standaloneEnabled=false

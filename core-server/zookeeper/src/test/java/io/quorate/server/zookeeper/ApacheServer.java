@@ -1,6 +1,7 @@
 package io.quorate.server.zookeeper;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -34,5 +35,10 @@ final class ApacheServer implements AutoCloseable {
   @Override
   public void close() {
     port.shutdown();
+    try {
+      server.getTxnLogFactory().close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

@@ -101,8 +101,8 @@ public record ZooImage(Environment environment) {
 
   ZooCfgFile variablesAsFile() {
     List<String> lines = new ArrayList<>();
-    lines.add("dataDir=" + dataDirectory());
-    lines.add("dataLogDir=" + logDirectory());
+    lines.add("dataDir=" + escaped(dataDirectory()));
+    lines.add("dataLogDir=" + escaped(logDirectory()));
     // The image has other defaults than ZooKeeper itself. A later line replaces an earlier one.
     lines.add("tickTime=2000");
     lines.add("maxClientCnxns=60");
@@ -119,6 +119,10 @@ public record ZooImage(Environment environment) {
     } catch (IOException e) {
       throw ConfigException.ofFile(SOURCE, "settings of a zoo.cfg", String.valueOf(e.getMessage()));
     }
+  }
+
+  private static String escaped(Path path) {
+    return path.toString().replace("\\", "\\\\");
   }
 
   /** Adds a problem or a note for each variable that has no effect. */

@@ -13,6 +13,7 @@ import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.TlsConfig;
 import io.quorate.server.config.ZooKeeperConfig;
+import io.quorate.server.zookeeper.ZooCfgFiles;
 import io.quorate.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,12 +31,16 @@ class ZooCfgTest {
   @TempDir private Path directory;
 
   private ZooCfg.Translated read(String text, Map<String, String> properties) throws IOException {
-    Path file = Files.writeString(directory.resolve("zoo.cfg"), text);
+    Path file = ZooCfgFiles.write(directory.resolve("zoo.cfg"), text);
     return ZooCfg.read(file, properties, new Environment(Map.of(), "zoo2"));
   }
 
   private ZooCfg.Translated read(String text) throws IOException {
     return read(text, Map.of());
+  }
+
+  private static Path absolute(String path) {
+    return Path.of(path).toAbsolutePath();
   }
 
   /** Parses the equivalent Quorate file. Both files must give the same configuration. */
@@ -249,18 +254,18 @@ class ZooCfgTest {
             "auth.required = on",
             "auth.required.schemes = sasl",
             "auth.admins = x509:CN=ops,O=Shop; sasl:ann",
-            "zookeeper.sasl.jaas = /etc/jaas.conf",
+            "zookeeper.sasl.jaas = " + absolute("/etc/jaas.conf"),
             "zookeeper.kerberos.remove.realm = on",
             "audit.file = " + directory.resolve("audit.log"));
     TlsConfig tls = translated.config().tls();
     assertThat(tls.files())
         .isEqualTo(
             new TlsFiles(
-                Path.of("/tls/server.jks"), null, "from a file", Path.of("/tls/trust.jks"), ""));
+                absolute("/tls/server.jks"), null, "from a file", absolute("/tls/trust.jks"), ""));
     assertThat(tls.peerFiles())
         .isEqualTo(
             new TlsFiles(
-                Path.of("/tls/peer.p12"), null, "of the peers", Path.of("/tls/peers.pem"), ""));
+                absolute("/tls/peer.p12"), null, "of the peers", absolute("/tls/peers.pem"), ""));
     assertThat(String.join("\n", translated.notes()))
         .contains("ssl.crl IS NOT IN FORCE", "is reduced to [TLSv1.2]")
         .doesNotContain("NO SECRET", "is not used", "of the peers");
@@ -277,7 +282,7 @@ class ZooCfgTest {
 
     assertThat(List.of(tls.adminMode(), tls.clientMode(), tls.peerMode()))
         .containsExactly(Need.REQUIRED, Need.OFF, Need.OFF);
-    assertThat(tls.certificate()).isEqualTo(Path.of("/q.p12"));
+    assertThat(tls.certificate()).isEqualTo(absolute("/q.p12"));
   }
 
   @Test
@@ -399,7 +404,7 @@ class ZooCfgTest {
         server.3=zoo3.headless:2888:3888;2181
         """;
     Path own = directory.resolve("zoo.cfg");
-    Files.writeString(own, file.formatted(directory, "0.0.0.0"));
+    ZooCfgFiles.write(own, file.formatted(directory, "0.0.0.0"));
     ServerConfig config = ZooCfg.read(own, Map.of(), new Environment(Map.of(), hostName)).config();
     EnsembleConfig others = read(file.formatted(directory, "zoo2.headless")).config().ensemble();
 

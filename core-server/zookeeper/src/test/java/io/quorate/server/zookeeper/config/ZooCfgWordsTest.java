@@ -11,6 +11,7 @@ import io.quorate.server.config.FourLetterWord;
 import io.quorate.server.config.PeerAddress;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.ZooKeeperConfig;
+import io.quorate.server.zookeeper.ZooCfgFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ class ZooCfgWordsTest {
     Files.writeString(directory.resolve("myid"), "1");
     String common =
         "dataDir=%s\nstandaloneEnabled=false\nserver.1=n1:2888:3888;2181\n".formatted(directory);
-    Path file = Files.writeString(directory.resolve("zoo.cfg"), common + text);
+    Path file = ZooCfgFiles.write(directory.resolve("zoo.cfg"), common + text);
     return ZooCfg.read(file, properties, new Environment(Map.of(), "n1")).config().zooKeeper();
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.server.config.Environment;
 import io.quorate.server.config.FourLetterWord;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.zookeeper.ZooCfgFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,13 +41,23 @@ class ZooImageTest {
     ZooCfg.Translated found = read();
 
     assertThat(found.notes()).isEmpty();
-    assertThat(found.zooKeeperLog()).isEqualTo(Path.of("/datalog"));
+    assertThat(found.zooKeeperLog()).isEqualTo(Path.of("/datalog").toAbsolutePath());
     assertThat(found.config().dataDir()).isEqualTo(directory.resolve("quorate"));
     assertThat(found.config().toText().lines())
         .contains(
             "client.port = 2181",
             "session.timeout.max = 40s",
             "client.connections.per.address.max = 60");
+  }
+
+  @Test
+  void backslashInADirectory_isNoEscape() {
+    Path path = directory.resolve("all\\users");
+
+    ZooCfg.Translated found = read("ZOO_DATA_DIR=" + path, "ZOO_DATA_LOG_DIR=" + path + "-log");
+
+    assertThat(found.zooKeeperData()).isEqualTo(path);
+    assertThat(found.zooKeeperLog()).isEqualTo(Path.of(path + "-log"));
   }
 
   /** Curator would leave a forwarded port for the published address. */
@@ -85,7 +96,7 @@ class ZooImageTest {
     Files.writeString(directory.resolve("myid"), "3\n");
     assertThat(read(SERVERS, "ZOO_MY_ID=2").config().serverId()).isEqualTo(3);
 
-    Files.writeString(directory.resolve("zoo.cfg"), "clientPort=2182\ndataDir=" + directory);
+    ZooCfgFiles.write(directory.resolve("zoo.cfg"), "clientPort=2182\ndataDir=" + directory);
     ZooCfg.Translated found = read(SERVERS, "ZOO_LOG4J_PROP=INFO", "ZOO_PORT=tcp://10.96.0.7:2181");
     assertThat(found.config().client().port()).isEqualTo(2182);
     assertThat(found.notes())

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.Environment;
 import io.quorate.server.config.TreeConfig;
+import io.quorate.server.zookeeper.ZooCfgFiles;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,7 +54,7 @@ class ZooKeeperSettingsTest {
 
   private ZooCfg.Translated read(String line, Map<String, String> properties) throws IOException {
     Path file = directory.resolve("zoo.cfg");
-    Files.writeString(file, "dataDir=" + directory + "\nclientPort=2181\n" + line);
+    ZooCfgFiles.write(file, "dataDir=" + directory + "\nclientPort=2181\n" + line);
     return ZooCfg.read(file, properties, new Environment(Map.of(), "n1"));
   }
 

@@ -2,6 +2,7 @@ package io.quorate.server.zookeeper.migration;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -67,5 +68,10 @@ public final class SourceServer implements AutoCloseable {
   @Override
   public void close() {
     port.shutdown();
+    try {
+      server.getTxnLogFactory().close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }
