@@ -20,6 +20,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -542,7 +543,12 @@ public abstract class ArchitectureContract extends TestCodeContract {
   }
 
   private boolean isPure(Path file) {
-    String name = module.mainSources().relativize(file.getParent()).toString().replace('/', '.');
+    String name =
+        module
+            .mainSources()
+            .relativize(file.getParent())
+            .toString()
+            .replace(File.separatorChar, '.');
     return Stream.of(PURE)
         .anyMatch(
             pure ->

@@ -12,11 +12,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client finds a server if its host name has several addresses, or changes its address. */
 final class HostNameTest {
   private static final String NAME = "quorate.test";
+
+  /** Refuses connections. On macOS, a connection to 127.0.0.2 would time out instead. */
+  private static final String REFUSING = OS.MAC.isCurrentOs() ? "::1" : "127.0.0.2";
 
   @Test
   void client_findsTheAddressThatAnswersAndFollowsTheNameToAnother(@TempDir Path dir)
@@ -56,7 +60,7 @@ final class HostNameTest {
         client.create("/a", null);
         System.out.println("several: CREATED");
       }
-      name(hosts, "127.0.0.2");
+      name(hosts, REFUSING);
       try (QuorateClient client = client(port)) {
         CompletableFuture<?> exists = client.existsAsync("/a");
         while (!client.describeConnection().contains("refused")) {

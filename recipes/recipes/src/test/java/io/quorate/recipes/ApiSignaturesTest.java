@@ -201,7 +201,10 @@ class ApiSignaturesTest {
     try (Stream<Path> files = Files.walk(root)) {
       for (Path file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
         String name =
-            root.relativize(file).toString().replace('/', '.').replaceAll("\\.class$", "");
+            root.relativize(file)
+                .toString()
+                .replace(root.getFileSystem().getSeparator(), ".")
+                .replaceAll("\\.class$", "");
         if (wanted.test(name) && !name.endsWith("-info")) {
           Class<?> type = load(name);
           if (isVisible(type)) {

@@ -10,12 +10,15 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Goal: the start script launches the JVM with the options that the user wants. Method: a fake
  * {@code java} script prints its arguments.
  */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows uses quorate.cmd")
 class LauncherTest {
   private static final Path SCRIPT = Path.of("src/main/bin/quorate");
 

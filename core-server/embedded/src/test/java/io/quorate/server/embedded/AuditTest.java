@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 
 /** The audit log of running servers. */
 class AuditTest extends SecurityFixture {
@@ -72,8 +73,10 @@ class AuditTest extends SecurityFixture {
             "operation":"create","path":"/a\\"b","acl":["auth::cdrwa"],"result":"ok"}\
             """
                 .formatted(zxid, client.sessionId()));
-    assertThat(Files.getPosixFilePermissions(file(1)))
-        .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    if (!OS.WINDOWS.isCurrentOs()) { // Windows has no file modes
+      assertThat(Files.getPosixFilePermissions(file(1)))
+          .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
   }
 
   @Test

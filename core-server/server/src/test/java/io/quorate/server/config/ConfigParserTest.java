@@ -22,7 +22,8 @@ class ConfigParserTest {
   void minimalFile_givesTheDefaults() {
     ServerConfig config = ConfigParser.parse(FILE, MINIMAL);
 
-    assertThat(config).isEqualTo(ServerConfig.of("data.dir", Path.of("/etc/quorate/data")));
+    assertThat(config)
+        .isEqualTo(ServerConfig.of("data.dir", Path.of("/etc/quorate/data").toAbsolutePath()));
   }
 
   @Test
@@ -42,7 +43,7 @@ class ConfigParserTest {
             "\r\n # first\r\n  server.id=1\r\ndata.dir = /a b # c \r\n\tensemble.servers ="
                 + " 1@localhost:2888");
 
-    assertThat(config.dataDir()).isEqualTo(Path.of("/a b # c"));
+    assertThat(config.dataDir()).isEqualTo(Path.of("/a b # c").toAbsolutePath());
   }
 
   @Test
@@ -64,26 +65,31 @@ class ConfigParserTest {
                 session.timeout.max = 5s
                 """))
         .containsExactly(
-            "/etc/quorate/q.conf:2: server.id: expected a whole number from 0 to 2147483647, found"
-                + " \"-3\"",
-            "/etc/quorate/q.conf:3: client.prot: expected a known setting, such as client.port,"
+            FILE + ":2: server.id: expected a whole number from 0 to 2147483647, found" + " \"-3\"",
+            FILE
+                + ":3: client.prot: expected a known setting, such as client.port,"
                 + " found an unknown one",
-            "/etc/quorate/q.conf:4: client.port: expected a whole number from 0 to 65535, found"
-                + " \"many\"",
-            "/etc/quorate/q.conf:5: client.port: expected every setting once, found it again; line"
+            FILE + ":4: client.port: expected a whole number from 0 to 65535, found" + " \"many\"",
+            FILE
+                + ":5: client.port: expected every setting once, found it again; line"
                 + " 4 has it",
-            "/etc/quorate/q.conf:6: line: expected key = value, found no =",
-            "/etc/quorate/q.conf:7: line: expected key = value, found no key",
-            "/etc/quorate/q.conf:8: election.timeout: expected a duration with its unit (ms, s, m,"
+            FILE + ":6: line: expected key = value, found no =",
+            FILE + ":7: line: expected key = value, found no key",
+            FILE
+                + ":8: election.timeout: expected a duration with its unit (ms, s, m,"
                 + " h) from 50ms to 1m, found \"10\"",
-            "/etc/quorate/q.conf:9: heartbeat.interval: expected a duration with its unit (ms, s,"
+            FILE
+                + ":9: heartbeat.interval: expected a duration with its unit (ms, s,"
                 + " m, h) from 5ms to 10s, found nothing",
-            "/etc/quorate/q.conf:10: log.segment.bytes: expected a size with its unit (B, KiB, MiB,"
+            FILE
+                + ":10: log.segment.bytes: expected a size with its unit (B, KiB, MiB,"
                 + " GiB) from 64KiB to 1GiB, found \"64MB\"",
-            "/etc/quorate/q.conf:12: session.timeout.max: expected at least session.timeout.min,"
+            FILE
+                + ":12: session.timeout.max: expected at least session.timeout.min,"
                 + " which is 10s, found 5s",
-            "/etc/quorate/q.conf: data.dir: expected a path, found no such setting",
-            "/etc/quorate/q.conf: ensemble.servers: expected servers as id@host:port or"
+            FILE + ": data.dir: expected a path, found no such setting",
+            FILE
+                + ": ensemble.servers: expected servers as id@host:port or"
                 + " id@host:port:observer, separated by commas, such as 1@n1:2888, 2@n2:2888,"
                 + " 3@n3:2888, found no such setting");
   }
@@ -91,8 +97,7 @@ class ConfigParserTest {
   @Test
   void textThatIsNothingLikeASetting_getsNoSuggestion() {
     assertThat(problems(MINIMAL + "zzzzzz = 1\n"))
-        .containsExactly(
-            "/etc/quorate/q.conf:4: zzzzzz: expected a known setting, found an unknown one");
+        .containsExactly(FILE + ":4: zzzzzz: expected a known setting, found an unknown one");
   }
 
   @ParameterizedTest
@@ -176,7 +181,8 @@ class ConfigParserTest {
                 "server.id = 1\ndata.dir = d\nensemble.servers = 1@n1:2888\n"
                     + "peer.secret = 0123456789abcdef\n"))
         .containsExactly(
-            "/etc/quorate/q.conf: peer.bind: expected an address at which the others reach n1,"
+            FILE
+                + ": peer.bind: expected an address at which the others reach n1,"
                 + " found 127.0.0.1, which only this machine reaches");
   }
 
@@ -184,7 +190,8 @@ class ConfigParserTest {
   void shortSecret_isRefusedWithoutBeingShown() {
     assertThat(problems(MINIMAL + "peer.secret = hunter2\n"))
         .containsExactly(
-            "/etc/quorate/q.conf:4: peer.secret: expected a text of at least 16 bytes, found a"
+            FILE
+                + ":4: peer.secret: expected a text of at least 16 bytes, found a"
                 + " shorter one");
   }
 
@@ -192,7 +199,8 @@ class ConfigParserTest {
   void shortDigestOfTheSuperUser_isNotShownEither() {
     assertThat(problems(MINIMAL + "auth.super.digest = admin:hunter2\n"))
         .containsExactly(
-            "/etc/quorate/q.conf:4: auth.super.digest: expected a text of at least 30 bytes, found"
+            FILE
+                + ":4: auth.super.digest: expected a text of at least 30 bytes, found"
                 + " a shorter one");
   }
 

@@ -20,7 +20,7 @@ class ServerConfigTest {
     String text =
         """
         server.id = 2
-        data.dir = /var/lib/quorate
+        data.dir = %s
         limits.memory.budget = 1GiB
         ensemble.servers = 1@n1:12888, 2@n2:12888, 3@[2001:db8::3]:12888
         peer.bind = 10.0.0.2
@@ -41,9 +41,9 @@ class ServerConfigTest {
         client.pending.requests.max = 100
         client.writes.in.flight.max = 64
         client.outbound.bytes.max = 2MiB
-        tls.certificate = /etc/tls/server.p12
+        tls.certificate = %s
         tls.password = changeit
-        tls.trust = /etc/tls/ca.crt
+        tls.trust = %s
         tls.protocols = TLSv1.3
         client.tls = optional
         client.tls.port = 2281
@@ -92,7 +92,7 @@ class ServerConfigTest {
         zookeeper.kerberos.remove.realm = on
         admin.bind = 10.0.0.3
         admin.port = off
-        admin.ready.file = /run/quorate.ready
+        admin.ready.file = %s
         dns.bind = 0.0.0.0
         dns.port = 8600
         dns.domain = shop.internal
@@ -100,7 +100,12 @@ class ServerConfigTest {
         dns.ttl = 10s
         dns.stale.max = 5m
         dns.connections.max = 100
-        """;
+        """
+            .formatted(
+                Path.of("/var/lib/quorate").toAbsolutePath(),
+                Path.of("/etc/tls/server.p12").toAbsolutePath(),
+                Path.of("/etc/tls/ca.crt").toAbsolutePath(),
+                Path.of("/run/quorate.ready").toAbsolutePath());
 
     ServerConfig config = ConfigParser.parse(FILE, text);
 

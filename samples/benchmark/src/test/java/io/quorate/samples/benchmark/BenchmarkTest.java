@@ -25,6 +25,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Goal: the benchmark runs, and reports what it has measured. */
@@ -85,6 +87,7 @@ class BenchmarkTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.MAC, disabledReason = "macOS has no address 127.0.0.2")
   void relay_passesAllBytesInOrderAndThenTheEnd() throws Exception {
     byte[] sent = new byte[300_000];
     new SplittableRandom(1).nextBytes(sent);

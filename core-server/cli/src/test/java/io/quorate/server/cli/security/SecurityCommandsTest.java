@@ -7,6 +7,7 @@ import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.embedded.CertificateAuthority;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.transport.Await;
+import io.quorate.server.zookeeper.ZooCfgFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,14 +103,14 @@ class SecurityCommandsTest {
         ssl.quorum.trustStore.location=%1$s/ca.crt
         """
             .formatted(tls);
-    Path file = Files.writeString(directory.resolve("zoo.cfg"), text);
+    Path file = ZooCfgFiles.write(directory.resolve("zoo.cfg"), text);
     String[] check = {"server", "--zoo-cfg", file.toString(), "--check-config"};
 
     CommandRun refused = CommandRun.of("", check);
     assertThat(refused.exitCode()).isEqualTo(ExitCodes.CONFIG);
     assertThat(refused.err()).contains("a client could join", "quorate.peer.secret.file");
 
-    Files.writeString(file, text + "quorate.peer.secret=known to the servers only\n");
+    ZooCfgFiles.write(file, text + "quorate.peer.secret=known to the servers only\n");
     assertThat(CommandRun.of("", check).exitCode()).isZero();
   }
 }

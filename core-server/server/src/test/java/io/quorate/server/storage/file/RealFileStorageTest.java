@@ -14,6 +14,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the storage contract on real files, and adds the tests that need a real file system. */
@@ -45,6 +47,7 @@ class RealFileStorageTest extends FileStorageContract {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no file modes")
   void newDirectory_isForItsOwnerAlone() throws IOException {
     assertThat(Files.getPosixFilePermissions(directory.resolve("data")))
         .isEqualTo(PosixFilePermissions.fromString("rwx------"));
@@ -52,6 +55,7 @@ class RealFileStorageTest extends FileStorageContract {
 
   /** A container volume may belong to root, and the server may only be in its group. */
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no file modes")
   void existingDirectory_keepsItsMode_alsoBehindALink() throws IOException {
     Path volume = Files.createDirectory(directory.resolve("volume"));
     int groupWritableAndSetgid = 02775;

@@ -355,8 +355,7 @@ class NettyPeerTransportTest {
 
   @Test
   void crowdOfStrangers_isBoundedAndDoesNotKeepPeersOut() throws IOException {
-    try (TestPeer one =
-            new TestPeer(TestPeer.config(1, "peer.handshake.timeout", "300ms"), faults);
+    try (TestPeer one = new TestPeer(TestPeer.config(1, "peer.handshake.timeout", "10m"), faults);
         TestPeer two = peer(2)) {
       Membership membership =
           new Membership(
@@ -366,29 +365,15 @@ class NettyPeerTransportTest {
                   TestPeer.member(2, two.address.getPort())));
       one.start(membership);
       List<RawPeer> crowd = new java.util.ArrayList<>();
-      for (int i = 0; i < ServerConfig.defaults().client().pendingConnectionsMax(); i++) {
+      for (int i = 0; i < ServerConfig.defaults().client().pendingConnectionsMax() + 5; i++) {
         crowd.add(new RawPeer(one.address));
       }
-      // The first ones may have been closed at their deadline, which makes room for others.
-      Await.until(
-          "the last ones are refused",
-          () -> {
-            crowd.add(stranger(one));
-            return one.refusals(LinkRefusal.CROWDED) >= 5;
-          });
+      Await.until("the oldest ones are closed", () -> one.refusals(LinkRefusal.CROWDED) == 5);
       two.start(membership);
       two.expect("up 1");
       for (RawPeer stranger : crowd) {
         stranger.close();
       }
-    }
-  }
-
-  private static RawPeer stranger(TestPeer peer) {
-    try {
-      return new RawPeer(peer.address);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 
