@@ -141,8 +141,12 @@ public final class ZooCfg {
    * and otherwise its variables. Parameters and errors are those of {@link #read}.
    */
   public static Translated read(ZooImage image) {
+    return read(image, systemProperties());
+  }
+
+  static Translated read(ZooImage image, Map<String, String> properties) {
     ZooCfgFile cfg = image.hasFile() ? fileAt(image.file()) : image.variablesAsFile();
-    ZooCfg translation = new ZooCfg(cfg, systemProperties(), image.environment(), image.id());
+    ZooCfg translation = new ZooCfg(cfg, properties, image.environment(), image.id());
     image.checkVariables(translation.problems, translation.notes);
     return translation.translate();
   }

@@ -33,7 +33,7 @@ class ZooImageTest {
     for (String variable : variables) {
       all.put(variable.split("=", 2)[0], variable.split("=", 2)[1]);
     }
-    return ZooCfg.read(new ZooImage(new Environment(all, "container")));
+    return ZooCfg.read(new ZooImage(new Environment(all, "container")), Map.of());
   }
 
   @Test
