@@ -64,15 +64,11 @@ public final class Removal {
     ops.addAll(also);
     return client
         .multiAsync(ops)
-        .handleAsync(
-            (deleted, failure) ->
-                failure == null ? onDeleted() : onFailure(Futures.unwrap(failure)),
+        .thenApplyAsync(
+            deleted -> aliases.isEmpty() ? znode.aliases() : List.<Ephemeral>of(),
             client.spi().executor())
-        .thenCompose(left -> left);
-  }
-
-  private CompletableFuture<List<Ephemeral>> onDeleted() {
-    return CompletableFuture.completedFuture(aliases.isEmpty() ? znode.aliases() : List.of());
+        .exceptionallyComposeAsync(
+            failure -> onFailure(Futures.unwrap(failure)), client.spi().executor());
   }
 
   private void removeSeparately(List<Ephemeral> rest) {
