@@ -50,8 +50,7 @@ public final class HttpApi implements HttpProtocol {
   private static final long CLOSE_MILLIS_MAX = 1_000;
 
   /**
-   * The endpoints load at the first request, or after this time. The start needs the processor
-   * first.
+   * The routes load at the first request, or after this time. The start needs the processor first.
    */
   private static final Duration LOAD_DELAY = Duration.ofSeconds(2);
 
@@ -62,7 +61,7 @@ public final class HttpApi implements HttpProtocol {
   private final EventLoop loop;
   private final FairScheduler scheduler;
   private final Lazy<LocalClients> clients;
-  private final Lazy<Endpoints> endpoints;
+  private final Lazy<Routes> routes;
   private final HttpMemory memory;
   private final Pauses pauses;
   private final ServerMeters meters;
@@ -82,8 +81,8 @@ public final class HttpApi implements HttpProtocol {
     memory = new HttpMemory(server.config().client().pendingBytesMax());
     pauses = new Pauses("quorate-" + server.id() + "-http-clock", server.options().clock());
     meters = new ServerMeters(server.options().meters(), server.id());
-    endpoints = new Lazy<>(() -> new Endpoints(server, scheduler, clients.get()));
-    var unused = Threads.after(loop, LOAD_DELAY, endpoints::get);
+    routes = new Lazy<>(() -> new Routes(server, scheduler, clients.get()));
+    var unused = Threads.after(loop, LOAD_DELAY, routes::get);
   }
 
   /** Lets each server serve the API. */
@@ -195,7 +194,7 @@ public final class HttpApi implements HttpProtocol {
   }
 
   private CompletableFuture<Response> answer(ApiRequest request, Runnable check) {
-    Description.Operation operation = endpoints.get().at(pathOf(request.uri()));
+    Description.Operation operation = routes.get().at(pathOf(request.uri()));
     return completedFuture(request)
         .thenRun(check)
         .thenCompose(
@@ -257,7 +256,7 @@ public final class HttpApi implements HttpProtocol {
           "This server requires an identity. Send a token or a password in the header"
               + " Authorization, or use a client certificate.");
     }
-    return endpoints
+    return routes
         .get()
         .of(operation)
         .answer(request.withoutBody(), parametersOf(operation, request))
@@ -293,7 +292,7 @@ public final class HttpApi implements HttpProtocol {
 
   /** Returns the method that the operation at a URI has. */
   String methodAt(String uri) {
-    return Invariant.present(endpoints.get().at(pathOf(uri)), "no such operation").method();
+    return Invariant.present(routes.get().at(pathOf(uri)), "no such operation").method();
   }
 
   boolean isClosed() {

@@ -47,12 +47,7 @@ enum LockUser {
   /** Version 1.0.2 of github.com/go-zookeeper/zk. */
   GO_1_0_2((c, path, job) -> go(c, "-", path, job)),
   /** Versions 1.0.3 and 1.0.4. */
-  GO((c, path, job) -> go(c, "lock-", path, job)),
-
-  EARLIER_LOCK((c, path, job) -> earlier(c, "lock-", ".*(lock-|__lock__)", path, job)),
-  EARLIER_READER((c, path, job) -> earlier(c, "read-", "write-", path, job)),
-  EARLIER_WRITER((c, path, job) -> earlier(c, "write-", "read-|write-", path, job)),
-  EARLIER_ELECTION((c, path, job) -> earlier(c, "participant-", "participant-", path, job));
+  GO((c, path, job) -> go(c, "lock-", path, job));
 
   static final List<LockUser> OURS = List.of(LOCK, CACHED_LOCK, READER, WRITER, ELECTION);
 

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The operations of the description, each with the method that answers it. */
-final class Endpoints {
+final class Routes {
   interface Endpoint {
     /** Returns a future of a {@link Response}, or of a value for its JSON. */
     CompletableFuture<?> answer(ApiRequest request, Parameters in);
@@ -22,7 +22,7 @@ final class Endpoints {
   /** By the {@code operationId} of the description. */
   private final Map<String, Endpoint> endpoints = new HashMap<>();
 
-  Endpoints(QuorateServer server, FairScheduler scheduler, LocalClients clients) {
+  Routes(QuorateServer server, FairScheduler scheduler, LocalClients clients) {
     Leases leases = new Leases(server, scheduler, clients);
     endpoints.put("createLease", leases::create);
     endpoints.put("renewLease", leases::renew);
