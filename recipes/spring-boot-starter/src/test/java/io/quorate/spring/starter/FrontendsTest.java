@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 /** The published test kit speaks the same protocols as {@code quorate server}. */
 class FrontendsTest {
   @Test
-  @SuppressWarnings("BanJNDI") // It only sends a DNS query to the embedded server.
   void testKit_answersDnsHttpAndZooKeeper_alsoAfterARestart() throws IOException {
     try (EmbeddedEnsemble ensemble =
             EmbeddedEnsemble.builder().servers(1).setting("dns.services", "pay").start();
@@ -43,6 +42,7 @@ class FrontendsTest {
     }
   }
 
+  @SuppressWarnings("BanJNDI") // It only sends a DNS query to the embedded server.
   private static String resolve(int port) {
     try {
       return new InitialDirContext()
