@@ -30,10 +30,12 @@ final class FormatVersion {
   }
 
   /** Returns the error for a data directory that is intact, but that this build cannot read. */
-  static StorageException refusal(IllegalArgumentException cause) {
+  static StorageException refusal(String file, IllegalArgumentException cause) {
     return new StorageException(
         "another version of Quorate wrote this data directory: "
             + cause.getMessage()
+            + " in "
+            + file
             + ". Nothing was changed. Start that version, or use an empty directory. To move the"
             + " znodes, run \"quorate export\" with that version and \"quorate import\" with this"
             + " one",
@@ -45,16 +47,17 @@ final class FormatVersion {
    * otherwise count as wiped.
    */
   static void requireOfLogs(Disk disk) throws IOException {
-    try {
-      for (String name : disk.list(Layout.ROOT)) {
-        if (Layout.historyIdOf(name) >= 0) {
-          for (long zxid : Layout.segments(disk, name)) {
-            requireOfSegment(disk, Layout.path(name, Layout.segment(zxid)));
+    for (String name : disk.list(Layout.ROOT)) {
+      if (Layout.historyIdOf(name) >= 0) {
+        for (long zxid : Layout.segments(disk, name)) {
+          String segment = Layout.path(name, Layout.segment(zxid));
+          try {
+            requireOfSegment(disk, segment);
+          } catch (OtherFormatException e) {
+            throw refusal(segment, e);
           }
         }
       }
-    } catch (OtherFormatException e) {
-      throw refusal(e);
     }
   }
 

@@ -97,7 +97,7 @@ record Superblock(
       return decode(new ByteReader(slot, LENGTH_OFFSET + 4, length));
     } catch (IllegalArgumentException e) {
       // The checksum is right, so the slot is not damaged and must not be replaced.
-      throw FormatVersion.refusal(e);
+      throw FormatVersion.refusal(Layout.SUPERBLOCK, e);
     }
   }
 
