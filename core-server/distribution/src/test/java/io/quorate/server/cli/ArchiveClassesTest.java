@@ -32,8 +32,8 @@ class ArchiveClassesTest {
 
     // The server stops at once, because its input is empty.
     String server =
-        "QUORATE_DATA_DIR=data QUORATE_CLIENT_PORT=0 QUORATE_ADMIN_PORT=0 QUORATE_PEER_PORT=0"
-            + " QUORATE_ENSEMBLE_SERVERS=1@127.0.0.1:0 ";
+        "QUORATE_SERVER_ID=1 QUORATE_DATA_DIR=data QUORATE_CLIENT_PORT=0 QUORATE_ADMIN_PORT=0"
+            + " QUORATE_PEER_PORT=0 QUORATE_ENSEMBLE_SERVERS=1@127.0.0.1:0 ";
     assertThat(
             run(home, server + logged + "server --until-input-ends </dev/null | grep NodeRunner"))
         .contains("NodeRunner source: shared objects file");
