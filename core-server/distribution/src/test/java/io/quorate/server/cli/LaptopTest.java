@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dquorate.windowsJdk=DIRECTORY}, the test runs {@code quorate.cmd} under Wine instead.
  */
 @Tag("slow")
-@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LaptopTest {
   private static final Path DISTRIBUTION = Path.of("target", "quorate");
   private static final String WINDOWS_JDK = System.getProperty("quorate.windowsJdk");

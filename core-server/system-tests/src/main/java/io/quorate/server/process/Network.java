@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -79,8 +80,12 @@ public final class Network implements Links {
     SocketThread.start(
         "who dials",
         () -> {
-          byte[] begin = dialler.getInputStream().readNBytes(DIALLER_AT + 1);
-          Wire wire = begin.length > DIALLER_AT ? peerWire(begin[DIALLER_AT], server) : null;
+          int length = DIALLER_AT + Integer.BYTES;
+          byte[] begin = dialler.getInputStream().readNBytes(length);
+          Wire wire =
+              begin.length == length
+                  ? peerWire(ByteBuffer.wrap(begin).getInt(DIALLER_AT), server)
+                  : null;
           if (wire == null) {
             dialler.close();
           } else {
