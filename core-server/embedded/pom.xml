@@ -13,7 +13,7 @@
 
   <artifactId>quorate-embedded</artifactId>
   <name>Quorate embedded</name>
-  <description>Servers inside the JVM of a test, with faults and a clock to control.</description>
+  <description>Servers inside the JVM of a test, with faults and a clock to control. Applications use quorate-test-kit, which adds the other protocols.</description>
 
   <properties>
     <quorate.module>io.quorate.embedded</quorate.module>

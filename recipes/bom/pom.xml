@@ -68,6 +68,11 @@
         <artifactId>quorate-zookeeper</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-embedded</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
