@@ -2,6 +2,7 @@ package io.quorate;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
+import io.quorate.data.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.HeldGrant;
@@ -23,6 +24,8 @@ import io.quorate.recipes.group.Group;
 import io.quorate.recipes.group.PersistentNode;
 import io.quorate.recipes.group.SetPartitioner;
 import io.quorate.recipes.internal.HeldGrants;
+import io.quorate.recipes.internal.LockKeys;
+import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.leader.LeaderLatch;
@@ -119,6 +122,20 @@ public final class Quorate implements AutoCloseable {
    */
   public DistributedLock lock(String path) {
     return new DistributedLock(internal, path);
+  }
+
+  /**
+   * {@return the lock of a key, which may come from user input} Each key has its own child of
+   * {@code parent}, whatever characters it contains. The Spring Boot starter gives a key the same
+   * lock.
+   *
+   * @param parent the znode above the locks, for example {@code /locks}
+   * @param key identified by its {@code toString}, so {@code 7} and {@code "7"} are the same key
+   * @throws IllegalArgumentException if the key is null or empty, or has no {@code toString} of its
+   *     own
+   */
+  public DistributedLock lock(String parent, Object key) {
+    return lock(ZnodePath.child(RecipePaths.validOrRoot(parent, "the locks"), LockKeys.name(key)));
   }
 
   /**

@@ -1,16 +1,17 @@
 package io.quorate.spring;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorate.data.ZnodePath;
+import io.quorate.recipes.internal.LockKeys;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.net.URLEncoder;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -39,16 +40,18 @@ import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * The path of a {@link Locked} method, which can depend on the arguments.
+ * The path of a {@link Locked} method, which can depend on the arguments. A segment with an
+ * expression is one key, including its literal text.
  *
  * <p>SpEL evaluates an unknown variable to null, so a misspelt name would give all calls one lock.
  * This class checks the names at the start, and the values at each call.
  */
 final class LockPath {
-  /** The default text of an object, for example inside the text of a list. */
-  private static final Pattern IDENTITY = Pattern.compile("[A-Z]\\w*;?@\\p{XDigit}{5,8}(?![\\w.])");
+  /** Stands for an expression in {@link #segments}. The literal text cannot contain it. */
+  private static final String VALUE = "#";
 
   private final String template;
+  private final List<String> segments;
   private final List<Expression> parts;
   private final Map<String, Integer> parameters = new LinkedHashMap<>();
   private final Method method;
@@ -76,17 +79,35 @@ final class LockPath {
       parameters.putIfAbsent("a" + i, i);
     }
     this.parts = parse(template);
+    boolean inKey = false;
     StringBuilder example = new StringBuilder();
     for (Expression part : parts) {
       if (part instanceof SpelExpression expression) {
         checkNames(expression.getAST(), beans);
         checkStart(expression.getAST());
-        example.append(example.isEmpty() ? "/x" : "x");
+        if (example.isEmpty()) {
+          throw new IllegalArgumentException(
+              "The path '%s' begins with an expression, but an expression is a key and cannot add segments. Write /locks/#{#name} or ${property}/#{#name}."
+                  .formatted(template));
+        }
+        if (inKey) {
+          throw new IllegalArgumentException(
+              "The path '%s' has two expressions in one segment, so different values could get the same lock. Separate them with a slash."
+                  .formatted(template));
+        }
+        inKey = true;
+        example.append("x");
       } else {
+        inKey &= !part.getExpressionString().contains("/");
         example.append(part.getExpressionString());
       }
     }
     checkText(example.toString());
+    String outline =
+        parts.stream()
+            .map(part -> part instanceof SpelExpression ? VALUE : part.getExpressionString())
+            .collect(Collectors.joining());
+    this.segments = List.of(outline.split("/", -1));
   }
 
   private static List<Expression> parse(String template) {
@@ -203,21 +224,20 @@ final class LockPath {
     StandardEvaluationContext context = new StandardEvaluationContext(call.getThis());
     context.setBeanResolver(resolver);
     parameters.forEach((name, index) -> context.setVariable(name, call.getArguments()[index]));
-    StringBuilder path = new StringBuilder();
-    StringBuilder encoded = new StringBuilder();
+    List<String> keys = new ArrayList<>();
     for (Expression part : parts) {
-
-      boolean isValue = false;
       if (part instanceof SpelExpression expression) {
         checkOperands(expression.getAST(), context);
-        isValue = !path.isEmpty();
+        keys.add(text(part.getValue(context), part.getExpressionString()));
       }
-      String text = text(part.getValue(context), part.getExpressionString());
-      path.append(text);
-      encoded.append(isValue ? URLEncoder.encode(text, UTF_8).replace(".", "%2E") : text);
     }
-    // A valid path stays as it is, so that it names the same lock as in Quorate.lock.
-    return (ZnodePath.isValid(path.toString()) ? path : encoded).toString();
+    Iterator<String> values = keys.iterator();
+    StringJoiner path = new StringJoiner("/");
+    for (String segment : segments) {
+      path.add(
+          segment.contains(VALUE) ? LockKeys.name(segment.replace(VALUE, values.next())) : segment);
+    }
+    return path.toString();
   }
 
   /** A concatenation would hide a null, or an object without a text. */
@@ -232,15 +252,13 @@ final class LockPath {
   }
 
   private String text(@Nullable Object value, String expression) {
-    String text = value == null ? "" : value.toString();
-    if (value == null
-        || text.isEmpty()
-        || (!(value instanceof CharSequence) && IDENTITY.matcher(text).find())) {
+    try {
+      return LockKeys.text(value);
+    } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
           "Expected an id for %s in the lock path '%s' of %s, found '%s'."
-              .formatted(expression, template, method.getName(), value));
+              .formatted(expression, template, method.getName(), value),
+          e);
     }
-    requireText(value.getClass());
-    return text;
   }
 }

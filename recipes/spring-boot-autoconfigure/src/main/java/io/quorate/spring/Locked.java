@@ -32,7 +32,8 @@ public @interface Locked {
   /**
    * {@return the path of the lock} <code>${name}</code> is a property, which is read once at the
    * start. <code>#{...}</code> is a SpEL expression, in which {@code #name} is a parameter of the
-   * method.
+   * method. A segment of the path can have one expression, and is then a key as in {@link
+   * io.quorate.Quorate#lock(String, Object)}.
    */
   String value();
 

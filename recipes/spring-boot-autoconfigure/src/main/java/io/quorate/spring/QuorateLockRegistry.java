@@ -2,10 +2,7 @@ package io.quorate.spring;
 
 import io.quorate.Quorate;
 import io.quorate.client.GrantLostException;
-import io.quorate.data.ZnodePath;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-import java.util.UUID;
+import io.quorate.recipes.internal.RecipePaths;
 import java.util.concurrent.locks.Lock;
 import org.springframework.integration.support.locks.LockRegistry;
 
@@ -34,38 +31,17 @@ public final class QuorateLockRegistry implements LockRegistry {
    */
   public QuorateLockRegistry(Quorate quorate, String path) {
     this.quorate = quorate;
-    this.directory = path.equals(ZnodePath.ROOT) ? "" : path;
+    this.directory = RecipePaths.validOrRoot(path, "the locks");
   }
 
   /**
    * {@return the lock of a key}
    *
-   * @param key text, a number, a UUID or an enum constant: what reads the same in every process. It
-   *     names the znode, URL-encoded
-   * @throws IllegalArgumentException if the key is empty or has another type
+   * @param key see {@link Quorate#lock(String, Object)}
+   * @throws IllegalArgumentException if the key is invalid
    */
   @Override
   public Lock obtain(Object key) {
-    return quorate.lock(directory + "/" + nameOf(key)).asLock();
-  }
-
-  private static String nameOf(Object key) {
-    boolean sameEverywhere =
-        key instanceof CharSequence
-            || key instanceof Number
-            || key instanceof UUID
-            || key instanceof Enum<?>;
-    if (!sameEverywhere || key.toString().isEmpty()) {
-      throw new IllegalArgumentException(
-          "the key of a lock must be text that is not empty, a number, a UUID or an enum constant,"
-              + " which read the same in every process; found "
-              + key.getClass().getName()
-              + " '"
-              + key
-              + "'");
-    }
-    String name = URLEncoder.encode(key.toString(), StandardCharsets.UTF_8);
-    // The two names that no znode may have.
-    return name.equals(".") || name.equals("..") ? name.replace(".", "%2E") : name;
+    return quorate.lock(directory, key).asLock();
   }
 }

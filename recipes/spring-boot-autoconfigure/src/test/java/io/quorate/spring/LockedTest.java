@@ -26,6 +26,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -65,10 +66,15 @@ class LockedTest {
   public record Order(String customer) {}
 
   static class Work {
-    @Locked("#{'/locks/a-' + #key}")
+    @Locked("/locks/lock-#{#key}")
+    public Object prefixed(Object key, Callable<?> body) throws Exception {
+      return body.call();
+    }
+
+    @Locked("/locks/#{'a-' + #key}")
     public void joined(Object key) {}
 
-    @Locked("/locks/${region}/#{#order.customer}-#{#p1}-#{@names.prefix()}")
+    @Locked("/locks/${region}/#{#order.customer}/no-#{#p1}.a/#{@names.prefix()}")
     public String named(Order order, int number, Supplier<String> body) {
       return body.get();
     }
@@ -133,7 +139,7 @@ class LockedTest {
     CurrentGrant current = shop.getBean(CurrentGrant.class);
 
     assertThat(shop.getBean(Work.class).named(new Order("ann"), 7, () -> current.get().path()))
-        .isEqualTo("/locks/eu/ann-7-x");
+        .isEqualTo("/locks/eu/ann/no-7.a/x");
     assertThatThrownBy(current::get).hasMessageContaining("No @Locked");
   }
 
@@ -187,6 +193,16 @@ class LockedTest {
     public void run() {}
   }
 
+  static class TwoKeysInOneSegment {
+    @Locked("/locks/#{#a}-#{#b}")
+    public void run(String a, String b) {}
+  }
+
+  static class PathFromAnExpression {
+    @Locked("#{'/locks/' + #key}")
+    public void run(String key) {}
+  }
+
   static class UnknownBean {
     @Locked("/locks/#{@nobody}")
     public void run() {}
@@ -234,6 +250,8 @@ class LockedTest {
         Arguments.of(ParameterWithoutHash.class, "Write a parameter as #{#name}"),
         Arguments.of(ParameterWithoutBraces.class, "Write a parameter as #{#name}"),
         Arguments.of(UnknownPlaceholder.class, "app.region"),
+        Arguments.of(TwoKeysInOneSegment.class, "Separate them with a slash"),
+        Arguments.of(PathFromAnExpression.class, "begins with an expression"),
         Arguments.of(UnknownBean.class, "no such bean"),
         Arguments.of(RelativePath.class, "Expected a path such as /locks/report"),
         Arguments.of(ObjectWithoutText.class, "has no toString"),
@@ -352,12 +370,30 @@ class LockedTest {
   }
 
   @Test
-  void idThatNoZnodeMayHave_isEncoded() throws Exception {
-    ConfigurableApplicationContext shop = start();
-    Callable<String> path = () -> shop.getBean(CurrentGrant.class).get().path();
+  void key_namesTheSameLockInEveryWay(QuorateClient client) throws Exception {
+    Work work = start().getBean(Work.class);
+    Quorate other = Quorate.on(client);
+    QuorateLockRegistry registry = new QuorateLockRegistry(other, "/locks");
+    Predicate<Object> free =
+        key -> registry.obtain(key).tryLock() || other.lock("/locks", key).asLock().tryLock();
 
-    assertThat(shop.getBean(Work.class).value("http://a", path)).isEqualTo("/locks/http%3A%2F%2Fa");
-    assertThat(shop.getBean(Work.class).value("..", path)).isEqualTo("/locks/%2E%2E");
+    for (Object key :
+        List.of(
+            "order:7",
+            "a/b",
+            "..",
+            ".kept",
+            "~",
+            "%",
+            "#",
+            "ä \ud800",
+            "0000000001",
+            "x".repeat(9_999),
+            7,
+            new Order("ann"))) {
+      assertThat(work.value(key, () -> free.test(key))).as("%s", key).isEqualTo(false);
+      assertThat(work.prefixed(key, () -> free.test("lock-" + key))).as("%s", key).isEqualTo(false);
+    }
   }
 
   static class SameLock {
