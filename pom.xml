@@ -532,7 +532,7 @@
             <legacyMode>true</legacyMode>
             <detectOfflineLinks>false</detectOfflineLinks>
             <quiet>true</quiet>
-            <excludePackageNames>io.quorate.client.*:io.quorate.protocol:io.quorate.protocol.*:io.quorate.tls:io.quorate.recipes.internal</excludePackageNames>
+            <excludePackageNames>io.quorate.client.*:io.quorate.protocol:io.quorate.protocol.*:io.quorate.tls:io.quorate.recipes.internal:io.quorate.recipes.internal.*</excludePackageNames>
             <nohelp>true</nohelp>
           </configuration>
         </plugin>

@@ -23,16 +23,16 @@ import io.quorate.recipes.discovery.Registration;
 import io.quorate.recipes.group.Group;
 import io.quorate.recipes.group.PersistentNode;
 import io.quorate.recipes.group.SetPartitioner;
-import io.quorate.recipes.internal.HeldGrants;
 import io.quorate.recipes.internal.LockKeys;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.Waits;
+import io.quorate.recipes.internal.lock.HeldGrants;
+import io.quorate.recipes.internal.lock.Holders;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.lock.DistributedLock;
 import io.quorate.recipes.lock.DistributedReadWriteLock;
 import io.quorate.recipes.lock.DistributedSemaphore;
-import io.quorate.recipes.lock.LockQueue;
 import io.quorate.recipes.lock.MultiLock;
 import io.quorate.recipes.queue.WorkQueue;
 import java.util.Collection;
@@ -156,7 +156,7 @@ public final class Quorate implements AutoCloseable {
    * @param path the path of a lock, read-write lock, semaphore or election
    */
   public CompletableFuture<List<LockRequest>> requestsAsync(String path) {
-    return RemoteTree.read(internal, tree -> LockQueue.describe(tree, path));
+    return RemoteTree.read(internal, tree -> Holders.describe(tree, path));
   }
 
   /**

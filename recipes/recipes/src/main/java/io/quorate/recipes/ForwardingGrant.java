@@ -29,11 +29,6 @@ public abstract class ForwardingGrant implements Grant {
   }
 
   @Override
-  public boolean isSuperseded() {
-    return grant.isSuperseded();
-  }
-
-  @Override
   public Deadline safeUntil() {
     return grant.safeUntil();
   }

@@ -21,21 +21,8 @@ public interface Grant extends AutoCloseable {
   /**
    * {@return a number greater than the token of every earlier grant of the same lock, leadership,
    * permit or item} A store that refuses lower tokens is safe.
-   *
-   * <p>There is one exception: consecutive grants of a cached lock in one client can have the same
-   * token. A store that only compares tokens then accepts a late write of the earlier grant. See
-   * {@link #isSuperseded}.
    */
   long fencingToken();
-
-  /**
-   * {@return whether this client has made a later grant with the same token} This happens only to a
-   * released grant of a cached lock. A store cannot tell the two grants apart by their tokens, so
-   * {@code FencedTransactions} also refuses a superseded grant.
-   */
-  default boolean isSuperseded() {
-    return false;
-  }
 
   /**
    * {@return the time until which no other client can have the grant} It moves on while the session
@@ -77,9 +64,10 @@ public interface Grant extends AutoCloseable {
 
   /**
    * {@return an operation for your multi} The multi fails with {@code GrantLostException} if the
-   * servers have ended the grant, or if you have released it before this call. With a cached lock,
-   * call this method for each multi: an operation from before the release still passes while the
-   * client keeps the lock.
+   * servers have ended the grant, or if you have released it.
+   *
+   * <p>After this call, the release of a lock always goes to the servers. The client neither caches
+   * the lock nor passes it directly to its next thread.
    */
   Op guard();
 
@@ -87,7 +75,8 @@ public interface Grant extends AutoCloseable {
    * Releases the grant. The client retries while no server answers. Idempotent.
    *
    * @return a future that completes when the ensemble has confirmed the release or the session is
-   *     over, or at once if the client keeps a cached lock. It never fails
+   *     over, or at once if the client caches the lock or passes it to its next thread. It never
+   *     fails
    */
   CompletableFuture<Void> releaseAsync();
 

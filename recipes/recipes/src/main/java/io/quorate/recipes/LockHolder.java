@@ -4,21 +4,31 @@ import io.quorate.client.Znode;
 import io.quorate.data.Zxid;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A client that holds a lock, or waits for it.
  *
  * @param clientName the name of the client
  * @param sessionId the session whose end releases the lock
- * @param fencingToken of its grant; if it waits, of its next grant
+ * @param fencingToken the token of the request's first grant. If the client passes the lock among
+ *     its threads, their later grants have higher tokens
  * @param sinceMillis when it requested the lock, by the wall clock of the leader
+ * @param waiting the further calls that wait inside this client, without a request of their own.
+ *     This can be a second behind
  * @param idle whether it only caches the lock and does not use it. This can be two seconds behind,
  *     and an occasional short use does not change it
  */
 public record LockHolder(
-    String clientName, long sessionId, long fencingToken, long sinceMillis, boolean idle) {
-  /** Follows the client's name in the data of its znode while the holder is {@link #idle}. */
-  public static final String IDLE_SUFFIX = " (idle)";
+    String clientName,
+    long sessionId,
+    long fencingToken,
+    long sinceMillis,
+    int waiting,
+    boolean idle) {
+  /** Follows the client's name in the data of its znode, on a line of its own. */
+  private static final Pattern STATE = Pattern.compile("\\n(?:idle|([0-9]{1,9}) waiting)\\z");
 
   private static final int SHOWN_CHARACTERS = 100;
 
@@ -30,13 +40,28 @@ public record LockHolder(
   public static LockHolder of(Znode znode) {
     byte[] data = znode.data();
     String text = data == null ? "?" : new String(data, StandardCharsets.UTF_8);
-    boolean idle = znode.stat().version() > 0 && text.endsWith(IDLE_SUFFIX);
+    Matcher state = STATE.matcher(text);
+    boolean hasState = state.find();
+    String waiting = hasState ? state.group(1) : null;
     return new LockHolder(
-        idle ? text.substring(0, text.length() - IDLE_SUFFIX.length()) : text,
+        hasState ? text.substring(0, state.start()) : text,
         znode.stat().ephemeralOwner(),
         znode.stat().czxid(),
         znode.stat().ctimeMillis(),
-        idle);
+        waiting == null ? 0 : Integer.parseInt(waiting),
+        hasState && waiting == null);
+  }
+
+  /**
+   * {@return the data of a request's znode, as {@link #of} reads it}
+   *
+   * @param clientName see {@link #clientName}
+   * @param waiting see {@link #waiting}
+   * @param idle see {@link #idle}
+   */
+  public static byte[] data(String clientName, int waiting, boolean idle) {
+    String state = waiting > 0 ? "\n" + waiting + " waiting" : idle ? "\nidle" : "";
+    return (clientName + state).getBytes(StandardCharsets.UTF_8);
   }
 
   @Override
@@ -49,6 +74,6 @@ public record LockHolder(
             Zxid.format(sessionId),
             fencingToken,
             Instant.ofEpochMilli(sinceMillis),
-            idle ? IDLE_SUFFIX : "");
+            idle ? " (idle)" : "");
   }
 }

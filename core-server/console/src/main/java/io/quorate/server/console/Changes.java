@@ -3,7 +3,7 @@ package io.quorate.server.console;
 import io.quorate.data.Acl;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.Zxid;
-import io.quorate.recipes.lock.LockQueue;
+import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.server.access.AclText;
 import io.quorate.server.audit.Actor;
 import io.quorate.server.audit.Journal;
@@ -87,7 +87,7 @@ record Changes(ReadableTree tree, Journal journal) {
                   tree.budget().checkTime();
                   return path.isEmpty()
                       || (isWanted.test(path)
-                          && (showsAliases || !LockQueue.isAlias(ZnodePath.name(path)))
+                          && (showsAliases || !RequestNames.isAlias(ZnodePath.name(path)))
                           && !(hidesTraffic && Recipes.isTraffic(tree, path)));
                 })
             .takeWhile(entry -> entry.timeMillis() >= fromMillis)

@@ -4,7 +4,7 @@ import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.config.ConfigZnodes;
 import io.quorate.recipes.discovery.ServiceZnodes;
-import io.quorate.recipes.lock.LockQueue;
+import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.queue.QueueZnodes;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

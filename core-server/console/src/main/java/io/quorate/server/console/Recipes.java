@@ -10,7 +10,9 @@ import io.quorate.recipes.config.ConfigZnodes;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.ServiceZnodes;
-import io.quorate.recipes.lock.LockQueue;
+import io.quorate.recipes.internal.lock.LockQueue;
+import io.quorate.recipes.internal.lock.QueueEntry;
+import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.recipes.queue.QueueSizes;
 import io.quorate.recipes.queue.QueueZnodes;
 import io.quorate.recipes.queue.ReadyItem;
@@ -204,8 +206,8 @@ record Recipes(ReadableTree tree, Journal journal) {
   static boolean isTraffic(ReadableTree tree, String path) {
     int slash = path.lastIndexOf('/');
     String name = path.substring(slash + 1);
-    return LockQueue.Request.parse(name) != null
-        || LockQueue.isAlias(name)
+    return LockQueue.isEntry(name)
+        || RequestNames.isAlias(name)
         || ConfigZnodes.isHistory(path.substring(0, slash + 1))
         || QueueZnodes.isTraffic(tree, path);
   }
@@ -214,9 +216,9 @@ record Recipes(ReadableTree tree, Journal journal) {
 
   private Lock lock(String path, Timeline timeline) {
     LockQueue queue = LockQueue.inspect(tree, path);
-    List<LockQueue.Request> holders = queue.holders();
+    List<QueueEntry> holders = queue.holders();
     List<Request> requests = new ArrayList<>();
-    for (LockQueue.Request request : queue.first(LIST_MAX)) {
+    for (QueueEntry request : queue.requests().stream().limit(LIST_MAX).toList()) {
       boolean holds = holders.contains(request);
       long heldSinceMillis = holds ? timeline.heldSinceMillis(path, request) : 0;
       String mode = request.kind() == queue.kind() ? request.mode() : request.description();
@@ -224,12 +226,12 @@ record Recipes(ReadableTree tree, Journal journal) {
           request(
               ZnodePath.child(path, request.name()),
               mode,
-              request.library(),
+              request.type().library(),
               request.kind() == LockQueue.Kind.ELECTION,
               holds,
               heldSinceMillis));
     }
-    int waiters = queue.size() - holders.size();
+    int waiters = queue.requests().size() - holders.size();
     return new Lock(
         path,
         queue.kind(),
@@ -237,15 +239,15 @@ record Recipes(ReadableTree tree, Journal journal) {
         holders.size(),
         waiters,
         longWaitSinceMillis(tree, path, queue) > 0,
-        queue.delayedUntilMillis(),
+        queue.delayedUntilMillis(tree, path),
         queue.warnings());
   }
 
   /** Returns when the first waiter came, if that is long ago; otherwise 0. Candidates may wait. */
   static long longWaitSinceMillis(ReadableTree tree, String path, LockQueue queue) {
-    Set<LockQueue.Request> holders = Set.copyOf(queue.holders());
+    Set<QueueEntry> holders = Set.copyOf(queue.holders());
     Stream<String> waiters =
-        queue.first(queue.size()).stream()
+        queue.requests().stream()
             .filter(each -> each.kind() != LockQueue.Kind.ELECTION && !holders.contains(each))
             .map(each -> ZnodePath.child(path, each.name()));
     return waiters

@@ -2,7 +2,7 @@ package io.quorate.server.console;
 
 import io.quorate.data.ZnodePath;
 import io.quorate.data.Zxid;
-import io.quorate.recipes.lock.LockQueue;
+import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.web.HttpProblem;
 import java.util.ArrayList;
@@ -109,7 +109,7 @@ final class Search {
         () -> ++visits <= VISITS_MAX,
         (path, znode) -> {
           if (query.matches("q", inPath ? path : znode.name())
-              && !LockQueue.isAlias(znode.name())
+              && !RequestNames.isAlias(znode.name())
               && hasRoom(znodes, path)) {
             znodes.put(path, new TreeBrowser(tree).row(path, znode));
           }

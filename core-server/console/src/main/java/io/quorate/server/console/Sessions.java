@@ -4,7 +4,9 @@ import io.quorate.data.OpResult;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.discovery.ServiceZnodes;
-import io.quorate.recipes.lock.LockQueue;
+import io.quorate.recipes.internal.lock.LockQueue;
+import io.quorate.recipes.internal.lock.QueueEntry;
+import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.server.session.SessionInfo;
 import io.quorate.server.web.HttpProblem;
 import java.util.ArrayList;
@@ -124,7 +126,7 @@ record Sessions(ReadableTree tree, LocalNode node, Reports reports) {
     return new Detail(
         session(info, connection),
         ephemerals.paths().stream()
-            .filter(path -> tree.at(path) != null && !LockQueue.isAlias(ZnodePath.name(path)))
+            .filter(path -> tree.at(path) != null && !RequestNames.isAlias(ZnodePath.name(path)))
             .map(path -> owned(path, queues))
             .toList(),
         watching.paths().stream().distinct().filter(tree::reveals).toList(),
@@ -134,11 +136,11 @@ record Sessions(ReadableTree tree, LocalNode node, Reports reports) {
 
   private Owned owned(String path, Map<String, LockQueue> queues) {
     String parent = ZnodePath.parent(path);
-    LockQueue.Request request = LockQueue.Request.parse(ZnodePath.name(path));
+    QueueEntry request = QueueEntry.parse(ZnodePath.name(path));
     if (tree.at(parent) == null) {
       return new Owned(path, "", null);
     }
-    if (request == null) {
+    if (request == null || !request.isKnown()) {
       return ServiceZnodes.inspect(tree, parent, 1).isEmpty()
           ? new Owned(path, "", null)
           : new Owned(path, "is an instance of", RecipeKind.SERVICE);

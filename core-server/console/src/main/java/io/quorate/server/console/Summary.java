@@ -3,7 +3,7 @@ package io.quorate.server.console;
 import io.quorate.recipes.discovery.Health;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.ServiceZnodes;
-import io.quorate.recipes.lock.LockQueue;
+import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.queue.QueueZnodes;
 import io.quorate.server.web.HttpProblem;
 import java.time.Duration;

@@ -3,7 +3,8 @@ package io.quorate.server.console;
 import io.quorate.data.WatchEvent;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.Zxid;
-import io.quorate.recipes.lock.LockQueue;
+import io.quorate.recipes.internal.lock.LockQueue;
+import io.quorate.recipes.internal.lock.QueueEntry;
 import io.quorate.server.audit.Actor;
 import io.quorate.server.audit.Journal;
 import io.quorate.server.audit.JournalEntry;
@@ -112,13 +113,12 @@ final class Timeline {
 
   private boolean belongsToALock(String path, Predicate<String> wanted) {
     String name = ZnodePath.name(path);
-    LockQueue.Request request = LockQueue.Request.parseAny(name);
-    if ((request == null && !name.equals(LockQueue.DELAY_MARKER)) || path.lastIndexOf('/') <= 0) {
+    QueueEntry request = QueueEntry.parse(name);
+    if (request == null || path.lastIndexOf('/') <= 0) {
       return false;
     }
     // A znode of an unknown library is a request only beside known ones.
-    boolean isUnknown = request != null && request.family() == LockQueue.Family.UNKNOWN;
-    return isUnknown
+    return !request.isKnown()
         ? histories.containsKey(ZnodePath.parent(path))
         : wanted.test(ZnodePath.parent(path));
   }
@@ -146,7 +146,7 @@ final class Timeline {
   }
 
   /** Returns since when a request of a present path has held; 0 if that is unknown. */
-  long heldSinceMillis(String path, LockQueue.Request holder) {
+  long heldSinceMillis(String path, QueueEntry holder) {
     return Objects.requireNonNull(histories.get(path)).heldSince.getOrDefault(holder, 0L);
   }
 
@@ -189,17 +189,17 @@ final class Timeline {
   /** The past of one path. */
   private final class History {
     private final String path;
-    private final LockQueue queue;
+    private LockQueue queue;
 
     /**
      * The requests at the moment that the replay has reached. A later znode can have the same name.
      */
-    private final Map<LockQueue.Request, Requester> requesters = new HashMap<>();
+    private final Map<QueueEntry, Requester> requesters = new HashMap<>();
 
     /** The holders at the moment that the replay has reached, with the ends of their spans. */
-    private final Map<LockQueue.Request, Long> spanEnds = new LinkedHashMap<>();
+    private final Map<QueueEntry, Long> spanEnds = new LinkedHashMap<>();
 
-    private final Map<LockQueue.Request, Long> heldSince = new HashMap<>();
+    private final Map<QueueEntry, Long> heldSince = new HashMap<>();
     private final List<Tenure> tenures = new ArrayList<>();
     private long oldestRequestMillis = Long.MAX_VALUE;
     private long truncatedAtMillis;
@@ -209,8 +209,8 @@ final class Timeline {
 
     History(String path) {
       this.path = path;
-      queue = LockQueue.inspect(tree, path);
-      for (LockQueue.Request holder : queue.holders()) {
+      queue = LockQueue.inspect(tree, path).withLimit(LockQueue.limitAt(tree, path));
+      for (QueueEntry holder : queue.holders()) {
         spanEnds.put(holder, 0L);
         FoundZnode znode = tree.at(ZnodePath.child(path, holder.name()));
         if (znode != null) {
@@ -222,27 +222,19 @@ final class Timeline {
     void undo(JournalEntry entry) {
       JournalEntry.Change change = Objects.requireNonNull(entry.change());
       boolean isDeletion = change.type() == WatchEvent.Type.NODE_DELETED;
-      LockQueue.Request request = LockQueue.Request.parseAny(ZnodePath.name(entry.path()));
+      QueueEntry request = QueueEntry.parse(ZnodePath.name(entry.path()));
       if (request == null) {
-        // The servers delete the marker at the end of a lock delay. A release deletes it too.
-        if (isDeletion && entry.actor().sessionId() == 0) {
-          queue.setDelayed(true);
-          setHolders(List.of(), entry.timeMillis());
-        }
         return;
       }
       Actor actor = entry.actor();
       boolean isCreation = change.type() == WatchEvent.Type.NODE_CREATED;
       if (isCreation) {
-        queue.remove(request);
+        queue = queue.without(Set.of(request));
       } else if (isDeletion) {
-        queue.add(request);
+        queue = queue.with(request);
         requesters.put(request, new Requester(HIDDEN, request.mode()));
         if (entry.timeMillis() >= fromMillis) {
           unfinished.add(entry.path());
-        }
-        if (queue.first(1).contains(request)) {
-          queue.setDelayed(false); // a delay begins with the loss of the holder
         }
       } else {
         return;
@@ -260,10 +252,10 @@ final class Timeline {
     }
 
     /** Just before this time, these requests were the holders. */
-    private void setHolders(List<LockQueue.Request> holders, long timeMillis) {
-      Set<LockQueue.Request> began = new LinkedHashSet<>(spanEnds.keySet());
+    private void setHolders(List<QueueEntry> holders, long timeMillis) {
+      Set<QueueEntry> began = new LinkedHashSet<>(spanEnds.keySet());
       holders.forEach(began::remove);
-      for (LockQueue.Request request : began) {
+      for (QueueEntry request : began) {
         long toMillis = Objects.requireNonNull(spanEnds.remove(request));
         tenures.add(new Tenure(requesterOf(request), timeMillis, toMillis));
         if (toMillis == 0) {
@@ -296,7 +288,7 @@ final class Timeline {
       return new Row(path, queue.kind(), spans, Math.max(knownFromMillis, truncatedAtMillis));
     }
 
-    private Requester requesterOf(LockQueue.Request request) {
+    private Requester requesterOf(QueueEntry request) {
       return requesters.computeIfAbsent(
           request,
           present ->

@@ -4,7 +4,7 @@ import io.quorate.data.OpResult;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
-import io.quorate.recipes.lock.LockQueue;
+import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.server.access.Access;
 import io.quorate.server.access.AclText;
 import io.quorate.server.session.SessionInfo;
@@ -164,7 +164,7 @@ record TreeBrowser(ReadableTree tree) {
         znode.subtreeBytes(),
         znode.stat().mtimeMillis(),
         znode.owner() != 0,
-        LockQueue.isAlias(znode.name()),
+        RequestNames.isAlias(znode.name()),
         Value.preview(ReadableTree.dataOf(znode)));
   }
 }

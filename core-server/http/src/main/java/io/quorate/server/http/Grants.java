@@ -11,11 +11,12 @@ import io.quorate.client.Znode;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.LockHolder;
-import io.quorate.recipes.internal.Ephemeral;
 import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.LeasedQueue;
 import io.quorate.recipes.internal.RemoteTree;
-import io.quorate.recipes.lock.LockQueue;
+import io.quorate.recipes.internal.lock.Ephemeral;
+import io.quorate.recipes.internal.lock.LeasedQueue;
+import io.quorate.recipes.internal.lock.LockQueue;
+import io.quorate.recipes.internal.lock.QueueEntry;
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.Response;
 import io.quorate.server.web.User;
@@ -125,8 +126,8 @@ final class Grants {
     return RemoteTree.read(client, tree -> LockQueue.inspect(tree, path))
         .thenCompose(
             queue -> {
-              List<LockQueue.Request> holding = queue.holders();
-              int waiters = queue.size() - holding.size();
+              List<QueueEntry> holding = queue.holders();
+              int waiters = queue.requests().size() - holding.size();
               List<String> warnings = queue.warnings();
               CompletableFuture<Lock> lock =
                   Futures.all(

@@ -8,10 +8,10 @@ import io.quorate.client.NoAuthException;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
-import io.quorate.recipes.internal.Ephemeral;
 import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.LeasedQueue;
-import io.quorate.recipes.lock.LockQueue;
+import io.quorate.recipes.internal.lock.Ephemeral;
+import io.quorate.recipes.internal.lock.LeasedQueue;
+import io.quorate.recipes.internal.lock.LockQueue;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -51,7 +51,7 @@ final class LeaseRequests {
             paths ->
                 Futures.all(
                     paths.stream()
-                        .filter(path -> LockQueue.Request.parse(ZnodePath.name(path)) != null)
+                        .filter(path -> LockQueue.isEntry(ZnodePath.name(path)))
                         .map(this::load)
                         .toList()))
         .thenRun(() -> reloadAt = Math.max(RELOAD_MIN, 2 * znodes.size()));

@@ -17,8 +17,8 @@ import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.internal.Attempts;
 import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.QueueView;
 import io.quorate.recipes.internal.RecipePaths;
+import io.quorate.recipes.internal.lock.SequentialNames;
 import io.quorate.server.web.HttpProblem;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -214,7 +214,7 @@ final class Write {
                 search(
                     client,
                     czxid,
-                    QueueView.of(names, "", QueueView.labels(prefix)).contenders().stream()
+                    SequentialNames.inOrder(prefix, names).stream()
                         .map(each -> ZnodePath.child(parent, each.name()))
                         .toList()));
   }

@@ -4,8 +4,8 @@ import static io.quorate.recipes.history.Entry.CACHED_LOCK;
 
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.history.GrantWeight;
+import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.recipes.lock.DistributedLock;
-import io.quorate.recipes.lock.LockQueue;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -84,7 +84,8 @@ final class CachedLockJob implements Job {
         .childrenAsync(CACHED_LOCK)
         .thenAccept(
             children -> {
-              if (children.names().stream().filter(name -> !LockQueue.isAlias(name)).count() > 1) {
+              if (children.names().stream().filter(name -> !RequestNames.isAlias(name)).count()
+                  > 1) {
                 held.sawWaiter();
               }
             });

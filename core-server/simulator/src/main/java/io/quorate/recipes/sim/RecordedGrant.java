@@ -69,7 +69,7 @@ final class RecordedGrant {
 
   /** Whether this and a later grant of the same process may share a token. */
   boolean isReusedBy(RecordedGrant later) {
-    return context == later.context && releasing && grant.isSuperseded();
+    return false;
   }
 
   /** Records that the holder has seen another request in the queue of the lock. */

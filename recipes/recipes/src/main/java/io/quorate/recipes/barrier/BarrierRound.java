@@ -7,10 +7,11 @@ import io.quorate.data.ZnodePath;
 import io.quorate.recipes.ForwardingGrant;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.barrier.RoundPolicy.Range;
-import io.quorate.recipes.internal.QueueView;
+import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.Waits;
-import io.quorate.recipes.internal.ZnodeGrant;
+import io.quorate.recipes.internal.lock.SequentialNames;
+import io.quorate.recipes.internal.lock.ZnodeGrant;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -97,10 +98,10 @@ public final class BarrierRound extends ForwardingGrant {
 
   /** Returns the last member that is still there. So a member that leaves earlier wakes nobody. */
   private CompletableFuture<Optional<String>> obstacle(QuorateClient untimed, Range members) {
-    return QueueView.read(untimed, path, "", QueueView.labels(RoundPolicy.PREFIX))
+    return Futures.names(untimed.childrenAsync(path))
         .thenApply(
-            queue ->
-                queue.contenders().stream()
+            names ->
+                SequentialNames.inOrder(RoundPolicy.PREFIX, names).stream()
                     .filter(member -> members.contains(member.number()))
                     .reduce((earlier, later) -> later)
                     .map(member -> ZnodePath.child(path, member.name())));

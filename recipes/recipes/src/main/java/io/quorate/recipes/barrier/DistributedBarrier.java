@@ -7,17 +7,17 @@ import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
-import io.quorate.recipes.internal.AcquireRequest;
-import io.quorate.recipes.internal.Acquisition;
 import io.quorate.recipes.internal.Attempts;
-import io.quorate.recipes.internal.Decision;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
-import io.quorate.recipes.internal.QueuePolicy;
-import io.quorate.recipes.internal.QueueView;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.Waits;
+import io.quorate.recipes.internal.lock.AcquireRequest;
+import io.quorate.recipes.internal.lock.Decision;
+import io.quorate.recipes.internal.lock.LocalQueues;
+import io.quorate.recipes.internal.lock.QueuePolicy;
+import io.quorate.recipes.internal.lock.SequentialNames;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -119,13 +119,10 @@ public final class DistributedBarrier {
    * barrier opens.
    */
   public CompletableFuture<Grant> acquireAsync() {
-    AcquireRequest request =
-        new AcquireRequest(toString(), path, HELD)
-            .policy(QueueView.labels(HELD), QueuePolicy.of(queue -> Decision.grant()));
+    QueuePolicy atOnce = (listing, own) -> CompletableFuture.completedFuture(Decision.grant());
+    AcquireRequest request = new AcquireRequest(toString(), path, HELD, atOnce, meters);
     return Waits.forCaller(
-        client,
-        new Acquisition<>(client, request, Acquisition.ENDLESS, meters, grant -> grant).begin(),
-        Grant::close);
+        client, LocalQueues.of(client).alone(request, Waits.ENDLESS), Grant::close);
   }
 
   /**
@@ -163,7 +160,7 @@ public final class DistributedBarrier {
             names ->
                 names.contains(ZnodePath.name(fixed))
                     ? Optional.of(fixed)
-                    : QueueView.of(names, "", QueueView.labels(HELD)).contenders().stream()
+                    : SequentialNames.inOrder(HELD, names).stream()
                         .reduce((earlier, later) -> later)
                         .map(holder -> ZnodePath.child(path, holder.name())));
   }

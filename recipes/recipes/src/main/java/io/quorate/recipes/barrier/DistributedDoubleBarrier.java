@@ -3,14 +3,13 @@ package io.quorate.recipes.barrier;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.CountMismatchException;
 import io.quorate.recipes.WaitTimeoutException;
-import io.quorate.recipes.internal.AcquireRequest;
-import io.quorate.recipes.internal.Acquisition;
 import io.quorate.recipes.internal.Numbers;
-import io.quorate.recipes.internal.QueueView;
 import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.Waits;
-import io.quorate.recipes.internal.ZnodeGrant;
+import io.quorate.recipes.internal.lock.AcquireRequest;
+import io.quorate.recipes.internal.lock.LocalQueues;
+import io.quorate.recipes.internal.lock.ZnodeGrant;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -77,13 +76,12 @@ public final class DistributedDoubleBarrier {
     RoundPolicy rounds =
         new RoundPolicy(path, size, ops -> client.spi().withoutRequestTimeout().multiAsync(ops));
     AcquireRequest request =
-        new AcquireRequest(toString(), path, RoundPolicy.PREFIX)
-            .policy(QueueView.labels(RoundPolicy.PREFIX), rounds)
+        new AcquireRequest(toString(), path, RoundPolicy.PREFIX, rounds, meters)
             .directoryData(Numbers.bytes(size));
     Function<ZnodeGrant, BarrierRound> view = it -> new BarrierRound(client, path, it, meters);
     return Waits.forCaller(
         client,
-        new Acquisition<>(client, request, timeout, meters, view).begin(),
+        Waits.converted(LocalQueues.of(client).alone(request, timeout), view),
         BarrierRound::close,
         // The usual message names a holder, which a barrier does not have.
         (result, failure) ->

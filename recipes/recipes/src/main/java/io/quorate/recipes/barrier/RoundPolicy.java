@@ -3,13 +3,13 @@ package io.quorate.recipes.barrier;
 import io.quorate.client.Op;
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodePath;
-import io.quorate.recipes.Contender;
-import io.quorate.recipes.internal.Decision;
-import io.quorate.recipes.internal.Ephemeral;
 import io.quorate.recipes.internal.Numbers;
-import io.quorate.recipes.internal.QueuePolicy;
-import io.quorate.recipes.internal.QueueView;
-import io.quorate.recipes.internal.SequentialNames;
+import io.quorate.recipes.internal.lock.Decision;
+import io.quorate.recipes.internal.lock.Ephemeral;
+import io.quorate.recipes.internal.lock.Listing;
+import io.quorate.recipes.internal.lock.QueuePolicy;
+import io.quorate.recipes.internal.lock.SequentialNames;
+import io.quorate.recipes.internal.lock.SequentialNames.Numbered;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -70,40 +70,43 @@ final class RoundPolicy implements QueuePolicy {
   }
 
   @Override
-  public CompletableFuture<Decision> decide(QueueView queue, Ephemeral own) {
-    Znode barrier = queue.directory();
+  public CompletableFuture<Decision> decide(Listing listing, Ephemeral own) {
+    Znode barrier = listing.directory();
     List<Integer> stored = barrier == null ? List.of() : Numbers.parse(barrier.data());
     if (barrier == null || stored.isEmpty() || stored.get(0) != size) {
       return now(
-          Decision.refuse(Numbers.mismatch("the size of double barrier " + path, size, stored)));
+          new Decision.Refused(
+              Numbers.mismatch("the size of double barrier " + path, size, stored)));
     }
-    Predicate<Contender> taken =
+    List<Numbered> all = SequentialNames.inOrder(PREFIX, listing.names());
+    Numbered self = all.stream().filter(it -> it.name().equals(own.name())).findAny().orElseThrow();
+    Predicate<Numbered> taken =
         member -> stored.size() > 1 && !SequentialNames.isBefore(stored.get(1), member.number());
-    if (taken.test(queue.own())) {
+    if (taken.test(self)) {
       return now(Decision.grant());
     }
-    List<Contender> waiting = queue.contenders().stream().filter(taken.negate()).toList();
+    List<Numbered> waiting = all.stream().filter(taken.negate()).toList();
     present = waiting.size();
     if (waiting.size() < size) {
-      return now(Decision.waitFor(queue.own()));
+      return now(Decision.waitFor(own.name()));
     }
-    List<Contender> members = waiting.subList(0, size);
+    List<Numbered> members = waiting.subList(0, size);
     List<Op> ops = beginning(members, barrier.stat().version());
-    return members.contains(queue.own())
-        ? now(new Decision.Granted(ops))
-        : transaction.apply(ops).thenApply(begun -> Decision.waitFor(queue.own()));
+    return members.contains(self)
+        ? now(Decision.grant(ops))
+        : transaction.apply(ops).thenApply(begun -> Decision.waitFor(own.name()));
   }
 
   private static CompletableFuture<Decision> now(Decision decision) {
     return CompletableFuture.completedFuture(decision);
   }
 
-  private List<Op> beginning(List<Contender> members, int version) {
+  private List<Op> beginning(List<Numbered> members, int version) {
     int last = members.get(size - 1).number();
     byte[] range = new Range(members.get(0).number(), last).bytes();
     List<Op> ops = new ArrayList<>();
     ops.add(Op.set(path, Numbers.bytes(size, last), version));
-    for (Contender member : members) {
+    for (Numbered member : members) {
       ops.add(Op.set(ZnodePath.child(path, member.name()), range, 0));
     }
     return ops;

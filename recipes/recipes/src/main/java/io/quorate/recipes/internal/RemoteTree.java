@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * result. So independent reads share one round trip, and the function must have no side effects.
  */
 public final class RemoteTree implements ZnodeReader {
+  /** Further reads wait for the next round, because a client refuses too many at once. */
+  private static final int READS_PER_ROUND_MAX = 4_096;
+
   private final QuorateClient client;
   private final Map<List<?>, CompletableFuture<?>> answered = new HashMap<>();
   private final Map<List<?>, CompletableFuture<?>> pending = new LinkedHashMap<>();
@@ -54,7 +57,7 @@ public final class RemoteTree implements ZnodeReader {
     if (answer != null) {
       return (T) answer.join();
     }
-    if (!pending.containsKey(key)) {
+    if (pending.size() < READS_PER_ROUND_MAX && !pending.containsKey(key)) {
       pending.put(key, Futures.orIfGone(request.get(), ifMissing));
     }
     return ifMissing;

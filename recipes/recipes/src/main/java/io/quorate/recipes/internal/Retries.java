@@ -54,7 +54,7 @@ public final class Retries {
    * closed client never fire, so use this scheduler if a caller waits for the result. Without a
    * session, an attempt must wait for one or end the retries.
    */
-  static BiConsumer<Duration, Runnable> whileInSession(QuorateClient client) {
+  public static BiConsumer<Duration, Runnable> whileInSession(QuorateClient client) {
     return (pause, task) -> {
       CompletableFuture<?> over = new CompletableFuture<>();
       Subscription lost = client.onSessionLost(loss -> over.complete(null));

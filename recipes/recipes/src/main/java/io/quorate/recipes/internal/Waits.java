@@ -3,6 +3,7 @@ package io.quorate.recipes.internal;
 import io.quorate.client.ConnectionState;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.UnavailableException;
+import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
@@ -12,10 +13,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Blocking waits for grants, answers and listeners. */
 public final class Waits {
+  /** A timeout that never passes. */
+  public static final Duration ENDLESS = Duration.ofSeconds(Long.MAX_VALUE);
+
   /** How often a close checks whether the servers are still in reach. */
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
@@ -99,6 +104,26 @@ public final class Waits {
         },
         failure -> fail.accept(result, failure));
     // Without effect on a request that is answered.
+    var unused = result.whenComplete((value, failure) -> request.cancel(false));
+    return result;
+  }
+
+  /**
+   * Converts the grant of a request on the thread that completes it. Ending the result cancels the
+   * request, and releases a grant that comes too late.
+   */
+  public static <G extends Grant, T> CompletableFuture<T> converted(
+      CompletableFuture<? extends G> request, Function<? super G, ? extends T> conversion) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    Futures.then(
+        request,
+        Runnable::run,
+        grant -> {
+          if (!result.complete(conversion.apply(grant))) {
+            var unused = grant.releaseAsync();
+          }
+        },
+        result::completeExceptionally);
     var unused = result.whenComplete((value, failure) -> request.cancel(false));
     return result;
   }

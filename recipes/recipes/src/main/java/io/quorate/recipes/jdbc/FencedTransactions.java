@@ -24,8 +24,7 @@ import javax.sql.DataSource;
  *
  * <p>The table {@code quorate_fence} stores the highest fencing token of each lock. Each
  * transaction first locks this row, compares the tokens and records its own. If a later lock holder
- * has committed a transaction, the earlier holder gets {@link GrantLostException}. So does a
- * {@linkplain Grant#isSuperseded superseded} grant of a cached lock.
+ * has committed a transaction, the earlier holder gets {@link GrantLostException}.
  *
  * <p>A holder that has passed the check can still commit after it has lost the lock. The next
  * holder waits for that transaction to end, and then sees its changes. See {@link #idleTimeout}.
@@ -296,16 +295,6 @@ public final class FencedTransactions {
     }
     if (newest > grant.fencingToken()) {
       throw lost(grant, newest);
-    }
-    // Only now that the row is locked: a later grant that has committed was made before this point.
-    if (grant.isSuperseded()) {
-      throw new GrantLostException(
-          "%s was released, and this client has acquired it again. Use the new grant."
-              .formatted(grant.path()),
-          grant.path(),
-          0,
-          grant.fencingToken(),
-          newest);
     }
   }
 

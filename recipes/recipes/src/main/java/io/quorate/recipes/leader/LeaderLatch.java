@@ -6,24 +6,24 @@ import io.quorate.client.QuorateException;
 import io.quorate.client.Subscription;
 import io.quorate.client.UnavailableException;
 import io.quorate.data.Zxid;
-import io.quorate.recipes.Contender;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.WaitTimeoutException;
-import io.quorate.recipes.internal.AcquireRequest;
-import io.quorate.recipes.internal.Acquisition;
 import io.quorate.recipes.internal.Backoff;
 import io.quorate.recipes.internal.CurrentProblem;
 import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.Holders;
 import io.quorate.recipes.internal.ListenerChain;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.RecipeMeters;
-import io.quorate.recipes.internal.RecipePaths;
-import io.quorate.recipes.internal.RequestNames;
-import io.quorate.recipes.internal.RequestType;
-import io.quorate.recipes.internal.Tenure;
 import io.quorate.recipes.internal.Waits;
-import io.quorate.recipes.internal.ZnodeGrant;
+import io.quorate.recipes.internal.lock.AcquireRequest;
+import io.quorate.recipes.internal.lock.Holders;
+import io.quorate.recipes.internal.lock.LocalQueues;
+import io.quorate.recipes.internal.lock.LockPolicy;
+import io.quorate.recipes.internal.lock.QueueEntry;
+import io.quorate.recipes.internal.lock.RequestNames;
+import io.quorate.recipes.internal.lock.RequestType;
+import io.quorate.recipes.internal.lock.Tenure;
+import io.quorate.recipes.internal.lock.ZnodeGrant;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -99,7 +99,7 @@ public final class LeaderLatch implements AutoCloseable {
    */
   public LeaderLatch(QuorateClient client, String path, String id) {
     this.client = Objects.requireNonNull(client, "client");
-    this.path = RecipePaths.valid(path, "an election");
+    this.path = RequestNames.validPath(path, "an election");
     if (id.isEmpty()) {
       throw new IllegalArgumentException("the id of a participant is empty");
     }
@@ -303,7 +303,7 @@ public final class LeaderLatch implements AutoCloseable {
     QuorateClient brief = client.withRequestTimeout(TIME_TO_EXPLAIN);
     return leader(brief)
         .thenCombine(
-            queue(brief).first(),
+            queue(brief).first(any -> true),
             (leader, holder) ->
                 leader
                     .map(it -> it.id() + " leads, session " + Zxid.format(it.sessionId()))
@@ -331,7 +331,7 @@ public final class LeaderLatch implements AutoCloseable {
 
   private CompletableFuture<Optional<Participant>> leader(QuorateClient asking) {
     return queue(asking)
-        .firstIf(LeaderLatch::mayLead)
+        .first(LeaderLatch::mayLead)
         .thenApply(first -> first.map(LeaderLatch::participant));
   }
 
@@ -351,16 +351,16 @@ public final class LeaderLatch implements AutoCloseable {
 
   private CompletableFuture<List<Participant>> participants(int most) {
     return queue(client)
-        .first(most, LeaderLatch::mayLead)
+        .read(all -> all.requests().stream().filter(LeaderLatch::mayLead).limit(most).toList())
         .thenApply(all -> all.stream().map(LeaderLatch::participant).toList());
   }
 
   private Holders queue(QuorateClient asking) {
-    return new Holders(asking, path, RequestNames::labelOf);
+    return new Holders(asking, path);
   }
 
-  private static boolean mayLead(Contender request) {
-    return RequestType.of(request.label()).mayLead();
+  private static boolean mayLead(QueueEntry request) {
+    return request.type().mayLead();
   }
 
   private static Participant participant(LockHolder client) {
@@ -383,10 +383,7 @@ public final class LeaderLatch implements AutoCloseable {
     return queue(client)
         .recall(
             all ->
-                all.stream()
-                    .limit(1)
-                    .filter(first -> first.label().equals(RequestNames.PARTICIPANT))
-                    .toList())
+                all.holders().stream().filter(each -> each.type() == RequestType.ELECTION).toList())
         .thenApply(asked -> asked.stream().findFirst().map(LeaderLatch::participant));
   }
 
@@ -444,10 +441,14 @@ public final class LeaderLatch implements AutoCloseable {
   private void queue() {
     if (end == null) {
       AcquireRequest request =
-          new AcquireRequest("leadership of " + path, path, RequestNames.PARTICIPANT)
-              .data(id.getBytes(StandardCharsets.UTF_8))
-              .lockDelay(client, lockDelay);
-      attempt = new Acquisition<>(client, request, Acquisition.ENDLESS, meters, it -> it).begin();
+          new AcquireRequest(
+                  "leadership of " + path,
+                  path,
+                  RequestNames.PARTICIPANT,
+                  new LockPolicy(client, path, lockDelay),
+                  meters)
+              .data(id.getBytes(StandardCharsets.UTF_8));
+      attempt = LocalQueues.of(client).alone(request, Waits.ENDLESS);
       Futures.then(attempt, executor, this::onGranted, this::onRefused);
     }
   }

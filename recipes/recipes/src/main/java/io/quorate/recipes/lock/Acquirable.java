@@ -4,7 +4,6 @@ import io.quorate.client.GrantLostException;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
-import io.quorate.recipes.internal.Acquisition;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Waits;
 import java.time.Duration;
@@ -39,7 +38,7 @@ public abstract class Acquirable<G extends AutoCloseable> {
    * @throws InterruptedException if the thread is interrupted while it waits
    */
   public final G acquire() throws InterruptedException {
-    return acquire(Acquisition.ENDLESS);
+    return acquire(Waits.ENDLESS);
   }
 
   /**
@@ -60,7 +59,7 @@ public abstract class Acquirable<G extends AutoCloseable> {
 
   /** {@return the result of {@link #acquire()} as a future} */
   public final CompletableFuture<G> acquireAsync() {
-    return acquireAsync(Acquisition.ENDLESS);
+    return acquireAsync(Waits.ENDLESS);
   }
 
   /**

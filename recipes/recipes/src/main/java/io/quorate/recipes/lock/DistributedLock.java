@@ -4,24 +4,26 @@ import io.quorate.client.GrantLostException;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.LockHolder;
-import io.quorate.recipes.internal.AcquireRequest;
-import io.quorate.recipes.internal.Acquisition;
-import io.quorate.recipes.internal.Holders;
 import io.quorate.recipes.internal.RecipeMeters;
-import io.quorate.recipes.internal.RecipePaths;
-import io.quorate.recipes.internal.RequestNames;
 import io.quorate.recipes.internal.Waits;
-import io.quorate.recipes.internal.ZnodeGrant;
+import io.quorate.recipes.internal.lock.Holders;
+import io.quorate.recipes.internal.lock.LocalQueues;
+import io.quorate.recipes.internal.lock.LockOptions;
+import io.quorate.recipes.internal.lock.MinimumHold;
+import io.quorate.recipes.internal.lock.RequestNames;
+import io.quorate.recipes.internal.lock.RequestType;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
 
 /**
- * A lock that one process at a time can hold. Waiters get it in the order of their arrival. It
- * belongs to the {@link Grant} and not to a thread, so it is not reentrant.
+ * A lock that one owner at a time can hold. It belongs to the {@link Grant} and not to a thread, so
+ * it is not reentrant.
+ *
+ * <p>The calls of one client get it in the order of their arrival, and clients take turns. A turn
+ * serves calls that were waiting when it began, and starts no grant after 20 ms.
  *
  * <p>It shares its queue with the read-write locks and elections on the same path, and with the
  * locks of Curator, kazoo and go-zookeeper. docs/recipes/other-libraries.md lists the exceptions.
@@ -29,12 +31,8 @@ import java.util.concurrent.locks.Lock;
  * <p>{@link Acquirable} has the rules for threads and failures.
  */
 public final class DistributedLock extends Acquirable<Grant> {
-  private final String path;
-  private final Duration maxHold;
-  private final Duration lockDelay;
-  private final boolean cached;
-
-  /** Count the requests at the servers. The cache counts the grants of a cached lock itself. */
+  private final LockOptions options;
+  private final Duration minHold;
   private final RecipeMeters meters;
 
   private final Lock jdkLock = new JdkLock(this);
@@ -46,68 +44,87 @@ public final class DistributedLock extends Acquirable<Grant> {
    * @param path the path of the lock
    */
   public DistributedLock(QuorateClient client, String path) {
-    this(client, RecipePaths.valid(path, "a lock"), Duration.ZERO, Duration.ZERO, false);
+    this(
+        client,
+        new LockOptions(
+            RequestNames.validPath(path, "a lock"), Duration.ZERO, Duration.ZERO, false),
+        Duration.ZERO);
   }
 
-  private DistributedLock(
-      QuorateClient client, String path, Duration maxHold, Duration lockDelay, boolean cached) {
+  private DistributedLock(QuorateClient client, LockOptions options, Duration minHold) {
     super(client);
-    if (cached && !maxHold.isZero()) {
+    if (options.cached() && !options.maxHold().isZero()) {
       throw new IllegalStateException(
           "The cached lock "
-              + path
+              + options.path()
               + " cannot have maxHold, because the servers do not see its grants."
               + " Remove one of the options.");
     }
-    this.path = path;
-    this.maxHold = maxHold;
-    this.lockDelay = lockDelay;
-    this.cached = cached;
-    this.meters = new RecipeMeters(client.spi().meters(), cached ? "lock-cache" : "lock");
+    this.options = options;
+    this.minHold = minHold;
+    this.meters = new RecipeMeters(client.spi().meters(), "lock");
+  }
+
+  private DistributedLock with(Duration maxHold, Duration lockDelay, boolean cached) {
+    return new DistributedLock(
+        client, new LockOptions(path(), maxHold, lockDelay, cached), minHold);
   }
 
   /**
    * {@return this lock with a limit for how long an owner can have it} After that time, by the
-   * leader's clock, the lock is lost and the next request gets it.
+   * leader's clock, the lock is lost and the next request gets it. The time counts from the start
+   * of the turn, which is at most 1% of it before the grant.
    *
    * @param longest from 1 ms to 365 days, or zero for no limit
    * @throws IllegalArgumentException if the time is out of range
    * @throws IllegalStateException if this lock is {@link #cached}
    */
   public DistributedLock maxHold(Duration longest) {
-    return new DistributedLock(client, path, limited("maxHold", longest), lockDelay, cached);
+    return with(limited("maxHold", longest), options.lockDelay(), options.cached());
+  }
+
+  /**
+   * {@return this lock with a minimum time for which each grant keeps it taken} Nobody gets the
+   * lock before that time, even after a release or a crash. Use it for a scheduled job that must
+   * not run again on a host whose clock is behind.
+   *
+   * @param shortest from 1 ms to 365 days, counted from the grant, or zero for none
+   * @throws IllegalArgumentException if the time is out of range
+   */
+  public DistributedLock minHold(Duration shortest) {
+    return new DistributedLock(client, options, limited("minHold", shortest));
   }
 
   /**
    * {@return this lock with a pause after an owner that did not release it, so that late writes of
    * this owner can arrive first} During the pause, nobody gets the lock.
    *
-   * <p>All clients of the path should set the same delay.
+   * <p>The delay belongs to the owner. Every waiter of Quorate honours it, with or without this
+   * option.
    *
    * @param delay from 1 ms to 365 days, by the leader's clock, or zero for none
    * @throws IllegalArgumentException if the time is out of range
    */
   public DistributedLock lockDelay(Duration delay) {
-    return new DistributedLock(client, path, maxHold, limited("lockDelay", delay), cached);
+    return with(options.maxHold(), limited("lockDelay", delay), options.cached());
   }
 
   /**
    * {@return this lock, which the client keeps after a release until another client asks for it}
-   * Acquiring it again sends no message. Use it for a lock that one process takes far more often
-   * than all others. The other clients need no option.
+   * Acquiring it again usually waits for no server. Use it for a lock that one process takes far
+   * more often than all others. The other clients need no option.
    *
    * <p>The client also releases an idle lock after a minute, when it loses its connection, and when
    * it has more than 1,000 idle locks. If the process dies or is paused, an idle lock blocks other
    * clients until the session ends.
    *
-   * <p>Consecutive grants can have the same fencing token. A store that only compares tokens then
-   * accepts a late write of the earlier grant; see {@link Grant#isSuperseded}. All objects of one
-   * client for this path share the cache.
+   * <p>Each grant has its own fencing token. The client reserves tokens in the background, with at
+   * most about one write for each. All objects of one client for this path share the cache.
    *
    * @throws IllegalStateException if this lock has {@link #maxHold}
    */
   public DistributedLock cached() {
-    return new DistributedLock(client, path, maxHold, lockDelay, true);
+    return with(options.maxHold(), options.lockDelay(), true);
   }
 
   static Duration limited(String what, Duration duration) {
@@ -123,13 +140,13 @@ public final class DistributedLock extends Acquirable<Grant> {
 
   /** {@return the path of the lock} */
   public String path() {
-    return path;
+    return options.path();
   }
 
   @Override
   public Grant acquire(Duration timeout) throws InterruptedException {
     // A loop over a cached lock never waits, and would not notice an interrupt otherwise.
-    if (cached && Thread.interrupted()) {
+    if (options.cached() && Thread.interrupted()) {
       throw new InterruptedException();
     }
     return super.acquire(timeout);
@@ -137,24 +154,9 @@ public final class DistributedLock extends Acquirable<Grant> {
 
   @Override
   CompletableFuture<Grant> begin(Duration timeout) {
-    Objects.requireNonNull(timeout, "timeout");
-    if (cached) {
-      return LockCache.of(client).acquire(path, timeout, this::enqueueForCache);
-    }
-    return new Acquisition<Grant>(
-            client, request(RequestNames.LOCK), timeout, meters, grant -> grant)
-        .begin();
-  }
-
-  private CompletableFuture<ZnodeGrant> enqueueForCache(Duration timeout) {
-    AcquireRequest request = request(RequestNames.CACHED_LOCK).unlisted();
-    return new Acquisition<ZnodeGrant>(client, request, timeout, meters, grant -> grant).begin();
-  }
-
-  private AcquireRequest request(String prefix) {
-    return new AcquireRequest(toString(), path, prefix)
-        .maxHold(maxHold)
-        .lockDelay(client, lockDelay);
+    var request = LocalQueues.of(client).inCohort(options, meters, timeout);
+    return Waits.converted(
+        minHold.isZero() ? request : MinimumHold.of(request, minHold), grant -> grant);
   }
 
   /**
@@ -182,7 +184,7 @@ public final class DistributedLock extends Acquirable<Grant> {
 
   /** {@return the result of {@link #holder} as a future} */
   public CompletableFuture<Optional<LockHolder>> holderAsync() {
-    return queue().first();
+    return queue().first(holder -> holder.type() != RequestType.PERMITS);
   }
 
   /**
@@ -198,15 +200,15 @@ public final class DistributedLock extends Acquirable<Grant> {
 
   /** {@return the result of {@link #recall} as a future} */
   public CompletableFuture<List<LockHolder>> recallAsync() {
-    return queue().recall(RequestNames::holders);
+    return queue().recall(Holders::ofLock);
   }
 
   private Holders queue() {
-    return new Holders(client, path, RequestNames::labelOf);
+    return new Holders(client, path());
   }
 
   @Override
   public String toString() {
-    return "lock " + path;
+    return options.what();
   }
 }

@@ -1,21 +1,17 @@
 package io.quorate.recipes.lock;
 
 import io.quorate.client.QuorateClient;
-import io.quorate.recipes.Contender;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.WaitTimeoutException;
-import io.quorate.recipes.internal.AcquireRequest;
-import io.quorate.recipes.internal.Acquisition;
-import io.quorate.recipes.internal.Decision;
-import io.quorate.recipes.internal.Holders;
-import io.quorate.recipes.internal.QueuePolicy;
-import io.quorate.recipes.internal.QueueView;
 import io.quorate.recipes.internal.RecipeMeters;
-import io.quorate.recipes.internal.RecipePaths;
-import io.quorate.recipes.internal.RequestNames;
 import io.quorate.recipes.internal.Waits;
-import io.quorate.recipes.internal.ZnodeGrant;
+import io.quorate.recipes.internal.lock.AcquireRequest;
+import io.quorate.recipes.internal.lock.Holders;
+import io.quorate.recipes.internal.lock.LocalQueues;
+import io.quorate.recipes.internal.lock.LockPolicy;
+import io.quorate.recipes.internal.lock.RequestNames;
+import io.quorate.recipes.internal.lock.ZnodeGrant;
 import io.quorate.recipes.lock.ThreadHolds.Side;
 import java.time.Duration;
 import java.util.List;
@@ -49,7 +45,7 @@ public final class DistributedReadWriteLock {
    */
   public DistributedReadWriteLock(QuorateClient client, String path) {
     this.client = Objects.requireNonNull(client, "client");
-    this.path = RecipePaths.valid(path, "a read-write lock");
+    this.path = RequestNames.validPath(path, "a read-write lock");
     this.meters = new RecipeMeters(client.spi().meters(), "lock");
     this.holds = ThreadHolds.of(client);
     this.readLock = new ReadLock(client);
@@ -82,15 +78,10 @@ public final class DistributedReadWriteLock {
   }
 
   private <G> CompletableFuture<G> ask(
-      String what,
-      String label,
-      Function<QueueView, Decision> policy,
-      Duration timeout,
-      Function<ZnodeGrant, G> view) {
-    Objects.requireNonNull(timeout, "timeout");
-    AcquireRequest request =
-        new AcquireRequest(what, path, label).policy(RequestNames::labelOf, QueuePolicy.of(policy));
-    return new Acquisition<>(client, request, timeout, meters, view).begin();
+      String what, String label, Duration timeout, Function<ZnodeGrant, G> view) {
+    LockPolicy policy = new LockPolicy(client, path, Duration.ZERO);
+    AcquireRequest request = new AcquireRequest(what, path, label, policy, meters);
+    return Waits.converted(LocalQueues.of(client).inWindow(request, timeout), view);
   }
 
   private final class ReadLock extends Acquirable<Grant> {
@@ -112,8 +103,7 @@ public final class DistributedReadWriteLock {
 
     @Override
     CompletableFuture<Grant> begin(Duration timeout) {
-      return ask(
-          toString(), RequestNames.READ, DistributedReadWriteLock::read, timeout, grant -> grant);
+      return ask(toString(), RequestNames.READ, timeout, grant -> grant);
     }
 
     @Override
@@ -141,25 +131,14 @@ public final class DistributedReadWriteLock {
 
     @Override
     CompletableFuture<WriteGrant> begin(Duration timeout) {
-      // Not FIRST itself: after a downgrade, a reader has the place of the writer.
       return ask(
-          toString(),
-          RequestNames.WRITE,
-          QueuePolicy::first,
-          timeout,
-          grant -> new WriteGrant(client, path, grant));
+          toString(), RequestNames.WRITE, timeout, grant -> new WriteGrant(client, path, grant));
     }
 
     @Override
     public String toString() {
       return "write lock " + path;
     }
-  }
-
-  /** A reader waits for the nearest earlier request that is no reader. */
-  static Decision read(QueueView queue) {
-    Contender writer = queue.previous(each -> !RequestNames.reads(each));
-    return writer == null ? Decision.grant() : Decision.waitFor(writer);
   }
 
   /**
@@ -175,7 +154,7 @@ public final class DistributedReadWriteLock {
 
   /** {@return the result of {@link #recall} as a future} */
   public CompletableFuture<List<LockHolder>> recallAsync() {
-    return new Holders(client, path, RequestNames::labelOf).recall(RequestNames::holders);
+    return new Holders(client, path).recall(Holders::ofLock);
   }
 
   @Override

@@ -5,23 +5,24 @@ import io.quorate.client.Znode;
 import io.quorate.recipes.CountMismatchException;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.LockHolder;
-import io.quorate.recipes.internal.AcquireRequest;
-import io.quorate.recipes.internal.Acquisition;
 import io.quorate.recipes.internal.Attempts;
 import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.Holders;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.Parents;
-import io.quorate.recipes.internal.QueuePolicy;
-import io.quorate.recipes.internal.QueueView;
 import io.quorate.recipes.internal.RecipeMeters;
-import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.Waits;
-import io.quorate.recipes.internal.ZnodeGrant;
-import io.quorate.recipes.lock.PermitQueue.StoredLimit;
+import io.quorate.recipes.internal.lock.AcquireRequest;
+import io.quorate.recipes.internal.lock.Holders;
+import io.quorate.recipes.internal.lock.LocalQueues;
+import io.quorate.recipes.internal.lock.LockQueue;
+import io.quorate.recipes.internal.lock.PermitPolicy;
+import io.quorate.recipes.internal.lock.QueueEntry;
+import io.quorate.recipes.internal.lock.RequestNames;
+import io.quorate.recipes.internal.lock.RequestType;
+import io.quorate.recipes.internal.lock.StoredLimit;
+import io.quorate.recipes.internal.lock.ZnodeGrant;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -62,7 +63,7 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
   public DistributedSemaphore(QuorateClient client, String path, int limit) {
     this(
         client,
-        RecipePaths.valid(path, "a semaphore"),
+        RequestNames.validPath(path, "a semaphore"),
         Numbers.inRange("the limit of a semaphore", limit, 1, LIMIT_MAX),
         1,
         Duration.ZERO,
@@ -114,20 +115,18 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
 
   @Override
   CompletableFuture<Grant> begin(Duration timeout) {
-    Objects.requireNonNull(timeout, "timeout");
-    PermitQueue policy = new PermitQueue(path, permits, expected.get());
+    PermitPolicy policy = new PermitPolicy(path, permits, expected.get());
     AcquireRequest request =
-        new AcquireRequest(permits + " of " + this, path, PermitQueue.prefix(permits))
-            .policy(PermitQueue::labelOf, QueuePolicy.of(policy::decide))
+        new AcquireRequest(
+                permits + " of " + this, path, RequestNames.permits(permits), policy, meters)
             .directoryData(StoredLimit.of(limit).bytes())
-            .wakingNext()
             .maxHold(maxHold);
     Function<ZnodeGrant, Grant> view =
         grant -> {
           expected.set(0);
           return grant;
         };
-    return new Acquisition<>(client, request, timeout, meters, view).begin();
+    return Waits.converted(LocalQueues.of(client).inWindow(request, timeout), view);
   }
 
   /**
@@ -200,11 +199,11 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
   /** {@return the result of {@link #available} as a future} */
   public CompletableFuture<Integer> availableAsync() {
     CompletableFuture<Integer> available =
-        QueueView.read(client, path, "", PermitQueue::labelOf)
+        Futures.names(client.childrenAsync(path))
+            .thenApply(LockQueue::of)
             .thenCombine(
                 Parents.value(client, path),
-                (queue, znode) ->
-                    (int) Math.max(0, stored(znode).limit() - PermitQueue.sum(queue.contenders())));
+                (queue, znode) -> (int) Math.max(0, stored(znode).limit() - queue.permits()));
     return Futures.orIfGone(available, limit);
   }
 
@@ -221,12 +220,16 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
 
   /** {@return the result of {@link #recall} as a future} */
   public CompletableFuture<List<LockHolder>> recallAsync() {
-    Holders queue = new Holders(client, path, PermitQueue::labelOf);
+    Holders queue = new Holders(client, path);
     return Futures.orIfGone(
         Parents.value(client, path)
             .thenCompose(
-                znode -> queue.recall(all -> PermitQueue.within(all, stored(znode).highest()))),
+                znode -> queue.recall(all -> holders(all.withLimit(stored(znode).highest())))),
         List.of());
+  }
+
+  private static List<QueueEntry> holders(LockQueue queue) {
+    return queue.holders().stream().filter(each -> each.type() == RequestType.PERMITS).toList();
   }
 
   @Override

@@ -3,7 +3,6 @@ package io.quorate.recipes.lock;
 import io.quorate.client.GrantLostException;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
-import io.quorate.recipes.internal.Acquisition;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.lock.ThreadHolds.Hold;
 import java.time.Duration;
@@ -25,7 +24,7 @@ final class JdkLock implements Lock {
   @Override
   public void lock() {
     if (!lockAgain()) {
-      own(Waits.uninterrupted(lock.client, lock.toString(), () -> lock.begin(Acquisition.ENDLESS)));
+      own(Waits.uninterrupted(lock.client, lock.toString(), () -> lock.begin(Waits.ENDLESS)));
     }
   }
 

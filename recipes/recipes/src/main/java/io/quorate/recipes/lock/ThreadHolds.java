@@ -2,7 +2,7 @@ package io.quorate.recipes.lock;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Grant;
-import io.quorate.recipes.internal.ZnodeGrant;
+import io.quorate.recipes.internal.lock.ZnodeGrant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

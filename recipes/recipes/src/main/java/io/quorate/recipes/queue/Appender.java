@@ -7,7 +7,7 @@ import io.quorate.client.Op;
 import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.SequentialNames;
+import io.quorate.recipes.internal.lock.SequentialNames;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

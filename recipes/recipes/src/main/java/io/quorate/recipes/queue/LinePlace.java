@@ -1,10 +1,15 @@
 package io.quorate.recipes.queue;
 
 import io.quorate.client.ClientClosedException;
-import io.quorate.recipes.internal.AcquireRequest;
-import io.quorate.recipes.internal.Acquisition;
 import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.ZnodeGrant;
+import io.quorate.recipes.internal.Waits;
+import io.quorate.recipes.internal.lock.AcquireRequest;
+import io.quorate.recipes.internal.lock.Decision;
+import io.quorate.recipes.internal.lock.Ephemeral;
+import io.quorate.recipes.internal.lock.Listing;
+import io.quorate.recipes.internal.lock.LocalQueues;
+import io.quorate.recipes.internal.lock.SequentialNames;
+import io.quorate.recipes.internal.lock.ZnodeGrant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -15,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * taken again while it is needed. Confined to the serial executor.
  */
 final class LinePlace {
+  private static final String PREFIX = "p-";
+
   private final QueueCore core;
   private final String folder;
   private final BooleanSupplier needed;
@@ -52,11 +59,11 @@ final class LinePlace {
     if (place != null) {
       return;
     }
-    AcquireRequest request = new AcquireRequest("a place in " + folder, folder, "p-").unlisted();
-    CompletableFuture<ZnodeGrant> mine =
-        new Acquisition<>(
-                core.client, request, Acquisition.ENDLESS, core.lineMeters, grant -> grant)
-            .begin();
+    AcquireRequest request =
+        new AcquireRequest(
+                "a place in " + folder, folder, PREFIX, LinePlace::decide, core.lineMeters)
+            .unlisted();
+    CompletableFuture<ZnodeGrant> mine = LocalQueues.of(core.client).alone(request, Waits.ENDLESS);
     place = mine;
     Futures.then(
         mine,
@@ -85,6 +92,16 @@ final class LinePlace {
             whenRefused.accept(failure);
           }
         });
+  }
+
+  private static CompletableFuture<Decision> decide(Listing line, Ephemeral own) {
+    return CompletableFuture.completedFuture(
+        SequentialNames.inOrder(PREFIX, line.names()).stream()
+            .map(SequentialNames.Numbered::name)
+            .takeWhile(name -> !name.equals(own.name()))
+            .reduce((earlier, later) -> later)
+            .map(Decision::waitFor)
+            .orElse(Decision.grant()));
   }
 
   private void joinIfNeeded() {

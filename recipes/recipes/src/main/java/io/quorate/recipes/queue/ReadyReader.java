@@ -3,7 +3,7 @@ package io.quorate.recipes.queue;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.internal.Envelope;
 import io.quorate.recipes.internal.Futures;
-import io.quorate.recipes.internal.SequentialNames;
+import io.quorate.recipes.internal.lock.SequentialNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -7,9 +7,9 @@ import io.quorate.client.Op;
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.barrier.RoundPolicy.Range;
-import io.quorate.recipes.internal.Decision;
-import io.quorate.recipes.internal.Ephemeral;
-import io.quorate.recipes.internal.QueueView;
+import io.quorate.recipes.internal.lock.Decision;
+import io.quorate.recipes.internal.lock.Ephemeral;
+import io.quorate.recipes.internal.lock.Listing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,13 +26,10 @@ class RoundPolicyTest {
   private static Decision decide(String stored, int own, int... numbers) {
     begun.clear();
     List<String> names = IntStream.of(numbers).mapToObj(RoundPolicyTest::name).toList();
-    QueueView queue = QueueView.of(names, name(own), QueueView.labels(RoundPolicy.PREFIX));
     ZnodeStat stat = new ZnodeStat(1, 1, 0, 0, 0, 9, 0, 0, 0, 0, 0);
     Znode barrier = new Znode(stored.getBytes(UTF_8), stat, 7);
     return new RoundPolicy("/b", 3, RoundPolicyTest::begin)
-        .decide(
-            new QueueView(queue.contenders(), queue.index(), List.of(), barrier, false),
-            new Ephemeral("/b/" + name(own), 5, 6))
+        .decide(new Listing(names, barrier, false), new Ephemeral("/b/" + name(own), 5, 6))
         .join();
   }
 
@@ -45,7 +42,7 @@ class RoundPolicyTest {
     return RoundPolicy.PREFIX + "%010d".formatted(number);
   }
 
-  private static final Decision WAITS = new Decision.Wait(name(4));
+  private static final Decision WAITS = Decision.waitFor(name(4));
 
   @Test
   void tooFew_wait_alsoWhenAnEarlierRoundIsStillInside() {

@@ -13,6 +13,7 @@ import io.quorate.data.CreateMode;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.WaitTimeoutException;
+import io.quorate.recipes.internal.lock.LocalQueues;
 import io.quorate.recipes.jdbc.FencedTransactions;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a cached lock needs no messages, and keeps the promises of a lock. Method: real servers.
+ * Goal: a cached lock waits for no server, and keeps the promises of a lock. Method: real servers.
  */
 @Tag("slow")
 class CachedLockTest extends LockTestBase {
@@ -48,17 +49,23 @@ class CachedLockTest extends LockTestBase {
   @Test
   void idleLock_isTakenWithoutAnyThreadOfTheClient() throws InterruptedException {
     Quorate ann = recipes("ann");
+    for (int i = 0; i < 10; i++) {
+      warm(ann.lock(path).cached());
+    }
     long token = warm(ann.lock(path).cached()).fencingToken();
+    for (int i = 0; i < 10; i++) {
+      ann.client().sync(); // lets the reservation of further tokens finish
+    }
 
     try (Subscription frozen = ensemble.freeze(ann.client())) {
       assertThat(frozen).isNotNull();
       DistributedLock lock = ann.lock(path).cached();
       try (Grant grant = lock.acquire(LONG)) {
-        assertThat(grant.fencingToken()).isEqualTo(token);
+        assertThat(grant.fencingToken()).isGreaterThan(token);
         assertThat(grant.safeUntil().nanoTime()).isEqualTo(ann.client().safeUntil().nanoTime());
         assertThat(ann.grants()).hasSize(1);
       }
-      assertThat(lock.call(LONG, Grant::fencingToken)).isEqualTo(token);
+      assertThat(lock.call(LONG, Grant::fencingToken)).isGreaterThan(token);
       Lock jdk = lock.asLock();
       assertThat(jdk.tryLock()).isTrue();
       jdk.unlock();
@@ -68,20 +75,20 @@ class CachedLockTest extends LockTestBase {
   }
 
   @Test
-  void busyLoop_writesNothing() throws Exception {
+  void busyLoop_keepsItsZnode_andHasANewTokenForEachGrant() throws InterruptedException {
     Quorate ann = recipes("ann");
     DistributedLock lock = ann.lock(path).cached();
     warm(lock);
+    List<String> kept = names(ann.client());
 
-    assertMeasured(
-        1L,
-        () -> {
-          long before = zxidNow(ann.client());
-          for (int i = 0; i < 1000; i++) {
-            lock.acquire(LONG).close();
-          }
-          return zxidNow(ann.client()) - before;
-        });
+    List<Long> tokens = new ArrayList<>();
+    for (int i = 0; i < 1000; i++) {
+      tokens.add(lock.call(LONG, Grant::fencingToken));
+    }
+    assertThat(names(ann.client())).isEqualTo(kept);
+    tokens.add(recipes("bob").lock(path).call(LONG, Grant::fencingToken));
+
+    assertThat(tokens).isSorted().doesNotHaveDuplicates();
   }
 
   @Test
@@ -135,11 +142,11 @@ class CachedLockTest extends LockTestBase {
     assertThat(lock.tryAcquire()).isNull();
     assertThatThrownBy(() -> lock.acquire(Duration.ofMillis(20)))
         .isInstanceOf(WaitTimeoutException.class)
-        .hasMessageContaining("an earlier request of this client");
+        .hasMessageContaining("this client itself");
     assertThat(names(ann.client())).hasSize(1);
 
     first.close();
-    assertThat(get(second).fencingToken()).isEqualTo(first.fencingToken());
+    assertThat(get(second).fencingToken()).isGreaterThan(first.fencingToken());
     first.close();
     assertThat(get(second).isHeld()).isTrue();
 
@@ -157,11 +164,12 @@ class CachedLockTest extends LockTestBase {
     Quorate ann = recipes("ann");
     Grant blocker = recipes("bob").lock(path).acquire(LONG);
     CompletableFuture<Grant> first = ann.lock(path).cached().acquireAsync();
-    CompletableFuture<Grant> second = ann.lock(path).cached().acquireAsync();
     awaitQueued(ann.client(), 2);
     String foreign =
         ann.client().create(path + "/1a__rlock__", null, CreateMode.EPHEMERAL_SEQUENTIAL).path();
     blocker.close();
+    get(first);
+    CompletableFuture<Grant> second = ann.lock(path).cached().acquireAsync();
 
     get(first).close();
 
@@ -200,13 +208,11 @@ class CachedLockTest extends LockTestBase {
     Grant released = warm(ann.lock(path).cached());
 
     assertThat(released.isHeld()).isFalse();
-    assertThat(released.isSuperseded()).isFalse();
     assertThatThrownBy(() -> ann.client().multi(released.guard()))
         .isInstanceOf(GrantLostException.class);
 
     Grant next = ann.lock(path).cached().acquire(LONG);
     ann.client().multi(next.guard());
-    assertThat(released.isSuperseded()).isTrue();
     assertThat(released.isHeld()).isFalse();
   }
 
@@ -218,7 +224,7 @@ class CachedLockTest extends LockTestBase {
     DistributedLock lock = recipes("ann").lock(path).cached();
     Grant earlier = warm(lock);
     Grant later = lock.acquire(LONG);
-    assertThat(later.fencingToken()).isEqualTo(earlier.fencingToken());
+    assertThat(later.fencingToken()).isGreaterThan(earlier.fencingToken());
 
     transactions.run(later, connection -> {});
 
@@ -307,7 +313,7 @@ class CachedLockTest extends LockTestBase {
     Grant grant = lock.acquire(LONG);
     await("a busy holder", () -> !lock.holder().orElseThrow().idle());
     grant.close();
-    assertThat(lock.call(LONG, Grant::fencingToken)).isEqualTo(token);
+    assertThat(lock.call(LONG, Grant::fencingToken)).isGreaterThan(token);
   }
 
   @Test
@@ -319,8 +325,8 @@ class CachedLockTest extends LockTestBase {
     assertMeasured(
         false,
         () -> {
-          assertThat(lock.call(LONG, Grant::fencingToken)).isEqualTo(token);
-          ensemble.advance(KeptZnode.TICK.dividedBy(2));
+          assertThat(lock.call(LONG, Grant::fencingToken)).isGreaterThan(token);
+          ensemble.advance(Duration.ofMillis(500));
           return lock.holder().orElseThrow().idle();
         });
   }
@@ -347,7 +353,7 @@ class CachedLockTest extends LockTestBase {
     Quorate ann = recipes("ann");
     WeakReference<String> used = warmAndForget(ann, path);
 
-    ensemble.advance(KeptZnode.IDLE_MAX.plus(KeptZnode.TICK));
+    ensemble.advance(Duration.ofSeconds(61));
 
     awaitQueued(ann.client(), 0);
     awaitForgotten(List.of(used));
@@ -361,7 +367,7 @@ class CachedLockTest extends LockTestBase {
     long session = ann.client().sessionId();
     List<CompletableFuture<Grant>> grants = new ArrayList<>();
     List<WeakReference<String>> used = new ArrayList<>();
-    for (int i = 0; i < LockCache.IDLE_LOCKS_MAX + 50; i++) {
+    for (int i = 0; i < LocalQueues.IDLE_LOCKS_MAX + 50; i++) {
       String name = path + i;
       used.add(new WeakReference<>(name));
       grants.add(ann.lock(name).cached().acquireAsync());
@@ -373,11 +379,11 @@ class CachedLockTest extends LockTestBase {
 
     await(
         "the limit",
-        () -> withoutAliases(ann.client().ephemerals()).size() == LockCache.IDLE_LOCKS_MAX);
+        () -> withoutAliases(ann.client().ephemerals()).size() == LocalQueues.IDLE_LOCKS_MAX);
     assertThat(withoutAliases(ann.client().children(path + (grants.size() - 1)).names()))
         .hasSize(1);
 
-    ensemble.advance(KeptZnode.IDLE_MAX.plus(KeptZnode.TICK));
+    ensemble.advance(Duration.ofSeconds(61));
     await("no znode", () -> ann.client().ephemerals().isEmpty());
     await(
         "no watch",
@@ -450,7 +456,7 @@ class CachedLockTest extends LockTestBase {
   void lockDelay_doesNotApplyWhenTheCacheYields() throws InterruptedException {
     Duration delay = Duration.ofDays(1);
     DistributedLock lock = recipes("ann").lock(path).lockDelay(delay).cached();
-    assertThat(warm(lock).fencingToken()).isEqualTo(warm(lock).fencingToken());
+    warm(lock);
 
     assertThat(recipes("bob").lock(path).lockDelay(delay).acquire(LONG).isHeld()).isTrue();
   }

@@ -10,8 +10,12 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.CountMismatchException;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
-import io.quorate.recipes.internal.Decision;
-import io.quorate.recipes.internal.QueueView;
+import io.quorate.recipes.internal.lock.Decision;
+import io.quorate.recipes.internal.lock.Ephemeral;
+import io.quorate.recipes.internal.lock.Listing;
+import io.quorate.recipes.internal.lock.PermitPolicy;
+import io.quorate.recipes.internal.lock.RequestNames;
+import io.quorate.recipes.internal.lock.StoredLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -275,21 +279,20 @@ class DistributedSemaphoreTest extends LockTestBase {
   void waiters_watchOneZnodeEach_andOnlyTheFrontTheDirectory() {
     List<String> names = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
-      names.add(PermitQueue.prefix(1) + String.format("%010d", i));
+      names.add(RequestNames.permits(1) + String.format("%010d", i));
     }
     int atTheFront = 0;
     for (int i = 8; i < 100; i++) {
-      QueueView queue =
-          new QueueView(
-              QueueView.of(names, names.get(i), PermitQueue::labelOf).contenders(),
-              i,
-              List.of(),
+      Listing listing =
+          new Listing(
+              names,
               new Znode(
-                  PermitQueue.StoredLimit.of(8).bytes(),
-                  new ZnodeStat(1, 1, 1, 0, 0, 0, 0, 0, 0, 1, 100),
-                  1),
+                  StoredLimit.of(8).bytes(), new ZnodeStat(1, 1, 1, 0, 0, 0, 0, 0, 0, 1, 100), 1),
               false);
-      Decision decision = new PermitQueue("/x", 1, 8).decide(queue);
+      Decision decision =
+          get(
+              new PermitPolicy("/x", 1, 8)
+                  .decide(listing, new Ephemeral("/x/" + names.get(i), 1, 1)));
       assertThat(decision).isInstanceOf(Decision.Wait.class);
       String watched = ((Decision.Wait) decision).name();
       if (watched.isEmpty()) {

@@ -14,6 +14,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.LockRequest;
+import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.leader.Participant;
 import java.time.Duration;
@@ -78,7 +79,8 @@ class OneQueueTest extends LockTestBase {
     QuorateClient client = client("a");
     Quorate quorate = Quorate.on(client);
     Created theirs = foreign(client, "x-72057594037927936-");
-    Logger logger = (Logger) LoggerFactory.getLogger("io.quorate.recipes.internal.QueueWarnings");
+    Logger logger =
+        (Logger) LoggerFactory.getLogger("io.quorate.recipes.internal.lock.QueueWarnings");
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
     logger.addAppender(log);
@@ -134,7 +136,7 @@ class OneQueueTest extends LockTestBase {
     assertThat(waiter).isNotDone();
     reader.close();
     get(waiter).close();
-    assertThat(all(other)).noneMatch(LockQueue::isAlias);
+    assertThat(all(other)).noneMatch(RequestNames::isAlias);
   }
 
   @Test

@@ -10,10 +10,8 @@ import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.WaitTimeoutException;
-import io.quorate.recipes.internal.Decision;
-import io.quorate.recipes.internal.Ephemeral;
-import io.quorate.recipes.internal.QueuePolicy;
-import io.quorate.recipes.internal.QueueView;
+import io.quorate.recipes.internal.lock.LockQueue;
+import io.quorate.recipes.internal.lock.QueueEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -147,14 +145,11 @@ class ReadWriteLockTest extends LockTestBase {
       names.add((i < 10 ? "write-" : "read-") + String.format("%010d", i));
     }
     Map<String, Integer> watched = new TreeMap<>();
-    for (String name : names) {
-      QueueView queue = QueueView.of(names, name, QueueView.labels("read-", "write-"));
-      Decision decision =
-          name.startsWith("read-")
-              ? DistributedReadWriteLock.read(queue)
-              : QueuePolicy.FIRST.decide(queue, new Ephemeral("/x/" + name, 1, 1)).join();
-      if (decision instanceof Decision.Wait wait) {
-        watched.merge(wait.name(), 1, Integer::sum);
+    LockQueue queue = LockQueue.of(names);
+    for (QueueEntry request : queue.requests()) {
+      QueueEntry blocker = queue.blockerOf(request);
+      if (blocker != null) {
+        watched.merge(blocker.name(), 1, Integer::sum);
       }
     }
 
@@ -173,7 +168,7 @@ class ReadWriteLockTest extends LockTestBase {
     for (int i = 0; i < 10; i++) {
       stream.add(lock.readLock().acquireAsync(LONG));
     }
-    awaitQueued(client, 12);
+    awaitQueued(client, 9);
 
     assertThat(stream).noneMatch(CompletableFuture::isDone);
     reader.close();

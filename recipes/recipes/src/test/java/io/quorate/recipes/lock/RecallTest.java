@@ -10,10 +10,10 @@ import io.quorate.client.QuorateClient;
 import io.quorate.data.Acl;
 import io.quorate.data.Identity;
 import io.quorate.data.ZnodePath;
-import io.quorate.recipes.Contender;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.LockHolder;
+import io.quorate.recipes.internal.lock.LockQueue;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -120,15 +120,13 @@ class RecallTest extends LockTestBase {
 
   @Test
   void placesThatMayBeOut_areThoseWithinTheLimit() {
-    List<Contender> places =
-        List.of(
-            new Contender("permits-2-0000000001", "permits-2-", 1),
-            new Contender("permits-1-0000000002", "permits-1-", 2),
-            new Contender("permits-1-0000000003", "permits-1-", 3));
+    LockQueue queue =
+        LockQueue.of(
+            List.of("permits-2-0000000001", "permits-1-0000000002", "permits-1-0000000003"));
 
-    assertThat(PermitQueue.within(places, 4)).hasSize(3);
-    assertThat(PermitQueue.within(places, 3)).hasSize(2);
-    assertThat(PermitQueue.within(places, 1)).isEmpty();
+    assertThat(queue.withLimit(4).holders()).hasSize(3);
+    assertThat(queue.withLimit(3).holders()).hasSize(2);
+    assertThat(queue.withLimit(1).holders()).isEmpty();
   }
 
   @Test

@@ -16,7 +16,7 @@ import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.internal.EnsembleFixture;
-import io.quorate.recipes.lock.LockQueue;
+import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.server.faults.FaultProxy;
 import io.quorate.server.faults.FaultProxy.Fault;
 import io.quorate.server.faults.FaultProxy.Verb;
@@ -233,7 +233,7 @@ abstract class RecipeContract extends EnsembleFixture {
       // An alias has the czxid of its request, which sorts before it. It counts if it is left
       // alone.
       boolean isCounted =
-          LockQueue.isAlias(ZnodePath.name(where)) && found.containsValue(stat.czxid());
+          RequestNames.isAlias(ZnodePath.name(where)) && found.containsValue(stat.czxid());
       if (counts(where, stat) && !isCounted) {
         found.put(where, stat.czxid());
       }

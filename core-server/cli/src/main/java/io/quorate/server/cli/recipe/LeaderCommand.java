@@ -1,8 +1,8 @@
 package io.quorate.server.cli.recipe;
 
 import io.quorate.recipes.LockRequest;
+import io.quorate.recipes.internal.lock.Holders;
 import io.quorate.recipes.leader.Participant;
-import io.quorate.recipes.lock.LockQueue;
 import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
@@ -71,7 +71,7 @@ public record LeaderCommand(QuorateCommand quorate) {
         quorate.client.connect(),
         root,
         RecipeSearch.Among.LOCKS,
-        (tree, path) -> election(path, LockQueue.describe(tree, path)));
+        (tree, path) -> election(path, Holders.describe(tree, path)));
   }
 
   private static Optional<Election> election(String path, List<LockRequest> requests) {

@@ -3,7 +3,8 @@ package io.quorate.server.cli.recipe;
 import io.quorate.Quorate;
 import io.quorate.recipes.LockRequest;
 import io.quorate.recipes.ZnodeReader;
-import io.quorate.recipes.lock.LockQueue;
+import io.quorate.recipes.internal.lock.Holders;
+import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
@@ -52,7 +53,7 @@ public final class LocksCommand implements Callable<Integer> {
       int waiters,
       List<String> warnings) {
     static Optional<Lock> at(ZnodeReader tree, String path) {
-      List<LockRequest> requests = LockQueue.describe(tree, path);
+      List<LockRequest> requests = Holders.describe(tree, path);
       if (requests.isEmpty()) {
         return Optional.empty();
       }

@@ -6,7 +6,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.internal.RemoteTree;
-import io.quorate.recipes.lock.LockQueue;
+import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.server.cli.io.CommandFailure;
 import io.quorate.server.cli.io.Display;
 import io.quorate.server.cli.io.ExitCodes;
@@ -68,7 +68,7 @@ record RecipeSearch<T>(String root, boolean exists, List<T> found, List<String> 
     try {
       for (String next = walk.next(); next != null; next = walk.next()) {
         boolean isRequest =
-            among == Among.LOCKS && !next.equals(root) && LockQueue.isRequest(ZnodePath.name(next));
+            among == Among.LOCKS && !next.equals(root) && LockQueue.isEntry(ZnodePath.name(next));
         String path = isRequest ? ZnodePath.parent(next) : next;
         boolean isCandidate =
             switch (among) {

@@ -1,12 +1,9 @@
 package io.quorate.server.cli.recipe;
 
 import io.quorate.Quorate;
-import io.quorate.client.QuorateClient;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.LockRequest;
-import io.quorate.recipes.internal.RemoteTree;
-import io.quorate.recipes.lock.LockQueue;
 import io.quorate.server.cli.command.KeepsData;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.command.Traits;
@@ -35,8 +32,6 @@ import picocli.CommandLine.Parameters;
 @Traits(group = Traits.Group.LOCKS)
 @KeepsData
 public final class WhoCommand implements Callable<Integer> {
-  private static final int BLOCKERS_EXAMINED = 100;
-  private static final int BLOCKERS_SHOWN = 10;
 
   private final QuorateCommand quorate;
 
@@ -80,7 +75,6 @@ public final class WhoCommand implements Callable<Integer> {
   }
 
   /**
-   * @param blockers persistent children for which later requests wait
    * @param below the locks below the path. They are searched only if it has no requests itself
    */
   record Requests(
@@ -88,7 +82,6 @@ public final class WhoCommand implements Callable<Integer> {
       boolean exists,
       List<Request> requests,
       List<String> warnings,
-      List<String> blockers,
       List<LocksCommand.Lock> below,
       List<String> unreadable)
       implements Display.View {
@@ -103,21 +96,10 @@ public final class WhoCommand implements Callable<Integer> {
       } else if (!below.isEmpty() || !unreadable.isEmpty()) {
         lines.add(path + " has no requests of its own. Below it:");
         lines.addAll(new LocksCommand.Locks(below, unreadable).lines());
-      } else if (blockers.isEmpty()) {
+      } else {
         lines.add("Nobody holds or waits for " + path + ".");
       }
       warnings.forEach(warning -> lines.add("Warning: " + warning));
-      if (!blockers.isEmpty()) {
-        lines.add(
-            "Warning: These persistent children end in ten digits. Until it is deleted, each one"
-                + " blocks all requests with a higher number:");
-        blockers.stream()
-            .limit(BLOCKERS_SHOWN)
-            .forEach(child -> lines.add("  " + TextTable.printable(child)));
-        if (blockers.size() > BLOCKERS_SHOWN) {
-          lines.add("  and more");
-        }
-      }
       return lines;
     }
   }
@@ -130,7 +112,6 @@ public final class WhoCommand implements Callable<Integer> {
 
   private Requests read() throws InterruptedException {
     Quorate recipes = quorate.recipes();
-    QuorateClient client = recipes.client();
     List<LockRequest> found = recipes.requests(path);
     RecipeSearch<LocksCommand.Lock> search =
         found.isEmpty()
@@ -145,8 +126,6 @@ public final class WhoCommand implements Callable<Integer> {
             .filter(text -> !text.isEmpty())
             .distinct()
             .toList(),
-        client.join(
-            RemoteTree.read(client, tree -> LockQueue.blockers(tree, path, BLOCKERS_EXAMINED))),
         search.found(),
         search.unreadable());
   }

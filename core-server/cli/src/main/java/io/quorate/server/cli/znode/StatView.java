@@ -3,7 +3,7 @@ package io.quorate.server.cli.znode;
 import io.quorate.data.ZnodePath;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
-import io.quorate.recipes.lock.LockQueue;
+import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.server.cli.command.QuorateCommand;
 import io.quorate.server.cli.io.Display;
 import java.time.Instant;
@@ -46,7 +46,9 @@ record StatView(
         stat.dataLength(),
         stat.numChildren(),
         stat.expiresAtMillis() == 0 ? "" : Instant.ofEpochMilli(stat.expiresAtMillis()).toString(),
-        LockQueue.Request.parse(ZnodePath.name(path)) == null ? "" : Long.toString(stat.czxid()));
+        stat.ephemeralOwner() != 0 && LockQueue.isEntry(ZnodePath.name(path))
+            ? Long.toString(stat.czxid())
+            : "");
   }
 
   @Override

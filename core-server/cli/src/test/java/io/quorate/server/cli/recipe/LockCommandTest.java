@@ -8,7 +8,7 @@ import io.quorate.client.NoNodeException;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
 import io.quorate.data.ZnodePath;
-import io.quorate.recipes.lock.LockQueue;
+import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.server.cli.CommandRun;
 import io.quorate.server.cli.io.ExitCodes;
 import io.quorate.server.cli.supervision.Watchdog;
@@ -89,7 +89,7 @@ class LockCommandTest {
   private List<String> names() {
     try {
       return client.children(path).names().stream()
-          .filter(name -> !LockQueue.isAlias(name))
+          .filter(name -> !RequestNames.isAlias(name))
           .toList();
     } catch (NoNodeException e) {
       return List.of();

@@ -1,0 +1,178 @@
+package io.quorate.recipes.internal.lock;
+
+import io.quorate.client.Deadline;
+import io.quorate.client.Op;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.Subscription;
+import io.quorate.recipes.Grant;
+import io.quorate.recipes.GrantLoss;
+import io.quorate.recipes.internal.RecipeMeters;
+import io.quorate.recipes.internal.Waits;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/** The part of a grant that ends once, by a release or by a loss, and calls the listeners. */
+public abstract class AbstractGrant implements Grant {
+  final QuorateClient client;
+  final Ephemeral node;
+  final RecipeMeters meters;
+  final CompletableFuture<GrantLoss> lost = new CompletableFuture<>();
+  final CompletableFuture<Void> recalled = new CompletableFuture<>();
+  private final String path;
+  private final long token;
+  private final AtomicBoolean over = new AtomicBoolean();
+  private final Queue<Subscription> untilOver = new ConcurrentLinkedQueue<>();
+
+  /** Whether the owner has called a method that releases this grant. */
+  private volatile boolean givenBack;
+
+  private volatile boolean metered;
+
+  /**
+   * @param client a view on the I/O thread
+   */
+  AbstractGrant(
+      QuorateClient client, String path, Ephemeral node, long token, RecipeMeters meters) {
+    this.client = client;
+    this.path = path;
+    this.node = node;
+    this.token = token;
+    this.meters = meters;
+  }
+
+  /** Returns {@link #safeUntil} for a grant that is not over. */
+  abstract Deadline deadline();
+
+  /**
+   * Gives back what this grant held, after it has ended. Idempotent. The future can complete on the
+   * I/O thread.
+   */
+  abstract CompletableFuture<Void> giveBack();
+
+  /**
+   * Counts this grant in the meters until it ends.
+   *
+   * @param listed whether it is also among the {@link HeldGrants}
+   */
+  final void track(boolean listed) {
+    metered = true;
+    closeAtEnd(meters.held());
+    if (listed) {
+      closeAtEnd(HeldGrants.of(client).add(this, lost));
+    }
+  }
+
+  /** Closes something when the grant ends, or now if it is over. */
+  public final void closeAtEnd(Subscription subscription) {
+    untilOver.add(subscription);
+    if (over.get()) {
+      closeAll();
+    }
+  }
+
+  private void closeAll() {
+    for (Subscription next = untilOver.poll(); next != null; next = untilOver.poll()) {
+      next.close();
+    }
+  }
+
+  /** Returns whether this call ended the grant. */
+  final boolean end() {
+    boolean first = over.compareAndSet(false, true);
+    if (first) {
+      closeAll();
+    }
+    return first;
+  }
+
+  /** Reports the loss of a grant that the caller has just ended. */
+  final void reportLoss(GrantLoss.Cause cause, String reason) {
+    if (metered) {
+      meters.lost();
+    }
+    lost.complete(new GrantLoss(path, cause, token, reason));
+  }
+
+  final boolean isOver() {
+    return over.get();
+  }
+
+  /** Releases the grant. The future can complete on the I/O thread. */
+  final CompletableFuture<Void> release() {
+    givenBack = true;
+    end();
+    return giveBack();
+  }
+
+  @Override
+  public final CompletableFuture<Void> releaseAsync() {
+    CompletableFuture<Void> released = release().copy();
+    return released.isDone() ? released : Waits.forCaller(client, released, done -> {});
+  }
+
+  @Override
+  public final void close() {
+    Waits.forEnsemble(client, release());
+  }
+
+  /** Returns the znode whose end is the end of the grant. */
+  public final Ephemeral node() {
+    return node;
+  }
+
+  @Override
+  public final String path() {
+    return path;
+  }
+
+  @Override
+  public final long fencingToken() {
+    return token;
+  }
+
+  @Override
+  public final Deadline safeUntil() {
+    // Read first, because the client could get a new session after the check.
+    Deadline deadline = deadline();
+    return isOver() || client.sessionId() != node.sessionId()
+        ? Deadline.after(Duration.ZERO, client.spi()::nanoTime)
+        : deadline;
+  }
+
+  @Override
+  public final boolean isHeld() {
+    return !safeUntil().hasPassed();
+  }
+
+  @Override
+  public final Grant onLost(Consumer<GrantLoss> listener) {
+    var unused = lost.thenAccept(loss -> tell("onLost", () -> listener.accept(loss)));
+    return this;
+  }
+
+  @Override
+  public final Grant onRecall(Runnable listener) {
+    var unused = recalled.thenRun(() -> tell("onRecall", listener));
+    return this;
+  }
+
+  /** Calls a listener on an executor of its own, so that it delays no other listener. */
+  private void tell(String what, Runnable listener) {
+    client.spi().newCallbackExecutor(what + " of " + node.path()).execute(listener);
+  }
+
+  @Override
+  public Op guard() {
+    // The znode can outlive its release, for example until a lost session has expired.
+    return givenBack ? node.failingGuard() : node.guard();
+  }
+
+  @Override
+  public final String toString() {
+    return "Grant(%s, token %s, %s)".formatted(node.path(), token, isHeld() ? "held" : "over");
+  }
+}

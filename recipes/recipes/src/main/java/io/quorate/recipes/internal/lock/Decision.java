@@ -1,0 +1,43 @@
+package io.quorate.recipes.internal.lock;
+
+import io.quorate.client.Op;
+import java.time.Duration;
+import java.util.List;
+
+/** What a {@link QueuePolicy} decides about a request in a queue. */
+public sealed interface Decision {
+  /** Grants the request, together with these operations. */
+  static Decision grant(List<Op> ops) {
+    return new Granted(ops, List.of(), false);
+  }
+
+  static Decision grant() {
+    return grant(List.of());
+  }
+
+  /** Decides again when the child with this name changes. */
+  static Decision waitFor(String name) {
+    return new Wait(name, Duration.ZERO);
+  }
+
+  /**
+   * The request is granted.
+   *
+   * @param ops take effect together with the grant. If one of them fails because another client was
+   *     faster, the policy decides again
+   * @param atRelease take effect together with the release
+   * @param wakesNext whether the grant writes to its znode, because the next request may watch it
+   */
+  record Granted(List<Op> ops, List<Op> atRelease, boolean wakesNext) implements Decision {}
+
+  /**
+   * The request waits.
+   *
+   * @param name the child that has to change; empty for the directory
+   * @param atLeast how long the request waits even if its timeout is shorter
+   */
+  record Wait(String name, Duration atLeast) implements Decision {}
+
+  /** The request fails. */
+  record Refused(RuntimeException reason) implements Decision {}
+}

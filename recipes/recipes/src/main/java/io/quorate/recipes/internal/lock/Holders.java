@@ -1,0 +1,184 @@
+package io.quorate.recipes.internal.lock;
+
+import io.quorate.client.Op;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.Znode;
+import io.quorate.data.ZnodePath;
+import io.quorate.recipes.LockHolder;
+import io.quorate.recipes.LockRequest;
+import io.quorate.recipes.ZnodeReader;
+import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.RemoteTree;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** Reads the clients behind the requests of a {@link LockQueue}, and asks them to release. */
+public record Holders(QuorateClient client, String path) {
+  static final String THIS_CLIENT =
+      ", which is this client itself, in another thread or an enclosing call";
+
+  /** How often a read begins again if all the clients that it chose have just left. */
+  private static final int ATTEMPTS = 8;
+
+  /** Chooses the holders of the lock or the leadership, but not those of permits. */
+  public static List<QueueEntry> ofLock(LockQueue queue) {
+    return queue.holders().stream().filter(each -> each.type() != RequestType.PERMITS).toList();
+  }
+
+  /** Reads all requests with their clients, in their order. Leaves out clients that have left. */
+  public static List<LockRequest> describe(ZnodeReader tree, String path) {
+    LockQueue queue = LockQueue.inspect(tree, path);
+    Set<QueueEntry> holders = Set.copyOf(queue.holders());
+    Map<RequestType, String> warnings = queue.warningsByType();
+    List<QueueEntry> requests = queue.requests();
+    Set<List<?>> counted = new HashSet<>();
+    ArrayDeque<LockRequest> found = new ArrayDeque<>();
+    for (int i = requests.size() - 1; i >= 0; i--) {
+      QueueEntry request = requests.get(i);
+      Znode znode = tree.get(ZnodePath.child(path, request.name()));
+      boolean holds = holders.contains(request);
+      if (znode != null && (holds || znode.stat().ephemeralOwner() != 0)) {
+        LockHolder client = LockHolder.of(znode);
+        // A window keeps the count only in its newest request, and only while that one waits.
+        boolean hasCount =
+            counted.add(List.of(client.sessionId(), request.kind()))
+                && (!holds || request.type() == RequestType.LOCK);
+        found.addFirst(
+            new LockRequest(
+                request.description(),
+                holds,
+                hasCount ? client : withoutCount(client),
+                request.type().library(),
+                warnings.getOrDefault(request.type(), "")));
+      }
+    }
+    return List.copyOf(found);
+  }
+
+  private static LockHolder withoutCount(LockHolder it) {
+    return new LockHolder(
+        it.clientName(), it.sessionId(), it.fencingToken(), it.sinceMillis(), 0, it.idle());
+  }
+
+  /** Returns the first holder that matches; empty if there is none. */
+  public CompletableFuture<Optional<LockHolder>> first(Predicate<QueueEntry> matches) {
+    return read(queue -> queue.holders().stream().filter(matches).limit(1).toList())
+        .thenApply(all -> all.stream().findFirst());
+  }
+
+  /** Returns the clients of the chosen requests. Leaves out clients that have left. */
+  public CompletableFuture<List<LockHolder>> read(Function<LockQueue, List<QueueEntry>> choice) {
+    return each(choice, (child, znode) -> CompletableFuture.completedFuture(null), ATTEMPTS);
+  }
+
+  /**
+   * Asks clients to release what they hold, by writing the data of their znodes again. A holder
+   * watches its znode anyway.
+   *
+   * @return the clients that were asked, in the order of the queue
+   */
+  public CompletableFuture<List<LockHolder>> recall(Function<LockQueue, List<QueueEntry>> choice) {
+    // One attempt, because the next holder is not the one that the caller wanted to ask.
+    return each(
+        choice,
+        (child, znode) ->
+            client.multiAsync(
+                Op.checkCzxid(child, znode.stat().czxid()), Op.set(child, znode.data())),
+        1);
+  }
+
+  /**
+   * @param action does something with the path and the znode of a request
+   */
+  private CompletableFuture<List<LockHolder>> each(
+      Function<LockQueue, List<QueueEntry>> choice,
+      BiFunction<String, Znode, CompletableFuture<?>> action,
+      int attempts) {
+    return LockQueue.read(client, path)
+        .thenCompose(
+            queue -> Futures.all(choice.apply(queue).stream().map(it -> one(it, action)).toList()))
+        .thenCompose(
+            chosen -> {
+              List<LockHolder> found = chosen.stream().flatMap(Optional::stream).toList();
+              return found.isEmpty() && !chosen.isEmpty() && attempts > 1
+                  ? each(choice, action, attempts - 1)
+                  : CompletableFuture.completedFuture(found);
+            });
+  }
+
+  private CompletableFuture<Optional<LockHolder>> one(
+      QueueEntry request, BiFunction<String, Znode, CompletableFuture<?>> action) {
+    String child = ZnodePath.child(path, request.name());
+    CompletableFuture<Optional<LockHolder>> found =
+        client
+            .getAsync(child)
+            .thenCompose(
+                znode ->
+                    action
+                        .apply(child, znode)
+                        .thenApply(done -> Optional.of(LockHolder.of(znode))));
+    return Futures.orIfGone(found, Optional.empty());
+  }
+
+  /**
+   * Describes why a request was not granted.
+   *
+   * @param ahead the entries that were last seen before it. If the first one is still a request,
+   *     this takes only one read
+   */
+  CompletableFuture<String> explain(List<QueueEntry> ahead) {
+    if (ahead.isEmpty() || !ahead.get(0).isRequest()) {
+      return explain();
+    }
+    String others =
+        ahead.size() == 1 ? "" : ", with " + (ahead.size() - 1) + " more before in the queue";
+    return one(ahead.get(0), (child, znode) -> CompletableFuture.completedFuture(null))
+        .thenCompose(
+            first ->
+                first
+                    .filter(holder -> holder.sessionId() != 0)
+                    .map(holder -> CompletableFuture.completedFuture(heldBy(holder) + others))
+                    .orElseGet(this::explain));
+  }
+
+  /** Describes who holds the path, or why nobody can have it now. */
+  public CompletableFuture<String> explain() {
+    return RemoteTree.read(
+        client,
+        tree -> {
+          LockQueue queue = LockQueue.inspect(tree, path);
+          return queue.holders().stream()
+              .findFirst()
+              .map(holder -> tree.get(ZnodePath.child(path, holder.name())))
+              .map(znode -> heldBy(LockHolder.of(znode)))
+              .or(() -> queue.placeholders().stream().findFirst().map(this::waitsFor))
+              .orElse("its holder has just released it");
+        });
+  }
+
+  private String waitsFor(QueueEntry placeholder) {
+    return "nobody holds it, but it waits for %s (%s)"
+        .formatted(
+            Objects.requireNonNull(placeholder.placeholder()).description(),
+            ZnodePath.child(path, placeholder.name()));
+  }
+
+  private String heldBy(LockHolder holder) {
+    String text = "held by " + holder;
+    if (holder.sessionId() == client.sessionId()) {
+      return text + THIS_CLIENT;
+    }
+    return holder.clientName().equals(client.clientName())
+        ? text + ", an earlier session of this client, or another client with its name"
+        : text;
+  }
+}

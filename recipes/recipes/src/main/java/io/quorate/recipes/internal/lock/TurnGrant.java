@@ -1,0 +1,34 @@
+package io.quorate.recipes.internal.lock;
+
+import io.quorate.client.Deadline;
+import io.quorate.client.Op;
+import java.util.concurrent.CompletableFuture;
+
+/** One of the grants of a {@link Turn}. It has its own token, its own listeners and its own end. */
+final class TurnGrant extends AbstractGrant {
+  private final Turn turn;
+  private final ZnodeGrant znode;
+
+  TurnGrant(Turn turn, ZnodeGrant znode, long token) {
+    super(znode.client, znode.path(), znode.node, token, znode.meters);
+    this.turn = turn;
+    this.znode = znode;
+  }
+
+  @Override
+  Deadline deadline() {
+    return znode.safeUntil();
+  }
+
+  @Override
+  CompletableFuture<Void> giveBack() {
+    return turn.takeBack(this);
+  }
+
+  /** The servers check only the znode, so it must be gone before the next grant begins. */
+  @Override
+  public Op guard() {
+    turn.endWith(this);
+    return super.guard();
+  }
+}

@@ -1,0 +1,259 @@
+package io.quorate.recipes.internal.lock;
+
+import io.github.resilience4j.retry.Retry;
+import io.quorate.client.Deadline;
+import io.quorate.client.GrantLostException;
+import io.quorate.client.Op;
+import io.quorate.client.OperationException;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.SessionLoss;
+import io.quorate.data.CreateMode;
+import io.quorate.data.ZnodePath;
+import io.quorate.data.Zxid;
+import io.quorate.recipes.Grant;
+import io.quorate.recipes.GrantLoss;
+import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.RecipeMeters;
+import io.quorate.recipes.internal.Retries;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A grant that lasts as long as an ephemeral znode of this client.
+ *
+ * <p>It ends once, by a release or by a loss. Listeners run on the callback executor.
+ */
+public final class ZnodeGrant extends AbstractGrant {
+  private static final Duration WAKE_RETRY = Duration.ofSeconds(1);
+
+  private final List<Op> atRelease;
+  private final OwnZnode presence;
+  private final CompletableFuture<Void> released = new CompletableFuture<>();
+  private final AtomicBoolean removing = new AtomicBoolean();
+  private volatile @Nullable Deadline holdUntil;
+
+  /** While this client replaces the znode, its deletion is no loss. */
+  private volatile boolean moving;
+
+  /**
+   * Creates a grant for an existing znode. Call {@link #begin()} before you pass it on.
+   *
+   * @param path see {@link Grant#path}
+   * @param token the czxid of the znode, or of an earlier one that it replaces
+   * @param holdUntil the end of the grant, see {@link #holdUntil}; null for no end
+   * @param atRelease operations for the transaction that deletes the znode
+   */
+  public ZnodeGrant(
+      QuorateClient client,
+      String path,
+      Ephemeral node,
+      long token,
+      @Nullable Deadline holdUntil,
+      List<Op> atRelease,
+      RecipeMeters meters) {
+    super(client.spi().onIoThread(), path, node, token, meters);
+    this.holdUntil = holdUntil;
+    this.atRelease = List.copyOf(atRelease);
+    this.presence = new OwnZnode(client, node, null, this::onGone);
+    var unused = presence.recalled().thenAccept(recalled::complete);
+  }
+
+  /**
+   * Returns when a grant has to end here that the ensemble takes back after {@code maxHold}. That
+   * is a tenth earlier, like the end of a session, because the ensemble uses the leader's clock.
+   */
+  public static Deadline holdUntil(QuorateClient client, Duration maxHold) {
+    return Deadline.after(maxHold.minus(maxHold.dividedBy(10)), client.spi()::nanoTime);
+  }
+
+  /** Starts to notice the end of the grant. */
+  public void begin() {
+    track(true);
+    watch();
+  }
+
+  /** Starts to notice the end of a request that was just granted. */
+  void takeOver(OwnZnode waiting) {
+    presence.takeOver(waiting);
+    watch();
+  }
+
+  private void watch() {
+    closeAtEnd(presence);
+    closeAtEnd(client.onSessionLost(this::onSessionLost));
+    Deadline hold = holdUntil;
+    if (hold != null) {
+      endAt(hold);
+    }
+    if (client.sessionId() != node.sessionId()) {
+      // The session ended before this listened.
+      loseSession("it ended while this was granted");
+    } else {
+      presence.readSoon();
+    }
+  }
+
+  /** Changes when the grant ends by itself, see {@link #holdUntil}. */
+  public void endAt(Deadline until) {
+    holdUntil = until;
+    Runnable expire =
+        () -> {
+          if (until.equals(holdUntil)) {
+            onHoldExpired();
+          }
+        };
+    closeAtEnd(client.spi().schedule(until.remaining(), expire));
+  }
+
+  /** See {@link OwnZnode#show}. */
+  void show(byte[] data) {
+    presence.show(data);
+  }
+
+  /** Ends the grant by a transaction of its owner, which deletes the znode. */
+  public void endBy(CompletableFuture<?> transaction) {
+    removing.set(true);
+    end();
+    var unused = transaction.whenComplete((done, failure) -> released.complete(null));
+  }
+
+  /**
+   * Writes to the znode in the background, which wakes the request that watches it. If the write is
+   * not permitted, that request waits until the release.
+   */
+  void wakeNext(byte[] data) {
+    if (isOver()) {
+      return;
+    }
+    Retry retry =
+        Retries.withBackoff(
+            client.spi(),
+            WAKE_RETRY,
+            WAKE_RETRY,
+            failure -> !(failure instanceof OperationException));
+    var unused =
+        Retries.run(
+            retry,
+            (pause, task) -> closeAtEnd(client.spi().schedule(pause, task)),
+            () -> presence.rewrite(data));
+  }
+
+  private void onGone() {
+    if (moving) {
+      return;
+    }
+    if (hasExpired()) {
+      // The ensemble deletes the znode then. Its event can arrive before the local timer runs.
+      onHoldExpired();
+    } else {
+      lose(GrantLoss.Cause.ZNODE_DELETED, "somebody deleted " + node.path());
+      if (!removing.get()) {
+        node.aliases().forEach(alias -> new Removal(client, alias, List.of(), () -> {}).begin());
+      }
+    }
+  }
+
+  private void onHoldExpired() {
+    lose(GrantLoss.Cause.HOLD_EXPIRED, node.path() + " was held for the longest time allowed");
+  }
+
+  private void onSessionLost(SessionLoss loss) {
+    if (loss.sessionId() == node.sessionId()) {
+      loseSession(loss.reason());
+    }
+  }
+
+  private void loseSession(String reason) {
+    lose(GrantLoss.Cause.SESSION_LOST, "session " + Zxid.format(node.sessionId()) + ": " + reason);
+  }
+
+  private void lose(GrantLoss.Cause cause, String reason) {
+    if (end()) {
+      if (cause != GrantLoss.Cause.HOLD_EXPIRED) {
+        released.complete(null);
+      }
+      reportLoss(cause, reason);
+    }
+  }
+
+  @Override
+  CompletableFuture<Void> giveBack() {
+    // After the longest time to hold it, the znode is still there for a moment.
+    if (!released.isDone() && removing.compareAndSet(false, true)) {
+      Runnable done = () -> released.complete(null);
+      new Removal(client, node, atRelease, done).begin();
+    }
+    return released;
+  }
+
+  @Override
+  Deadline deadline() {
+    Deadline session = client.safeUntil();
+    Deadline hold = holdUntil;
+    return hold != null && hold.nanoTime() - session.nanoTime() < 0 ? hold : session;
+  }
+
+  /** Returns whether the longest time to hold it has passed. */
+  boolean hasExpired() {
+    Deadline hold = holdUntil;
+    return hold != null && hold.hasPassed();
+  }
+
+  /**
+   * Replaces the znode by another one, in one transaction. This grant is then over, and the result
+   * takes its place, with the same token. If the transaction fails, this grant goes on unless it is
+   * lost. The future completes on the I/O thread. Ending it early releases the result.
+   *
+   * @param prepare gets the new grant before the future completes
+   */
+  public CompletableFuture<ZnodeGrant> moveTo(
+      String newNode, byte @Nullable [] data, Consumer<ZnodeGrant> prepare) {
+    CompletableFuture<ZnodeGrant> moved = new CompletableFuture<>();
+    List<Op> ops = new ArrayList<>();
+    ops.add(guard());
+    ops.add(Op.delete(node.path()));
+    ops.add(Op.create(newNode, data, CreateMode.EPHEMERAL));
+    // Aliases have the czxid of their request, so even those that keep their names are replaced.
+    node.aliases().forEach(alias -> ops.add(Op.delete(alias.path())));
+    for (String alias : RequestNames.aliasesOf(ZnodePath.name(newNode))) {
+      String aliasPath = ZnodePath.child(ZnodePath.parent(newNode), alias);
+      ops.add(Op.create(aliasPath, data, CreateMode.EPHEMERAL));
+    }
+    moving = true;
+    Futures.then(
+        client.spi().withoutRequestTimeout().multiAsync(ops),
+        client.spi().executor(),
+        answer -> onMoved(Ephemeral.of(answer.created(2)), prepare, moved),
+        failure -> {
+          moving = false;
+          presence.read();
+          moved.completeExceptionally(failure);
+        });
+    return moved;
+  }
+
+  private void onMoved(
+      Ephemeral there, Consumer<ZnodeGrant> prepare, CompletableFuture<ZnodeGrant> moved) {
+    long token = fencingToken();
+    ZnodeGrant grant = new ZnodeGrant(client, path(), there, token, holdUntil, atRelease, meters);
+    grant.begin();
+    if (!end()) {
+      // It was released or lost in the meantime, which did not delete the new znode.
+      grant.close();
+      moved.completeExceptionally(
+          new GrantLostException(
+              node.path() + " was released or lost while it moved", node.path(), 0, token, 0));
+      return;
+    }
+    released.complete(null);
+    prepare.accept(grant);
+    if (!moved.complete(grant)) {
+      grant.close();
+    }
+  }
+}
