@@ -117,7 +117,7 @@ class RequestCountsTest extends EnsembleFixture {
   void handOver_needsNoRequest_alsoIfOthersWereAhead() throws Exception {
     DistributedLock lock = Quorate.on(client("others")).lock(path);
     Grant first = lock.acquire();
-    CompletableFuture<Grant> second = lock.acquireAsync();
+    CompletableFuture<Grant> second = Quorate.on(client("second")).lock(path).acquireAsync();
     awaitQueued(2);
     CompletableFuture<Grant> third = waiting(counted.lock(path));
     first.close();
@@ -199,7 +199,7 @@ class RequestCountsTest extends EnsembleFixture {
   void predecessorThatGivesUp_isNoRelease() throws Exception {
     DistributedLock lock = Quorate.on(client("others")).lock(path);
     Grant first = lock.acquire();
-    CompletableFuture<Grant> second = lock.acquireAsync();
+    CompletableFuture<Grant> second = Quorate.on(client("second")).lock(path).acquireAsync();
     awaitQueued(2);
     CompletableFuture<Grant> third = waiting(counted.lock(path));
     long reads = proxy.reads();

@@ -1,7 +1,7 @@
 package io.quorate.spring;
 
 import io.quorate.data.ZnodePath;
-import io.quorate.recipes.internal.LockKeys;
+import io.quorate.recipes.internal.lock.LockKeys;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;

@@ -87,7 +87,7 @@ final class Settlement {
       throws InterruptedException {
     try {
       return client.children(path, Consistency.LINEARIZABLE).names().stream()
-          .filter(name -> !name.equals("held"))
+          .filter(name -> !name.startsWith("~delay."))
           .toList();
     } catch (NoNodeException e) {
       return List.of();

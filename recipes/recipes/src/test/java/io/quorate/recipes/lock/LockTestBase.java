@@ -30,11 +30,7 @@ abstract class LockTestBase extends EnsembleFixture {
   void awaitQueued(QuorateClient client, int count) {
     ensemble.await(
         count + " in the queue",
-        () ->
-            names(client).stream()
-                    .filter(name -> !name.startsWith(".") && !name.startsWith("~"))
-                    .count()
-                == count);
+        () -> names(client).stream().filter(name -> !name.startsWith(".")).count() == count);
   }
 
   /** Returns the current zxid, for counting log entries. The call itself adds entries too. */

@@ -427,7 +427,7 @@ class LockTrapsTest extends LockTestBase {
   private boolean markerExpires(QuorateClient client) {
     try {
       return client
-          .exists(ZnodePath.child(path, "held"))
+          .exists(ZnodePath.child(path, "~delay.60000_0000000000"))
           .filter(stat -> stat.expiresAtMillis() != 0)
           .isPresent();
     } catch (InterruptedException e) {
@@ -462,7 +462,7 @@ class LockTrapsTest extends LockTestBase {
 
     assertThatThrownBy(() -> recipes("b").lock(path).lockDelay(delay).acquire(Duration.ZERO))
         .isInstanceOf(WaitTimeoutException.class)
-        .hasMessageContaining("waits for " + path + "/held");
+        .hasMessageContaining("waits for the lock delay");
     held.close();
   }
 
@@ -756,7 +756,6 @@ class LockTrapsTest extends LockTestBase {
     QuorateClient client = client(ensemble.clientBuilder("metered").meters(registry));
     Grant grant = Quorate.on(client).lock(path).acquire(LONG);
     CompletableFuture<Grant> waiting = Quorate.on(client).lock(path).acquireAsync(LONG);
-    awaitQueued(client, 2);
 
     assertThat(registry.get("quorate.recipes.held").longTaskTimer().activeTasks()).isEqualTo(1);
     await(

@@ -1,6 +1,7 @@
-package io.quorate.recipes.internal;
+package io.quorate.recipes.internal.lock;
 
 import io.quorate.data.ZnodePath;
+import io.quorate.recipes.internal.RecipePaths;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -64,12 +65,9 @@ public final class LockKeys {
       name = name.substring(0, CHARS_BEFORE_HASH) + "%%" + RecipePaths.sha256(name);
     }
     int last = name.length() - 1;
-    return isReserved(name) ? name.substring(0, last) + escape(name.charAt(last)) : name;
-  }
-
-  private static boolean isReserved(String name) {
-    String label = SequentialNames.prefix(name);
-    return label != null && (RequestType.isKnown(label) || label.startsWith(RequestNames.PERMITS));
+    return RequestNames.isReserved(name)
+        ? name.substring(0, last) + escape(name.charAt(last))
+        : name;
   }
 
   /** Escapes UTF-16 code units, because UTF-8 cannot represent an unpaired surrogate. */

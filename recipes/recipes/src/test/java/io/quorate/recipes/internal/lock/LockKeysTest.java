@@ -1,8 +1,9 @@
-package io.quorate.recipes.internal;
+package io.quorate.recipes.internal.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.recipes.internal.RecipePaths;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
