@@ -114,7 +114,7 @@ class LeaderTrapsTest extends EnsembleFixture {
     ensemble.await(
         "the delay to run",
         () ->
-            get(client.existsAsync(path + "/held"))
+            get(client.existsAsync(path + "/~delay.60000_0000000000"))
                 .filter(stat -> stat.expiresAtMillis() != 0)
                 .isPresent());
     ensemble.advance(Duration.ofSeconds(50));
