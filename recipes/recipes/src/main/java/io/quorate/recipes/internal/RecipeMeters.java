@@ -27,7 +27,7 @@ public final class RecipeMeters {
 
   /**
    * @param recipe one word: lock, semaphore, leader, config, queue, discovery, value, ids, cache,
-   *     group, partitioner; or two: persistent-node, lock-cache
+   *     group, partitioner; or two: persistent-node, queue-line
    */
   public RecipeMeters(MeterRegistry registry, String recipe) {
     this.registry = registry;
