@@ -56,7 +56,14 @@ final class ClientCore {
       @Nullable Executor executor) {}
 
   final Paths paths;
+  final LongSupplier platformClock;
+
+  /** The time of the platform at which {@link #clock} was 0. */
+  final long originNanos;
+
+  /** Starts at 0, so the session can compare times directly. No reading may leave the client. */
   final LongSupplier clock;
+
   final SessionIo io;
   final String clientName;
   private final Settings settings;
@@ -119,7 +126,9 @@ final class ClientCore {
     this.servers = String.join(", ", settings.session().servers()) + ": not reached yet";
     this.sessionTimeout = Duration.ofMillis(settings.session().timeoutMillis());
     this.io = platform.io();
-    this.clock = platform.clock();
+    this.platformClock = platform.clock();
+    this.originNanos = platformClock.getAsLong();
+    this.clock = () -> platformClock.getAsLong() - originNanos;
     this.disconnectedNanos = clock.getAsLong();
     this.random = platform.random();
     MeterRegistry given = settings.meters();
@@ -221,7 +230,7 @@ final class ClientCore {
 
   void close() {
     if (closeBegun.compareAndSet(false, true)) {
-      long deadline = Deadline.after(settings.requestTimeout(), clock).nanoTime();
+      long deadline = Deadline.after(settings.requestTimeout(), clock).atNanos();
       if (!driver.submit(new SessionInput.Close(deadline))) {
         closed.countDown();
       }

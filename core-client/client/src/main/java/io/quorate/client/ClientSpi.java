@@ -66,7 +66,9 @@ public interface ClientSpi {
    */
   QuorateClient withoutRequestTimeout();
 
-  /** {@return the time of a monotonic clock in nanoseconds, from an arbitrary origin} */
+  /**
+   * {@return {@link System#nanoTime}, or the time of the clock that a test has put in its place}
+   */
   long nanoTime();
 
   /** {@return random bits for jitter} They are not suitable for secrets. */
@@ -133,7 +135,7 @@ public interface ClientSpi {
    * Returns when the client sent the newest ping or write that a server has confirmed. The client
    * has received the events of all changes before this time.
    *
-   * @return nanoseconds of {@link #nanoTime}; a very low value before the first session
+   * @return nanoseconds of {@link #nanoTime}; a time long ago before the first session
    */
   long lastContactNanos();
 

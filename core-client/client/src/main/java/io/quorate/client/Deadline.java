@@ -7,6 +7,9 @@ import java.util.function.LongSupplier;
  * A point in time on the monotonic clock of a client.
  *
  * <p>Changes of the system time do not affect it. It has no meaning in other processes. Immutable.
+ *
+ * <p>To convert it to another clock, read that clock first and then add {@link #remaining}. The
+ * result is never too late, unless the deadline has already passed.
  */
 public final class Deadline {
   private final long atNanos;
@@ -17,13 +20,7 @@ public final class Deadline {
     this.clock = clock;
   }
 
-  /**
-   * {@return a deadline at the given time}
-   *
-   * @param atNanos the time on this clock, in nanoseconds
-   * @param clock returns nanoseconds, for example {@link ClientSpi#nanoTime}
-   */
-  public static Deadline at(long atNanos, LongSupplier clock) {
+  static Deadline at(long atNanos, LongSupplier clock) {
     return new Deadline(atNanos, clock);
   }
 
@@ -54,8 +51,18 @@ public final class Deadline {
     return atNanos - clock.getAsLong() <= 0;
   }
 
-  /** {@return the time on the clock of this deadline, in nanoseconds} */
-  public long nanoTime() {
+  /**
+   * {@return whether this deadline passes before another one} Both must use the same clock. All
+   * clients use {@link System#nanoTime}, unless a test has replaced it.
+   *
+   * @param other the deadline to compare with
+   */
+  public boolean isBefore(Deadline other) {
+    return atNanos - other.atNanos < 0;
+  }
+
+  /** Not public, because the number has a meaning only on the clock of this deadline. */
+  long atNanos() {
     return atNanos;
   }
 

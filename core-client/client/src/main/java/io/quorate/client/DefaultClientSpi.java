@@ -44,7 +44,7 @@ final class DefaultClientSpi implements ClientSpi {
 
   @Override
   public long nanoTime() {
-    return core.clock.getAsLong();
+    return core.platformClock.getAsLong();
   }
 
   @Override
@@ -119,12 +119,12 @@ final class DefaultClientSpi implements ClientSpi {
   @Override
   public boolean isOutOfReach() {
     return core.state != ConnectionState.CONNECTED
-        && nanoTime() - core.disconnectedNanos >= SessionMachine.CLOSE_TIMEOUT_NANOS;
+        && core.clock.getAsLong() - core.disconnectedNanos >= SessionMachine.CLOSE_TIMEOUT_NANOS;
   }
 
   @Override
   public long lastContactNanos() {
-    return core.contactNanos;
+    return core.originNanos + core.contactNanos;
   }
 
   @Override

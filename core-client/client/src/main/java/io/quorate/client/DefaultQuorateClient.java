@@ -396,7 +396,7 @@ final class DefaultQuorateClient extends QuorateClient {
   private long deadline() {
     return requestTimeout.equals(NO_TIMEOUT)
         ? Long.MAX_VALUE
-        : Deadline.after(requestTimeout, core.clock).nanoTime();
+        : Deadline.after(requestTimeout, core.clock).atNanos();
   }
 
   private <T> Call<T> call(
@@ -446,7 +446,7 @@ final class DefaultQuorateClient extends QuorateClient {
 
   @Override
   public Deadline safeUntil() {
-    return Deadline.at(core.safeUntilNanos, core.clock);
+    return Deadline.at(core.originNanos + core.safeUntilNanos, core.platformClock);
   }
 
   @Override

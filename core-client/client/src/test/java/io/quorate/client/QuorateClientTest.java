@@ -519,6 +519,8 @@ final class QuorateClientTest {
     client.create("/e", null, CreateMode.EPHEMERAL);
     long first = client.sessionId();
     assertThat(client.safeUntil().hasPassed()).isFalse();
+    assertThat(Deadline.after(Duration.ZERO, System::nanoTime).isBefore(client.safeUntil()))
+        .isTrue();
     client.onSessionLost(
         loss -> {
           heard.add(loss.sessionId());

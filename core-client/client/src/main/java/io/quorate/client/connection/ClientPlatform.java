@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The clock, the random numbers, the network and the threads of a client.
  *
- * @param clock monotonic nanoseconds that start near 0
+ * @param clock monotonic nanoseconds from any origin
  * @param random random bits for jitter
  * @param threads runs callbacks; null for threads of the client itself
  */
@@ -22,8 +22,7 @@ public record ClientPlatform(
 
   /** Returns the clock and the random numbers of the JVM, and connections through {@code io}. */
   public static ClientPlatform ofJvm(SessionIo io) {
-    long origin = System.nanoTime();
     return new ClientPlatform(
-        () -> System.nanoTime() - origin, () -> ThreadLocalRandom.current().nextLong(), io, null);
+        System::nanoTime, () -> ThreadLocalRandom.current().nextLong(), io, null);
   }
 }

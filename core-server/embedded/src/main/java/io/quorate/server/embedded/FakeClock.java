@@ -45,7 +45,7 @@ public final class FakeClock extends Clock {
     listeners.forEach(Runnable::run);
   }
 
-  /** {@return the monotonic time in nanoseconds, from an arbitrary origin} */
+  /** {@return {@link System#nanoTime} plus all skipped time} */
   public long nanoTime() {
     return System.nanoTime() + aheadNanos.get();
   }
@@ -76,10 +76,9 @@ public final class FakeClock extends Clock {
   }
 
   private ClientPlatform platform(ConnectionSecurity security) {
-    long origin = nanoTime();
     SkippingIo io = new SkippingIo(security, this);
     return new ClientPlatform(
-        () -> nanoTime() - origin, () -> ThreadLocalRandom.current().nextLong(), io, null);
+        this::nanoTime, () -> ThreadLocalRandom.current().nextLong(), io, null);
   }
 
   /** Calls the listener after each skip, on the same thread. */

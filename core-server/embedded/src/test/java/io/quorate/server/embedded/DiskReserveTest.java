@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.Consistency;
+import io.quorate.client.Deadline;
 import io.quorate.client.InsufficientSpaceException;
 import io.quorate.client.QuorateClient;
 import io.quorate.server.storage.Disk;
@@ -86,8 +87,8 @@ class DiskReserveTest extends ServerFixture {
     ensemble.await(
         "a refusal of new sessions",
         () -> status(ensemble.leader()).more().shortage().startsWith("refuses writes that need "));
-    long before = client.safeUntil().nanoTime();
-    Await.until(() -> "the session is renewed", () -> client.safeUntil().nanoTime() - before > 0);
+    Deadline before = client.safeUntil();
+    Await.until(() -> "the session is renewed", () -> before.isBefore(client.safeUntil()));
     assertThat(client.get("/a").data()).hasSize(1);
     assertThat(client.get("/a", Consistency.LINEARIZABLE).data()).hasSize(1);
     assertRefused(client);

@@ -74,7 +74,7 @@ final class Held {
 
   /** Records the time until which the grant is guaranteed to be exclusive. */
   void promised() {
-    // Each client has a clock with its own origin, but the history needs that of the machine.
+    // In this order, a pause between the two readings cannot extend the promise.
     long nowNanos = System.nanoTime();
     Duration left = grant.safeUntil().remaining();
     if (!left.isZero()) {

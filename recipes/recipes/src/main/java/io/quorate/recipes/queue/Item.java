@@ -219,7 +219,7 @@ public final class Item<T> extends ForwardingGrant {
         () -> {
           Deadline until = ZnodeGrant.holdUntil(core.client, visibility);
           extensions++;
-          if (until.nanoTime() - visibleUntil.nanoTime() < 0) {
+          if (until.isBefore(visibleUntil)) {
             // A shorter time counts before the answer, a longer one after it.
             setVisibleUntil(until);
           }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.Quorate;
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.ConnectionState;
+import io.quorate.client.Deadline;
 import io.quorate.client.GrantLostException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
@@ -62,7 +63,10 @@ class CachedLockTest extends LockTestBase {
       DistributedLock lock = ann.lock(path).cached();
       try (Grant grant = lock.acquire(LONG)) {
         assertThat(grant.fencingToken()).isGreaterThan(token);
-        assertThat(grant.safeUntil().nanoTime()).isEqualTo(ann.client().safeUntil().nanoTime());
+        Deadline earlier = ann.client().safeUntil();
+        Deadline safe = grant.safeUntil();
+        assertThat(safe.isBefore(earlier)).isFalse();
+        assertThat(ann.client().safeUntil().isBefore(safe)).isFalse();
         assertThat(ann.grants()).hasSize(1);
       }
       assertThat(lock.call(LONG, Grant::fencingToken)).isGreaterThan(token);

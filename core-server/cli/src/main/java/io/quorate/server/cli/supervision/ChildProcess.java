@@ -120,7 +120,7 @@ public final class ChildProcess implements AutoCloseable {
   public void pause() throws IOException, InterruptedException {
     if (safeUntil != null && watchdogDeadline != null) {
       Deadline deadline = safeUntil.get();
-      if (deadline.nanoTime() - watchdogDeadline.nanoTime() > 0 && !isOutOfTime()) {
+      if (watchdogDeadline.isBefore(deadline) && !isOutOfTime()) {
         watchdogDeadline = deadline;
         watchdog.killAfter(deadline.remaining().minus(KILL_MARGIN));
       }

@@ -195,7 +195,7 @@ public final class ZnodeGrant extends AbstractGrant {
   Deadline deadline() {
     Deadline session = client.safeUntil();
     Deadline hold = holdUntil;
-    return hold != null && hold.nanoTime() - session.nanoTime() < 0 ? hold : session;
+    return hold != null && hold.isBefore(session) ? hold : session;
   }
 
   /** Returns whether the longest time to hold it has passed. */

@@ -108,7 +108,7 @@ class LossRaceTest extends EnsembleFixture {
     QuorateClient client = client("holder");
     var created = get(client.createAsync("/held", null, CreateMode.EPHEMERAL));
     Ephemeral own = Ephemeral.of(created);
-    AtomicLong now = new AtomicLong();
+    AtomicLong now = new AtomicLong(client.spi().nanoTime());
     Deadline holdUntil = Deadline.after(Duration.ofDays(1), now::get);
     RecipeMeters meters = new RecipeMeters(client.spi().meters(), "test");
     ZnodeGrant grant =
@@ -117,7 +117,7 @@ class LossRaceTest extends EnsembleFixture {
     BlockingQueue<GrantLoss> losses = new LinkedBlockingQueue<>();
     grant.onLost(losses::add);
 
-    now.set(Duration.ofDays(1).toNanos());
+    now.addAndGet(Duration.ofDays(1).toNanos());
     get(client.deleteAsync(own.path()));
 
     assertThat(take(losses).cause()).isEqualTo(GrantLoss.Cause.HOLD_EXPIRED);
