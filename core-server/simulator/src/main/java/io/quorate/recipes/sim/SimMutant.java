@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
   private static final String RECIPES = "recipes/recipes/src/main/java/io/quorate/recipes/";
+  private static final String KERNEL = RECIPES + "internal/lock/";
 
   static final List<SimMutant> ALL =
       List.of(
@@ -28,18 +29,18 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
           new SimMutant(
               new Mutant(
                   "granted-without-a-read",
-                  RECIPES + "internal/QueuePolicy.java",
-                  "return before == null ? ",
-                  "return before == null || queue.atOneZxid() ? "),
+                  KERNEL + "LockPolicy.java",
+                  "blocker == null\n",
+                  "blocker == null || listing.atOneZxid()\n"),
               null,
               "calm",
               0),
           new SimMutant(
               new Mutant(
                   "every-deletion-is-a-release",
-                  RECIPES + "internal/Acquisition.java",
-                  "      decide(mine, queue);\n    } else if (isAwaited && isNext) {",
-                  "      grant(mine, List.of());\n    } else if (isAwaited && isNext) {"),
+                  KERNEL + "Acquisition.java",
+                  "      decide(mine, listing);\n",
+                  "      follow(mine, Decision.grant());\n"),
               null,
               "calm",
               0),
@@ -55,7 +56,7 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
           new SimMutant(
               new Mutant(
                   "place-of-one-who-gave-up",
-                  RECIPES + "internal/Acquisition.java",
+                  KERNEL + "Acquisition.java",
                   "    if (over) {\n      remove(znode, List.of());\n      return;\n",
                   "    if (over) {\n      return;\n"),
               null,
@@ -64,8 +65,8 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
           new SimMutant(
               new Mutant(
                   "cache-deaf-to-waiters",
-                  RECIPES + "lock/KeptZnode.java",
-                  "event -> stopKeeping()",
+                  KERNEL + "Caching.java",
+                  "event -> cohort.update(this::stop)",
                   "event -> {}"),
               RecipeWorkload.CACHED_LOCK,
               "calm",
@@ -73,27 +74,27 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
           new SimMutant(
               new Mutant(
                   "cache-ignores-earlier-waiters",
-                  RECIPES + "lock/KeptZnode.java",
-                  "|| RequestNames.labelOf(name) == null",
-                  "|| !name.isEmpty()"),
+                  KERNEL + "Caching.java",
+                  "queue.requests().size() == 1 && ",
+                  ""),
               RecipeWorkload.CACHED_LOCK,
               "calm",
               0),
           new SimMutant(
               new Mutant(
                   "cache-grants-twice",
-                  RECIPES + "lock/KeptZnode.java",
-                  "return idle && watching && canKeep();",
-                  "return watching && canKeep();"),
+                  KERNEL + "Turn.java",
+                  "return isTaken && !znode.isOver();",
+                  "return isTaken && !znode.isOver() && !caching.isAlone();"),
               RecipeWorkload.CACHED_LOCK,
               "calm",
               0),
           new SimMutant(
               new Mutant(
                   "guard-outlives-cached-grant",
-                  RECIPES + "lock/CachedGrant.java",
-                  "return over ? znode.node().failingGuard()",
-                  "return superseded ? znode.node().failingGuard()"),
+                  KERNEL + "AbstractGrant.java",
+                  "givenBack ? node.failingGuard() : node.guard()",
+                  "node.guard()"),
               RecipeWorkload.CACHED_LOCK,
               "calm",
               0),

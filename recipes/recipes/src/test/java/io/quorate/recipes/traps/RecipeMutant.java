@@ -18,6 +18,7 @@ public record RecipeMutant(Mutant mutant, String test) {
   private static final int SECONDS_MAX = 120;
 
   private static final String RECIPES = "recipes/recipes/src/main/java/io/quorate/recipes/";
+  private static final String KERNEL = RECIPES + "internal/lock/";
   private static final String DISPATCH =
       "core-client/client/src/main/java/io/quorate/client/dispatch/";
 
@@ -31,13 +32,13 @@ public record RecipeMutant(Mutant mutant, String test) {
               "recipes.discovery.DiscoveryTrapsTest#d3_ownZnodeOfAnotherSession_isReplacedInOneStep_andOutlivesThatSession"),
           mutant(
               "release-by-path",
-              RECIPES + "internal/Removal.java",
+              KERNEL + "Removal.java",
               "    ops.add(Op.checkCzxid(znode.path(), znode.czxid()));\n",
               "    ops.add(Op.check(znode.path(), -1));\n",
               "recipes.lock.LockTrapsTest#releaseOfAPlaceWhoseNameWasGivenAnew_takesNothingFromItsNewOwner"),
           mutant(
               "lost-by-wall-clock",
-              RECIPES + "internal/ZnodeGrant.java",
+              KERNEL + "ZnodeGrant.java",
               "    Deadline session = client.safeUntil();\n",
               """
                   Deadline session =
@@ -48,10 +49,10 @@ public record RecipeMutant(Mutant mutant, String test) {
               "recipes.traps.WallClockTest#nobodyReadsIt"),
           mutant(
               "order-by-name",
-              RECIPES + "internal/QueueView.java",
-              "contenders.sort(Comparator.comparingInt(each -> each.number() - origin));",
-              "contenders.sort(Comparator.comparing(Contender::name));",
-              "recipes.internal.QueueViewTest#c22_numbersThatWrapped_comeAfterThoseBeforeTheWrap"),
+              KERNEL + "LockQueue.java",
+              "this.order = orderFrom(origin(unordered));",
+              "this.order = Comparator.comparing(QueueEntry::name);",
+              "recipes.internal.lock.LockQueueTest#c22_numbersThatWrapped_comeAfterThoseBeforeTheWrap"),
           mutant(
               "ack-without-token",
               RECIPES + "queue/Item.java",
@@ -66,9 +67,9 @@ public record RecipeMutant(Mutant mutant, String test) {
               "recipes.discovery.DiscoveryTrapsTest#d7_updatedThenSessionLost_theNewestPayloadIsRegistered"),
           mutant(
               "wake-everybody",
-              RECIPES + "internal/QueuePolicy.java",
-              "Decision.waitFor(before);",
-              "new Decision.Wait(\"\");",
+              KERNEL + "LockPolicy.java",
+              "new Decision.Wait(blocker.name(),",
+              "new Decision.Wait(\"\",",
               "recipes.traps.LockContractTest#C17"),
           mutant(
               "drop-an-unreadable-item",
@@ -91,13 +92,13 @@ public record RecipeMutant(Mutant mutant, String test) {
               "client.dispatch.CallbackDispatcherTest#givenExecutor_getsOneTaskForManyCallbacks"),
           mutant(
               "watch-only-the-predecessor",
-              RECIPES + "internal/OwnZnode.java",
+              KERNEL + "OwnZnode.java",
               "    if (closed) {\n",
               "    if (!closed) {\n",
               "recipes.traps.LockContractTest#C13"),
           mutant(
               "lead-on-after-lost",
-              RECIPES + "internal/Tenure.java",
+              KERNEL + "Tenure.java",
               "    grant.onLost(loss -> executor.execute(this::end));\n",
               "",
               "recipes.traps.LeaderContractTest#C6"),
@@ -109,33 +110,33 @@ public record RecipeMutant(Mutant mutant, String test) {
               "recipes.RequestCountsTest#treeCache_followsWholeTransactions_withoutARead"),
           mutant(
               "next-permit-not-woken",
-              RECIPES + "internal/Acquisition.java",
-              "request.wakesNext && mine.mayBeFollowed",
-              "request.wakesNext && !mine.mayBeFollowed",
+              KERNEL + "PermitPolicy.java",
+              "!queue.after(request).isEmpty()",
+              "queue.after(request).isEmpty()",
               "recipes.RequestCountsTest#permitAfterAWait_wakesTheWaiterBehindIt"),
           mutant(
-              "fence-admits-a-superseded-grant",
-              RECIPES + "jdbc/FencedTransactions.java",
-              "if (grant.isSuperseded()) {",
-              "if (grant.isSuperseded() && newest < 0) {",
+              "cached-grants-share-a-token",
+              KERNEL + "Turn.java",
+              "new TurnGrant(this, znode, tokens.take())",
+              "new TurnGrant(this, znode, znode.fencingToken())",
               "recipes.lock.CachedLockTest#lateTransactionOfAnEarlierGrant_isRefused"),
           mutant(
               "try-fails-at-an-idle-holder",
-              RECIPES + "internal/Acquisition.java",
-              "if (!mayWait() && !mayYield) {",
-              "if (!mayWait()) {",
+              KERNEL + "LockQueue.java",
+              "isCachedHolder ? TIME_TO_YIELD : Duration.ZERO",
+              "Duration.ZERO",
               "recipes.lock.CachedLockTest#tryAcquire_waitsForAnIdleHolderToYield"),
           mutant(
               "idle-mark-is-a-recall",
-              RECIPES + "internal/ZnodeGrant.java",
+              KERNEL + "OwnZnode.java",
               "    ownWrites.incrementAndGet();\n",
               "",
               "recipes.lock.CachedLockTest#idleHolder_isShownAsSuch_untilItUsesTheLock"),
           mutant(
               "count-a-permit-twice",
-              RECIPES + "lock/PermitQueue.java",
-              "mapToLong(each -> permitsOf(",
-              "mapToLong(each -> 2L * permitsOf(",
+              KERNEL + "LockQueue.java",
+              "mapToLong(QueueEntry::permits)",
+              "mapToLong(each -> 2L * each.permits())",
               "recipes.lock.DistributedSemaphoreTest#permits_areGrantedUpToTheLimit"));
 
   private static RecipeMutant mutant(
