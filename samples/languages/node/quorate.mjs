@@ -27,8 +27,9 @@ export class Quorate {
 
   /** Sends a POST, or a GET without a body. Tries the servers in turn for the time wait + timeout. */
   async call(endpoint, body, { timeout = 30_000, wait = 0 } = {}) {
+    const headers = { 'Content-Type': 'application/json' };
     // All copies of the request have the same key, so a write takes effect once.
-    const headers = { 'Content-Type': 'application/json', 'Idempotency-Key': randomUUID() };
+    if (body && /^\/v1\/(config|znodes)\//.test(endpoint)) headers['Idempotency-Key'] = randomUUID();
     if (this.#tokenFile) headers.Authorization = `Bearer ${readFileSync(this.#tokenFile, 'utf8').trim()}`;
     const end = performance.now() + wait + timeout;
     let failure = 'no time was left';
@@ -87,7 +88,7 @@ export class Quorate {
     }
   }
 
-  /** Calls a function with a new lease. Then revokes the lease, with its locks and instances. */
+  /** Calls a function with a new lease. Then revokes the lease, with its lock or instance. */
   async lease(name, use, timeout = 30_000) {
     const lease = await this.call('/v1/leases/create', { name, ttlMillis: this.ttlMillis }, { timeout });
     try {
@@ -102,14 +103,17 @@ export class Quorate {
   async hold(kind, path, owner, work) {
     for (let grant; !grant; ) {
       await this.lease(owner, async ({ lease, ttlMillis }) => {
-        const wait = 3 * ttlMillis;
-        try {
-          grant = new Grant(await this.call(`/v1/${kind}/acquire`, { path, lease, owner, waitMillis: wait }, { wait }));
-        } catch (problem) {
-          if (['not-granted', 'lease-ended'].includes(problem.code)) return;
-          throw problem;
+        const body = { path, lease, owner, waitMillis: 604_800_000 };
+        // Each repetition renews the lease, and keeps the place in the queue.
+        while (!grant) {
+          try {
+            grant = new Grant(await this.call(`/v1/${kind}/acquire`, body, { wait: ttlMillis / 2 }));
+          } catch (problem) {
+            if (['not-granted', 'lease-ended'].includes(problem.code)) return;
+            if (problem.code !== 'still-waiting') throw problem;
+          }
         }
-        grant.keep(this, `/v1/${kind}/renew`, { path, lease }, ttlMillis / 5);
+        grant.keep(this, `/v1/${kind}/renew`, { path, lease });
         try {
           await work(grant);
         } finally {
@@ -134,8 +138,7 @@ export class Quorate {
         working.catch(() => {}).then(() => (stopping = true)); // the caller gets the failure at the end
       }
       for (await sleep(interval); !stopping; await sleep(interval)) {
-        const { znodes } = await this.call('/v1/leases/renew', { lease }, { timeout: 4 * interval });
-        if (znodes.length === 0) return; // somebody has deleted the instance
+        await this.call('/v1/leases/renew', { lease }, { timeout: 4 * interval });
       }
       await this.call('/v1/services/drain', instance, { timeout: interval });
       await sleep(interval); // callers finish their requests
@@ -176,10 +179,10 @@ class Grant {
     this.#ended ??= reason;
   }
 
-  async keep(quorate, endpoint, request, interval) {
+  async keep(quorate, endpoint, request) {
     try {
       for (;;) {
-        await sleep(interval, undefined, { ref: false });
+        await sleep(this.remaining() / 5, undefined, { ref: false });
         const body = { ...request, fencingToken: this.fencingToken };
         const answer = await quorate.call(endpoint, body, { timeout: this.remaining() });
         this.#safeUntil = answer.safeUntil;

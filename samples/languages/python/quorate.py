@@ -33,8 +33,9 @@ class Quorate:
 
     def call(self, endpoint, body=None, timeout=30, wait=0):
         """Sends a POST, or a GET without a body. Tries the servers in turn for wait + timeout seconds."""
-        # All copies of the request have the same key, so a write takes effect once.
-        headers = {"Content-Type": "application/json", "Idempotency-Key": str(uuid.uuid4())}
+        headers = {"Content-Type": "application/json"}
+        if body and endpoint.startswith(("/v1/config/", "/v1/znodes/")):
+            headers["Idempotency-Key"] = str(uuid.uuid4())  # all copies have this key, so the write happens once
         if self._token_file:
             headers["Authorization"] = "Bearer " + pathlib.Path(self._token_file).read_text().strip()
         end, failure = time.monotonic() + wait + timeout, "no time was left"
@@ -92,7 +93,7 @@ class Quorate:
 
     @contextlib.contextmanager
     def lease(self, name, timeout=30):
-        """Creates a lease. The end of the block revokes it, with its locks and instances."""
+        """Creates a lease. The end of the block revokes it, with its lock or instance."""
         lease = self.call("/v1/leases/create", {"name": name, "ttlMillis": self.ttl_millis}, timeout)
         try:
             yield lease
@@ -105,22 +106,29 @@ class Quorate:
         """Waits for a grant, and renews it until the end of the block. The kind is "locks" or "elections"."""
         while True:
             with self.lease(owner) as lease:
-                request, wait = {"path": path, "lease": lease["lease"]}, 3 * lease["ttlMillis"]
-                try:
-                    body = {**request, "owner": owner, "waitMillis": wait}
-                    answer = self.call(f"/v1/{kind}/acquire", body, wait=wait / 1000)
-                except Problem as problem:
-                    if problem.code in ("not-granted", "lease-ended"):
-                        continue
-                    raise
+                request = {"path": path, "lease": lease["lease"]}
+                body = {**request, "owner": owner, "waitMillis": 604_800_000}
+                if not (answer := self._acquire(kind, body, lease["ttlMillis"] / 2000)):
+                    continue
                 grant = Grant(answer)
-                renewal = (self, f"/v1/{kind}/renew", request, lease["ttlMillis"] / 5000)
+                renewal = (self, f"/v1/{kind}/renew", request)
                 threading.Thread(target=grant.keep, args=renewal, daemon=True).start()
                 try:
                     yield grant
                 finally:
                     grant.end("It was released.")
                 return
+
+    def _acquire(self, kind, body, wait):
+        """Repeats a request, which renews its lease. Returns None if it needs a new lease."""
+        while True:
+            try:
+                return self.call(f"/v1/{kind}/acquire", body, wait=wait)
+            except Problem as problem:
+                if problem.code in ("not-granted", "lease-ended"):
+                    return None
+                if problem.code != "still-waiting":
+                    raise
 
     @contextlib.contextmanager
     def register(self, service, host, port):
@@ -134,8 +142,7 @@ class Quorate:
             if not registered.done():
                 registered.set_result(None)
             while not stopping.wait(interval):
-                if not self.call("/v1/leases/renew", {"lease": lease["lease"]}, timeout=4 * interval)["znodes"]:
-                    return  # somebody has deleted the instance
+                self.call("/v1/leases/renew", {"lease": lease["lease"]}, timeout=4 * interval)
             self.call("/v1/services/drain", instance, timeout=interval)
             time.sleep(interval)  # callers finish their requests
 
@@ -185,10 +192,10 @@ class Grant:
     def end(self, reason):
         self._ended = self._ended or reason
 
-    def keep(self, quorate, endpoint, request, interval):
+    def keep(self, quorate, endpoint, request):
         try:
             while True:
-                time.sleep(interval)
+                time.sleep(self.remaining() / 5)
                 answer = quorate.call(endpoint, {**request, "fencingToken": self.fencing_token}, self.remaining())
                 self._safe_until, self.recalled = answer["safeUntil"], answer["recalled"]
         except Problem as problem:

@@ -30,8 +30,9 @@ call() {
   local options=(--silent --show-error --stderr - --globoff --noproxy '*' --write-out '%{http_code}')
   [[ -z ${2:-} ]] || options+=(--data-binary @-)
   [[ -z ${QUORATE_TLS:-} ]] || options+=(--cacert "$QUORATE_TLS")
+  headers='Content-Type: application/json'
   # All copies of the request have the same key, so a write takes effect once.
-  headers=$'Content-Type: application/json\n'"Idempotency-Key: $(</proc/sys/kernel/random/uuid)"
+  [[ -z ${2:-} || ! $1 =~ ^/v1/(config|znodes)/ ]] || headers+=$'\n'"Idempotency-Key: $(</proc/sys/kernel/random/uuid)"
   [[ -z ${QUORATE_TOKEN_FILE:-} ]] || headers+=$'\n'"Authorization: Bearer $(<"$QUORATE_TOKEN_FILE")"
   end=$(($(now) + wait + timeout))
   while SENT=$(now) && ((SENT < end)); do
@@ -76,7 +77,7 @@ lease() {
   LEASE=$(field lease) TTL=$(field ttlMillis)
 }
 
-# release: revokes the lease, with its locks and instances. The lease also ends by itself.
+# release: revokes the lease, with its lock or instance. The lease also ends by itself.
 release() {
   [[ -z $renewer ]] || { kill "$renewer" && wait "$renewer"; } 2>/dev/null || true
   [[ -z $state ]] || rm -rf "$state"
@@ -92,9 +93,13 @@ acquire() {
     release
     lease "$3" || return
     request=$(jq --arg path "$2" '{lease, $path}' <<<"$ANSWER")
-    body=$(jq --arg owner "$3" ". + {\$owner, waitMillis: $((3 * TTL))}" <<<"$request")
-    call "/v1/$1/acquire" "$body" 30000 $((3 * TTL)) && break
-    [[ $CODE == not-granted || $CODE == lease-ended ]] || return 1
+    body=$(jq --arg owner "$3" '. + {$owner, waitMillis: 604800000}' <<<"$request")
+    # Each repetition renews the lease, and keeps the place in the queue.
+    until call "/v1/$1/acquire" "$body" 30000 $((TTL / 2)); do
+      [[ $CODE != not-granted && $CODE != lease-ended ]] || continue 2
+      [[ $CODE == still-waiting ]] || return 1
+    done
+    break
   done
   FENCING_TOKEN=$(field fencingToken) GUARD=$(jq -c '{znode, fencingToken}' <<<"$ANSWER")
   state=$(mktemp -d)
@@ -108,7 +113,7 @@ publish() { echo "$*" >"$state/next" && mv "$state/next" "$state/grant"; }
 
 # keep ENDPOINT BODY: renews the grant. A script that is frozen or killed must lose it.
 keep() {
-  while sleep "$(seconds $((TTL / 5)))" && [[ -e /proc/$$ ]]; do
+  while remaining && sleep "$(seconds $((REMAINING / 5)))" && [[ -e /proc/$$ ]]; do
     grep -qs '^State:.[RSD]' /proc/$$/status || continue
     if ! remaining || ! call "$1" "$2" "$REMAINING"; then
       publish 0 false "The renewal has failed with $CODE: $DETAIL"

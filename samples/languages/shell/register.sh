@@ -11,7 +11,6 @@ stay_registered() {
   call /v1/services/register "$body" || return
   until $stopping; do
     call /v1/leases/renew "{\"lease\":\"$LEASE\"}" $((4 * interval)) || return
-    [[ $(field 'znodes | length') != 0 ]] || return 0 # somebody has deleted the instance
     sleep "$(seconds $interval)"
   done
   call /v1/services/drain "$instance" $interval || return

@@ -2,9 +2,10 @@ package io.quorate.server.http;
 
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.User;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,9 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param uri the path and the query, still encoded
  * @param headers by their names in lower case
- * @param arrivedNanos when this server had read it, which is after the client has sent it
+ * @param age the time since this server has read it from the socket
  * @param left completes when the client no longer waits for the answer
- * @param paused whether a {@linkplain Pauses pause} of this server has delayed the request
  * @param events sends a stream in place of an answer; null unless the client accepts one
  */
 record ApiRequest(
@@ -23,9 +23,8 @@ record ApiRequest(
     Map<String, String> headers,
     byte[] body,
     User user,
-    long arrivedNanos,
+    Supplier<Duration> age,
     CompletableFuture<Void> left,
-    BooleanSupplier paused,
     @Nullable Events events) {
 
   /** Fails if the client may have repeated this request elsewhere, and may have gone on since. */
@@ -33,16 +32,21 @@ record ApiRequest(
     if (left.isDone()) {
       throw HttpProblem.clientLeft();
     }
-    if (paused.getAsBoolean()) {
+  }
+
+  /** Fails if the request has waited so long in this server that it is no sign of life. */
+  void requireRecent() {
+    if (age.get().compareTo(LocalClients.TIMEOUT) > 0) {
       throw HttpProblem.Code.UNAVAILABLE.because(
-          "This server has been paused, so the request may be outdated. Repeat it.");
+          "The request has waited more than %d ms in this server, so it cannot renew its lease."
+              + " Repeat it.",
+          LocalClients.TIMEOUT.toMillis());
     }
   }
 
   /** Returns a copy that does not keep the body in memory. */
   ApiRequest withoutBody() {
-    return new ApiRequest(
-        method, uri, headers, new byte[0], user, arrivedNanos, left, paused, events);
+    return new ApiRequest(method, uri, headers, new byte[0], user, age, left, events);
   }
 
   /** A stream of server-sent events. The answer of the request ends it. */

@@ -109,7 +109,7 @@ final class Configs {
     if (!in.has("version")) {
       return view.answer(request, in, path);
     }
-    if (View.isFollowed(request, in)) {
+    if (View.isFollowed(request, in) || request.headers().containsKey("last-event-id")) {
       throw HttpProblem.Code.INVALID_REQUEST.because(
           "A version never changes, so it cannot be followed.");
     }

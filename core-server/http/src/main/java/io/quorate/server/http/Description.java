@@ -25,8 +25,10 @@ final class Description {
    * @param id the {@code operationId}
    * @param schema of the body, or of the query as an object
    * @param patterns the compiled patterns of the schema, by their text
+   * @param takesKey whether it has the header {@code Idempotency-Key}
    */
-  record Operation(String id, String method, JsonNode schema, Map<String, Pattern> patterns) {
+  record Operation(
+      String id, String method, JsonNode schema, Map<String, Pattern> patterns, boolean takesKey) {
     boolean canWait() {
       return schema.path("properties").has("waitMillis");
     }
@@ -55,7 +57,9 @@ final class Description {
               operation.path("operationId").asText(),
               method.toUpperCase(Locale.ROOT),
               schema,
-              patternsIn(schema)));
+              patternsIn(schema),
+              inline(operation.path("parameters")).findValuesAsText("name").stream()
+                  .anyMatch(Write.KEY_HEADER::equalsIgnoreCase)));
     }
   }
 

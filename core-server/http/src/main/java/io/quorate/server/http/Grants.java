@@ -2,24 +2,26 @@ package io.quorate.server.http;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
-import io.quorate.client.NoNodeException;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.ResultTooLargeException;
 import io.quorate.client.WatchScope;
 import io.quorate.client.Znode;
 import io.quorate.data.ZnodePath;
+import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.LockHolder;
+import io.quorate.recipes.ZnodeReader;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.RemoteTree;
 import io.quorate.recipes.internal.lock.Ephemeral;
+import io.quorate.recipes.internal.lock.Holders;
 import io.quorate.recipes.internal.lock.LeasedQueue;
 import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.internal.lock.QueueEntry;
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.Response;
 import io.quorate.server.web.User;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,33 +30,26 @@ import org.jspecify.annotations.Nullable;
 
 /** The endpoints for locks, or those for elections. Only the names of their znodes differ. */
 final class Grants {
-  private static final int HOLDERS_MAX = 100;
-
-  /** A longer name is not from this API, and would take much memory. */
-  private static final int NAME_CHARS_MAX = 100;
-
-  private static final int GRANTED_MAX = 10_000;
+  /** The state of a lock reads the znodes of so many holders, and of so many requests. */
+  private static final int READS_MAX = 100;
 
   private final FairScheduler scheduler;
   private final LocalClients clients;
   private final Leases leases;
   private final Function<String, LeasedQueue> queues;
-  private final Feeds<LeasedQueue.Order> orders;
+  private final Feeds<LockQueue> orders;
   private final View view;
-
-  /**
-   * The names of requests that this server has seen first in their queues, by fencing token. Such a
-   * request stays first as long as it exists, so its renewal reads only its own znode.
-   */
-  private final Cache<Long, String> granted =
-      Caffeine.newBuilder().executor(Runnable::run).maximumSize(GRANTED_MAX).build();
 
   record Grant(
       String path, String znode, String fencingToken, long safeForMillis, boolean recalled) {
-    static Grant of(Ephemeral znode, long safeForMillis, boolean recalled) {
+    static Grant of(Ephemeral znode, boolean recalled, long ttlMillis) {
       String token = Long.toString(znode.czxid());
       return new Grant(
-          ZnodePath.parent(znode.path()), znode.path(), token, safeForMillis, recalled);
+          ZnodePath.parent(znode.path()),
+          znode.path(),
+          token,
+          Leases.safeForMillis(ttlMillis),
+          recalled);
     }
   }
 
@@ -69,8 +64,20 @@ final class Grants {
     }
   }
 
+  /**
+   * Keeps the lock from its waiters, although its holder has left.
+   *
+   * @param untilMillis null until a waiter has started the lock delay
+   */
+  record Delay(String reason, @Nullable Long untilMillis) {}
+
   record Lock(
-      String path, String revision, List<Holder> holders, int waiters, List<String> warnings)
+      String path,
+      String revision,
+      List<Holder> holders,
+      long waiters,
+      @Nullable Delay delay,
+      List<String> warnings)
       implements View.State {}
 
   /** Has no waiters, so that subscribers wake up only for a new leader. */
@@ -82,7 +89,8 @@ final class Grants {
       LocalClients clients,
       Leases leases,
       Function<String, LeasedQueue> queues,
-      Function<Lock, View.State> shown) {
+      WatchScope scope,
+      Feeds.Reader<View.State> states) {
     this.scheduler = scheduler;
     this.clients = clients;
     this.leases = leases;
@@ -92,18 +100,19 @@ final class Grants {
             scheduler,
             clients,
             WatchScope.ZNODE,
-            (client, path, after) -> queues.apply(path).read(client));
-    view =
-        new View(
-            scheduler,
-            clients,
-            WatchScope.ZNODE,
-            false,
-            (client, path, after) -> read(client, path).thenApply(shown));
+            (client, path, after) -> LockQueue.read(client, path));
+    view = new View(scheduler, clients, scope, false, states);
   }
 
   static Grants ofLocks(FairScheduler scheduler, LocalClients clients, Leases leases) {
-    return new Grants(scheduler, clients, leases, LeasedQueue::ofLock, lock -> lock);
+    // The number of waiters also depends on the data of the children.
+    return new Grants(
+        scheduler,
+        clients,
+        leases,
+        LeasedQueue::ofLock,
+        WatchScope.RECURSIVE,
+        (client, path, after) -> read(client, tree -> lockAt(tree, path)));
   }
 
   static Grants ofElections(FairScheduler scheduler, LocalClients clients, Leases leases) {
@@ -112,45 +121,76 @@ final class Grants {
         clients,
         leases,
         LeasedQueue::ofElection,
-        lock -> {
-          List<Holder> first = lock.holders().stream().limit(1).toList();
-          return new Election(
-              lock.path(),
-              View.revisionOf(first, lock.warnings()),
-              first.isEmpty() ? null : first.get(0),
-              lock.warnings());
-        });
+        WatchScope.ZNODE,
+        (client, path, after) -> read(client, tree -> electionAt(tree, path)));
   }
 
-  private static CompletableFuture<Lock> read(QuorateClient client, String path) {
-    return RemoteTree.read(client, tree -> LockQueue.inspect(tree, path))
+  /** Reads again if a holder has just left, because the lock may have the next one already. */
+  private static CompletableFuture<View.State> read(
+      QuorateClient client, Function<ZnodeReader, Optional<View.State>> state) {
+    return RemoteTree.read(client, state)
         .thenCompose(
-            queue -> {
-              List<QueueEntry> holding = queue.holders();
-              int waiters = queue.requests().size() - holding.size();
-              List<String> warnings = queue.warnings();
-              CompletableFuture<Lock> lock =
-                  Futures.all(
-                          holding.stream()
-                              .limit(HOLDERS_MAX)
-                              .map(each -> client.getAsync(ZnodePath.child(path, each.name())))
-                              .toList())
-                      .thenApply(znodes -> znodes.stream().map(Holder::of).toList())
-                      .thenApply(
-                          all ->
-                              new Lock(
-                                  path,
-                                  View.revisionOf(all, waiters, warnings),
-                                  all,
-                                  waiters,
-                                  warnings));
-              // If the holder has just left, the lock is not free but has the next one.
-              return Futures.recover(NoNodeException.class, lock, () -> read(client, path));
-            });
+            found ->
+                found.map(CompletableFuture::completedFuture).orElseGet(() -> read(client, state)));
+  }
+
+  private static Optional<View.State> lockAt(ZnodeReader tree, String path) {
+    LockQueue queue = LockQueue.inspect(tree, path);
+    long inClients =
+        Holders.describe(tree, path, queue, READS_MAX).stream()
+            .mapToLong(it -> it.client().waiting())
+            .sum();
+    long waiters = inClients + queue.requests().size() - queue.holders().size();
+    long until = queue.delayedUntilMillis(tree, path);
+    Delay delay =
+        queue.placeholders().stream()
+            .findFirst()
+            .map(QueueEntry::placeholder)
+            .map(it -> new Delay(it.description(), until == 0 ? null : until))
+            .orElse(null);
+    List<String> warnings = queue.warnings();
+    return holders(tree, path, queue, READS_MAX)
+        .map(
+            all ->
+                new Lock(
+                    path,
+                    View.revisionOf(all, waiters, String.valueOf(delay), warnings),
+                    all,
+                    waiters,
+                    delay,
+                    warnings));
+  }
+
+  private static Optional<View.State> electionAt(ZnodeReader tree, String path) {
+    LockQueue queue = LockQueue.inspect(tree, path);
+    List<String> warnings = queue.warnings();
+    return holders(tree, path, queue, 1)
+        .map(
+            first ->
+                new Election(
+                    path,
+                    View.revisionOf(first, warnings),
+                    first.isEmpty() ? null : first.get(0),
+                    warnings));
+  }
+
+  /** Returns empty if one of the holders has left. */
+  private static Optional<List<Holder>> holders(
+      ZnodeReader tree, String path, LockQueue queue, int max) {
+    List<QueueEntry> entries = queue.holders().stream().limit(max).toList();
+    List<Holder> found = new ArrayList<>();
+    for (QueueEntry entry : entries) {
+      Znode znode = tree.get(ZnodePath.child(path, entry.name()));
+      if (znode != null) {
+        found.add(Holder.of(znode));
+      }
+    }
+    return found.size() == entries.size() ? Optional.of(found) : Optional.empty();
   }
 
   private LeasedQueue queueIn(Parameters in) {
-    return queues.apply(in.recipePath("path"));
+    String path = in.recipePath("path");
+    return Parameters.validated(() -> queues.apply(path));
   }
 
   CompletableFuture<Response> get(ApiRequest request, Parameters in) {
@@ -158,78 +198,61 @@ final class Grants {
   }
 
   CompletableFuture<Grant> acquire(ApiRequest request, Parameters in) {
-    return new Waiter(scheduler, clients, leases, orders, queueIn(in), request, in)
-        .begin()
-        .thenApply(this::remember);
-  }
-
-  private Grant remember(Grant grant) {
-    Long token = Long.valueOf(grant.fencingToken());
-    String name = ZnodePath.name(grant.znode());
-
-    if (name.length() <= NAME_CHARS_MAX) {
-      granted.put(token, name);
-    }
-
-    return grant;
+    return new Waiter(scheduler, clients, leases, orders, queueIn(in), request, in).begin();
   }
 
   CompletableFuture<Grant> renew(ApiRequest request, Parameters in) {
     LeasedQueue queue = queueIn(in);
     LeaseId lease = LeaseId.in(in);
     long token = in.fencingToken();
-    // After the renewal, this server has applied every change from before the request.
     return leases
         .renew(request, lease)
         .thenCompose(
-            open ->
-                holder(request.user(), queue, token)
-                    .thenApply(
-                        found -> {
-                          LeasedQueue.Holder holder =
-                              found
-                                  .filter(it -> it.znode().czxid() == token)
-                                  .filter(it -> it.znode().sessionId() == lease.sessionId())
-                                  .orElseThrow(() -> lost(queue, token));
-                          long safe =
-                              Leases.safeForMillis(
-                                  request, request.arrivedNanos(), open.timeoutMillis());
-                          return remember(Grant.of(holder.znode(), safe, holder.recalled()));
-                        }));
+            open -> {
+              String path =
+                  Leases.servedAmong(open.ephemerals())
+                      .filter(queue::contains)
+                      .orElseThrow(() -> lost(queue, token));
+              Ephemeral znode = new Ephemeral(path, token, lease.sessionId());
+              return confirm(request.user(), queue, znode)
+                  .thenApply(stat -> Grant.of(znode, stat.version() > 0, open.timeoutMillis()));
+            });
   }
 
-  /** Returns the holder if it has this token. Otherwise the result is empty, or has another one. */
-  private CompletableFuture<Optional<LeasedQueue.Holder>> holder(
-      User user, LeasedQueue queue, long token) {
-    String name = granted.getIfPresent(token);
-    return name == null
-        ? clients.read(user, queue::holder)
-        : queue.holderNamed(clients.of(user), name);
+  /** Returns the stat of a request, and fails unless it is granted. */
+  private CompletableFuture<ZnodeStat> confirm(User user, LeasedQueue queue, Ephemeral znode) {
+    CompletableFuture<Boolean> holds =
+        clients
+            .read(user, client -> LockQueue.read(client, queue.path()))
+            .thenApply(order -> order.grants(znode.name()));
+    // A flood of waiters must not cost the holder its lock. It has the token from its grant.
+    return Futures.orIf(ResultTooLargeException.class, holds, true)
+        .thenCombine(
+            clients.of(user).existsAsync(znode.path()),
+            (granted, found) ->
+                found
+                    .filter(stat -> granted && stat.czxid() == znode.czxid())
+                    .orElseThrow(() -> lost(queue, znode.czxid())));
   }
 
   private static HttpProblem lost(LeasedQueue queue, long token) {
     return HttpProblem.Code.GRANT_LOST.because(
-        "This lease does not have the %s with the token %d. It was released, or somebody has"
-            + " deleted its znode. Stop the work.",
+        "This lease does not have the %s with the token %d. An operator may have broken it. Stop"
+            + " the work.",
         queue, token);
   }
 
   CompletableFuture<Leases.Ended> release(ApiRequest request, Parameters in) {
     LeasedQueue queue = queueIn(in);
     long token = in.fencingToken();
-    return leases.end(
+    return leases.release(
         request,
         LeaseId.in(in),
-        session ->
-            session
-                .requests()
-                .load()
-                .thenCompose(
-                    loaded ->
-                        session
-                            .requests()
-                            .byToken(queue.path(), token)
-                            .map(session.requests()::release)
-                            .orElse(completedFuture(false))));
+        (client, served) ->
+            queue.contains(served)
+                ? client
+                    .existsAsync(served)
+                    .thenApply(stat -> stat.isEmpty() || stat.get().czxid() == token)
+                : completedFuture(false));
   }
 }

@@ -41,6 +41,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +64,6 @@ public final class HttpApi implements HttpProtocol {
   private final Lazy<LocalClients> clients;
   private final Lazy<Routes> routes;
   private final HttpMemory memory;
-  private final Pauses pauses;
   private final ServerMeters meters;
   private final ChannelGroup channels;
 
@@ -79,7 +79,6 @@ public final class HttpApi implements HttpProtocol {
     scheduler = new FairScheduler(loop, server.options().clock());
     clients = new Lazy<>(() -> new LocalClients(server, scheduler));
     memory = new HttpMemory(server.config().client().pendingBytesMax());
-    pauses = new Pauses("quorate-" + server.id() + "-http-clock", server.options().clock());
     meters = new ServerMeters(server.options().meters(), server.id());
     routes = new Lazy<>(() -> new Routes(server, scheduler, clients.get()));
     var unused = Threads.after(loop, LOAD_DELAY, routes::get);
@@ -112,9 +111,9 @@ public final class HttpApi implements HttpProtocol {
   /** Answers a POST that has arrived at another port. The caller has checked its origin. */
   public CompletableFuture<Response> post(String path, byte[] body, User user) {
     long now = System.nanoTime();
+    Supplier<Duration> age = () -> Duration.ofNanos(System.nanoTime() - now);
     ApiRequest request =
-        new ApiRequest(
-            "POST", path, Map.of(), body, user, now, new CompletableFuture<>(), () -> false, null);
+        new ApiRequest("POST", path, Map.of(), body, user, age, new CompletableFuture<>(), null);
     CompletableFuture<Void> turn = new CompletableFuture<>();
     // In this order, because a turn that is complete already would run the request on this thread.
     CompletableFuture<Response> response = turn.thenCompose(begun -> answer(request, () -> {}));
@@ -150,7 +149,8 @@ public final class HttpApi implements HttpProtocol {
         loop,
         channel -> {
           channels.add(channel);
-          new HttpConnection(this, scheduler, memory, pauses, port, channel).install();
+          new HttpConnection(this, scheduler, memory, server.options().clock(), port, channel)
+              .install();
         });
   }
 
@@ -256,6 +256,10 @@ public final class HttpApi implements HttpProtocol {
           "This server requires an identity. Send a token or a password in the header"
               + " Authorization, or use a client certificate.");
     }
+    if (request.headers().containsKey(Write.KEY_HEADER) && !operation.takesKey()) {
+      throw HttpProblem.Code.INVALID_REQUEST.because(
+          "%s takes no Idempotency-Key, because it is safe to repeat. Remove the header.", path);
+    }
     return routes
         .get()
         .of(operation)
@@ -295,10 +299,6 @@ public final class HttpApi implements HttpProtocol {
     return Invariant.present(routes.get().at(pathOf(uri)), "no such operation").method();
   }
 
-  boolean isClosed() {
-    return closed;
-  }
-
   /** Closes the connections. The leases continue at the other servers. */
   @Override
   public void close() {
@@ -308,6 +308,5 @@ public final class HttpApi implements HttpProtocol {
     loop.submit(() -> clients.ifCreated().ifPresent(LocalClients::close))
         .awaitUninterruptibly(CLOSE_MILLIS_MAX);
     loops.close();
-    pauses.close();
   }
 }

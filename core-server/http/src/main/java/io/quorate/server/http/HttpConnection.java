@@ -27,6 +27,7 @@ import io.netty.util.ReferenceCountUtil;
 import io.quorate.data.Identity;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.server.base.Invariant;
+import io.quorate.server.base.NodeClock;
 import io.quorate.server.security.Remote;
 import io.quorate.server.threads.Threads;
 import io.quorate.server.transport.Channels;
@@ -45,7 +46,6 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,12 +74,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   private final HttpApi api;
   private final FairScheduler scheduler;
   private final HttpMemory memory;
-  private final Pauses pauses;
+  private final NodeClock clock;
   private final ClientPort port;
   private final Channel channel;
   private final List<Identity> ofConnection;
 
-  private final InputBuffer input = new InputBuffer(this::applyBackpressure);
+  private final InputBuffer input = new InputBuffer(this::onInput);
 
   private final HttpLogin login;
 
@@ -87,6 +87,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   private final Queue<Part> later = new ArrayDeque<>();
 
   private long laterBytes;
+
+  /** The time of the last input. A pipelined request can begin much later. */
+  private long readNanos;
 
   /** The heap for the present request, without its body. */
   private long requestBytes;
@@ -121,13 +124,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       HttpApi api,
       FairScheduler scheduler,
       HttpMemory memory,
-      Pauses pauses,
+      NodeClock clock,
       ClientPort port,
       Channel channel) {
     this.api = api;
     this.scheduler = scheduler;
     this.memory = memory;
-    this.pauses = pauses;
+    this.clock = clock;
+    readNanos = clock.monotonicNanos();
     this.port = port;
     this.channel = channel;
     ofConnection = Remote.identities(channel);
@@ -188,6 +192,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   }
 
   // ---- input -----------------------------------------------------------------------------------
+
+  private void onInput() {
+    readNanos = clock.monotonicNanos();
+    applyBackpressure();
+  }
 
   /** Queues the decoding of waiting input, and stops reading while there is much of it. */
   private void applyBackpressure() {
@@ -319,8 +328,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   public void channelInactive(ChannelHandlerContext context) {
     dropInput();
     closeAfter(null);
-    if (exchange != null && !api.isClosed()) {
-      // After a shutdown, a waiter keeps its place for its request to another server.
+    if (exchange != null) {
       exchange.left.complete(null);
     }
   }
@@ -410,9 +418,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   /** One request and its answer. */
   private final class Exchange implements ApiRequest.Events {
     private final HttpRequest request;
-    private final long arrivedNanos = System.nanoTime();
+    private final long arrivedNanos = readNanos;
     private final CompletableFuture<Void> left = new CompletableFuture<>();
-    private final BooleanSupplier paused = pauses.sinceNow();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private byte[] content;
     private boolean started;
@@ -448,9 +455,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
           headers,
           whole,
           user,
-          arrivedNanos,
+          () -> Duration.ofNanos(clock.monotonicNanos() - arrivedNanos),
           left,
-          paused,
           wantsEvents ? this : null);
     }
 

@@ -25,8 +25,20 @@ record LeaseId(String text) {
   }
 
   HttpProblem ended() {
+    return HttpProblem.Code.LEASE_ENDED.because("The %s has ended. Create a new lease.", this);
+  }
+
+  HttpProblem spent() {
     return HttpProblem.Code.LEASE_ENDED.because(
-        "The %s has ended, and its locks and instances with it. Create a new lease.", this);
+        "The %s cannot be used again, because its request has failed or its znode is gone. Create a"
+            + " new lease.",
+        this);
+  }
+
+  HttpProblem inUse(String znode) {
+    return HttpProblem.Code.CONFLICT.because(
+        "The %s already serves %.1000s. Create a new lease for each lock, leadership and instance.",
+        this, znode);
   }
 
   /** Omits the secret. */

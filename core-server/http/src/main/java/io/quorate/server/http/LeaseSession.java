@@ -11,11 +11,14 @@ import io.quorate.client.session.SessionOutput;
 import io.quorate.client.session.SessionRequest;
 import io.quorate.data.ErrorCode;
 import io.quorate.data.OpResult;
+import io.quorate.data.ReadOp;
+import io.quorate.data.ZnodePath;
 import io.quorate.protocol.message.ClientMessage;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.server.base.Invariant;
 import io.quorate.server.web.User;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -26,16 +29,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Unlike an ordinary client, it never pings and never reconnects, because only the HTTP client
  * may keep the lease alive. The ensemble refuses its writes as soon as another server attaches the
- * session. So until its end, it knows of every znode that is created for the lease.
+ * session. So until its end, it knows of every write of the lease.
  */
 final class LeaseSession {
+  /** More than the znodes of one request with its aliases. */
+  private static final int LISTED_MAX = 8;
+
   private final User user;
   private final ClientMessage handshake;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final CompletableFuture<ServerMessage.Refused> over = new CompletableFuture<>();
   private final Queue<Pending> pending = new ArrayDeque<>();
   private final QuorateClient client;
-  private final LeaseRequests requests;
   private SessionIo.@Nullable Link link;
   private @Nullable LeaseId id;
   private long timeoutMillis;
@@ -51,7 +56,6 @@ final class LeaseSession {
     this.id = id;
     this.handshake = handshake;
     client = clients.inSession(user, this);
-    requests = new LeaseRequests(client);
   }
 
   static LeaseSession open(LocalClients clients, User user, long timeoutMillis, String name) {
@@ -91,8 +95,28 @@ final class LeaseSession {
     return client;
   }
 
-  LeaseRequests requests() {
-    return requests;
+  /** Returns whether any server has sent a write in this session, even one that failed. */
+  boolean isUsed() {
+    return lastWrite > 0;
+  }
+
+  /** Returns the path of the znode that the lease serves, or the first of several plain ones. */
+  CompletableFuture<Optional<String>> znode() {
+    CompletableFuture<Optional<String>> found = new CompletableFuture<>();
+    ReadOp read = new ReadOp.Ephemerals(ZnodePath.ROOT, "", LISTED_MAX);
+    send(
+        new ClientMessage.Read(++lastXid, read, 0, false),
+        false,
+        outcome -> {
+          if (outcome instanceof SessionOutput.Answered answer
+              && answer.result() instanceof OpResult.Paths page) {
+            found.complete(Leases.servedAmong(page.paths()));
+          } else {
+            found.completeExceptionally(
+                new SessionLostException("This server cannot read the lease. Try again."));
+          }
+        });
+    return found;
   }
 
   /** Ends the session for good. */

@@ -8,15 +8,17 @@ import com.github.benmanes.caffeine.cache.RemovalCause;
 import io.github.resilience4j.retry.Retry;
 import io.github.resilience4j.retry.RetryConfig;
 import io.quorate.client.OutcomeUnknownException;
+import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.client.session.SessionMachine;
 import io.quorate.data.ErrorCode;
+import io.quorate.data.ZnodePath;
 import io.quorate.data.Zxid;
 import io.quorate.protocol.message.ServerMessage;
 import io.quorate.recipes.internal.Backoff;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Retries;
-import io.quorate.recipes.internal.lock.LeasedQueue;
+import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.request.Renewals;
 import io.quorate.server.web.HttpProblem;
@@ -26,17 +28,23 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The endpoints for leases, and the changes that need a lease's session.
  *
- * <p>A change attaches the session to this server unless it is here already. A renewal does not, so
- * a client can renew at one server while its request waits at another.
+ * <p>Only the first write of a lease can queue a request or register an instance. The ensemble
+ * counts the writes of each session, so a late copy creates nothing at any server.
+ *
+ * <p>A change attaches the session to this server unless it is here already. Both the attach and
+ * the write renew the lease, so a change must follow a request of the client directly.
  */
 final class Leases {
   /** Two servers can take a session from each other in turn. */
@@ -44,9 +52,6 @@ final class Leases {
 
   private static final Duration PAUSE_FIRST = Duration.ofMillis(20);
   private static final Duration PAUSE_LONGEST = Duration.ofMillis(100);
-
-  /** The clocks of two machines differ in speed by less than one part in so many. */
-  private static final int CLOCK_DRIFT_PART = 1_000;
 
   /** A renewal returns the paths of so many znodes. */
   private static final int LISTED_MAX = 1_000;
@@ -109,13 +114,15 @@ final class Leases {
   /**
    * Returns how long a lease lasts at least, from the moment at which the client sent a request.
    * The time in transit is thus part of it, and no two clocks are compared.
-   *
-   * @param renewedNanos when this server sent a write or a renewal that the ensemble has confirmed
    */
-  static long safeForMillis(ApiRequest request, long renewedNanos, long ttlMillis) {
-    long waited = renewedNanos - request.arrivedNanos();
-    long safe = SessionMachine.safeSpan(TimeUnit.MILLISECONDS.toNanos(ttlMillis));
-    return TimeUnit.NANOSECONDS.toMillis(waited - waited / CLOCK_DRIFT_PART + safe);
+  static long safeForMillis(long ttlMillis) {
+    return TimeUnit.NANOSECONDS.toMillis(
+        SessionMachine.safeSpan(TimeUnit.MILLISECONDS.toNanos(ttlMillis)));
+  }
+
+  /** Returns the first of the znodes of a lease that is more than the alias of a request. */
+  static Optional<String> servedAmong(List<String> paths) {
+    return paths.stream().filter(path -> !RequestNames.isAlias(ZnodePath.name(path))).findFirst();
   }
 
   CompletableFuture<Lease> create(ApiRequest request, Parameters in) {
@@ -128,18 +135,25 @@ final class Leases {
                 throw refusal(session.over().join());
               }
               keep(session.id(), session);
-              return lease(request, session.id(), session.timeoutMillis(), List.of());
+              return lease(session.id(), session.timeoutMillis(), List.of());
             });
   }
 
   CompletableFuture<Lease> renew(ApiRequest request, Parameters in) {
     LeaseId id = LeaseId.in(in);
     return renew(request, id)
-        .thenApply(open -> lease(request, id, open.timeoutMillis(), open.ephemerals()));
+        .thenApply(
+            open -> {
+              // The holder of a broken lock must not get a new safe time.
+              if (open.hasWritten() && servedAmong(open.ephemerals()).isEmpty()) {
+                throw id.spent();
+              }
+              return lease(id, open.timeoutMillis(), open.ephemerals());
+            });
   }
 
-  private static Lease lease(ApiRequest request, LeaseId id, long ttlMillis, List<String> znodes) {
-    long safe = safeForMillis(request, request.arrivedNanos(), ttlMillis);
+  private static Lease lease(LeaseId id, long ttlMillis, List<String> znodes) {
+    long safe = safeForMillis(ttlMillis);
     return new Lease(id.text(), Zxid.format(id.sessionId()), ttlMillis, safe, znodes);
   }
 
@@ -147,10 +161,45 @@ final class Leases {
     return end(request, LeaseId.in(in), session -> session.revoke().thenApply(done -> true));
   }
 
-  /** Runs a change that removes something. It has nothing to do if the lease has ended. */
-  CompletableFuture<Ended> end(
+  /**
+   * Ends a lease, unless it serves another znode than the request means.
+   *
+   * @param isMeant gets a client of the lease, and the path of its znode
+   */
+  CompletableFuture<Ended> release(
+      ApiRequest request,
+      LeaseId id,
+      BiFunction<QuorateClient, String, CompletableFuture<Boolean>> isMeant) {
+    return end(
+        request,
+        id,
+        session ->
+            session
+                .znode()
+                .thenCompose(
+                    znode -> {
+                      if (znode.isEmpty()) {
+                        return session.revoke().thenApply(done -> false);
+                      }
+                      return isMeant
+                          .apply(session.client(), znode.get())
+                          .thenCompose(
+                              meant -> {
+                                if (!meant) {
+                                  throw HttpProblem.Code.CONFLICT.because(
+                                      "The request does not match %.1000s, which the %s serves."
+                                          + " Correct the request, or revoke the lease.",
+                                      znode.get(), id);
+                                }
+                                return session.revoke().thenApply(done -> true);
+                              });
+                    }));
+  }
+
+  /** Runs a change that ends a lease, however late it is. */
+  private CompletableFuture<Ended> end(
       ApiRequest request, LeaseId id, Function<LeaseSession, CompletableFuture<Boolean>> removal) {
-    return change(request, id, true, removal)
+    return inOrder(request, id, () -> attempt(request, id, true, removal))
         .exceptionallyCompose(
             failure ->
                 Futures.unwrap(failure) instanceof HttpProblem problem
@@ -160,27 +209,9 @@ final class Leases {
         .thenApply(Ended::new);
   }
 
-  /** Renews a lease, and deletes the remains of requests that an operator has deleted. */
+  /** Renews a lease. Afterwards, this server has applied every change from before the request. */
   CompletableFuture<Renewals.Open> renew(ApiRequest request, LeaseId id) {
-    return renew(request, id, Integer.MAX_VALUE, LISTED_MAX)
-        .thenApply(
-            open -> {
-              for (String alias : LeasedQueue.orphansAmong(open.ephemerals())) {
-                // After a failure, the next renewal tries again.
-                var unused =
-                    LeasedQueue.removeOrphan(clients.of(request.user()), alias, id.sessionId());
-              }
-              return open;
-            });
-  }
-
-  /** Renews a lease unless it owns more than {@code znodesMax} znodes. Lists none of them. */
-  CompletableFuture<Renewals.Open> keepAlive(ApiRequest request, LeaseId id, int znodesMax) {
-    return renew(request, id, znodesMax, 0);
-  }
-
-  private CompletableFuture<Renewals.Open> renew(
-      ApiRequest request, LeaseId id, int znodesMax, int listedMax) {
+    request.requireRecent();
     FairScheduler.UserQueue userQueue = scheduler.of(request.user());
     CompletableFuture<Renewals.Outcome> outcome = new CompletableFuture<>();
     Subscription timer =
@@ -189,9 +220,7 @@ final class Leases {
     server.post(
         node ->
             node.betweenCommands(
-                () ->
-                    node.renewals()
-                        .renew(id.sessionId(), id.secret(), znodesMax, listedMax, outcome)));
+                () -> node.renewals().renew(id.sessionId(), id.secret(), LISTED_MAX, outcome)));
     return userQueue
         .nextAfter(outcome)
         .thenApply(
@@ -217,15 +246,48 @@ final class Leases {
       LeaseId id,
       boolean idempotent,
       Function<LeaseSession, CompletableFuture<T>> action) {
+    return inOrder(
+        request,
+        id,
+        () -> {
+          request.requireRecent();
+          request.requireCurrent();
+          return attempt(request, id, idempotent, action);
+        });
+  }
+
+  /**
+   * Creates the znode of an unused lease. Otherwise renews the lease, and continues with its znode.
+   *
+   * @param again gets the path of the znode
+   */
+  <T> CompletableFuture<T> once(
+      ApiRequest request,
+      LeaseId id,
+      Function<LeaseSession, CompletableFuture<T>> create,
+      BiFunction<LeaseSession, String, CompletableFuture<T>> again) {
+    return change(
+        request,
+        id,
+        true,
+        session ->
+            session.isUsed()
+                ? renew(request, id)
+                    .thenCompose(
+                        open ->
+                            again.apply(
+                                session, servedAmong(open.ephemerals()).orElseThrow(id::spent)))
+                : create.apply(session));
+  }
+
+  private <T> CompletableFuture<T> inOrder(
+      ApiRequest request, LeaseId id, Supplier<CompletableFuture<T>> attempt) {
     CompletableFuture<?> before = busy.getOrDefault(id, completedFuture(null));
     CompletableFuture<Void> done = new CompletableFuture<>();
     busy.put(id, done);
     FairScheduler.UserQueue userQueue = scheduler.of(request.user());
     return before
-        .thenCompose(
-            turn ->
-                Retries.run(
-                    retry, userQueue::after, () -> attempt(request, id, idempotent, action)))
+        .thenCompose(turn -> Retries.run(retry, userQueue::after, attempt))
         .exceptionallyCompose(
             failure ->
                 failedFuture(

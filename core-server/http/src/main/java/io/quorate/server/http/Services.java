@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.quorate.client.Consistency;
 import io.quorate.client.NoAuthException;
+import io.quorate.client.NodeExistsException;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.WatchScope;
@@ -21,8 +22,6 @@ import io.quorate.recipes.discovery.ServiceZnodes;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
 import io.quorate.recipes.internal.RecipePaths;
-import io.quorate.recipes.internal.lock.Ephemeral;
-import io.quorate.recipes.internal.lock.LeasedQueue;
 import io.quorate.server.web.HttpProblem;
 import io.quorate.server.web.Response;
 import java.util.ArrayList;
@@ -35,7 +34,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** The endpoints for the registration and the discovery of services. */
 final class Services {
@@ -47,6 +45,7 @@ final class Services {
 
   record Shown(
       String id,
+      String revision,
       String host,
       int port,
       String scheme,
@@ -57,9 +56,10 @@ final class Services {
       boolean draining,
       boolean available,
       Map<String, String> attributes) {
-    static Shown of(Instance it) {
+    static Shown of(Instance it, ZnodeStat stat) {
       return new Shown(
           it.id(),
+          ZnodeRevision.textOf(stat),
           it.host(),
           it.port(),
           it.scheme(),
@@ -118,7 +118,8 @@ final class Services {
           CompletableFuture<Boolean> added =
               client
                   .getAsync(ZnodePath.child(path, id))
-                  .thenApply(znode -> valid.put(id, Shown.of(parse(id, znode))) == null);
+                  .thenApply(
+                      znode -> valid.put(id, Shown.of(parse(id, znode), znode.stat())) == null);
           return Futures.orIfGone(added, false)
               .exceptionallyCompose(
                   failure ->
@@ -208,7 +209,42 @@ final class Services {
 
   CompletableFuture<Shown> register(ApiRequest request, Parameters in) {
     Instance wanted = Parameters.validated(() -> instanceIn(in));
-    return store(request, in, wanted.id(), was -> wanted.draining(was != null && was.draining()));
+    String path = pathIn(in, wanted.id());
+    LeaseId lease = LeaseId.in(in);
+    return leases.once(
+        request,
+        lease,
+        session -> {
+          if (in.has("ifRevision")) {
+            throw notRegistered(path);
+          }
+          return create(session.client(), path, dataOf(in.text("service"), wanted, lease))
+              .thenApply(stat -> Shown.of(wanted, stat));
+        },
+        (session, served) ->
+            readOwn(session, served, path)
+                .thenCompose(
+                    znode -> {
+                      Instance was = registered(wanted.id(), znode).orElse(null);
+                      Instance next = wanted.draining(was != null && was.draining());
+                      return update(session, in, znode, next, was == null);
+                    }));
+  }
+
+  private static CompletableFuture<ZnodeStat> create(
+      QuorateClient client, String path, byte[] data) {
+    Op create = Parents.child(path, data, CreateMode.EPHEMERAL);
+    return Futures.recover(
+        NodeExistsException.class,
+        Parents.write(client, path, () -> client.multiAsync(create))
+            .thenApply(done -> done.created(0).stat()),
+        () ->
+            failedFuture(
+                HttpProblem.Code.ALREADY_EXISTS.because(
+                    "The instance %s belongs to another session. If that is an earlier run of this"
+                        + " process, try again with a new lease until it has ended. Otherwise use"
+                        + " another id.",
+                    path)));
   }
 
   private static Instance instanceIn(Parameters in) {
@@ -237,50 +273,68 @@ final class Services {
 
   CompletableFuture<Shown> drain(ApiRequest request, Parameters in) {
     String id = in.text("id");
-    return store(
+    String path = pathIn(in, id);
+    return leases.once(
         request,
-        in,
-        id,
-        was -> {
-          if (was == null) {
-            throw HttpProblem.Code.NOT_FOUND.because(
-                "The instance %s is not registered. Register it again.", pathIn(in, id));
-          }
-          return was.draining(in.flag("draining"));
-        });
+        LeaseId.in(in),
+        session -> failedFuture(notRegistered(path)),
+        (session, served) ->
+            readOwn(session, served, path)
+                .thenCompose(
+                    znode -> {
+                      Instance was = registered(id, znode).orElseThrow(() -> notRegistered(path));
+                      return update(
+                          session,
+                          in,
+                          znode,
+                          was.draining(in.flag("draining")),
+                          znode.stat().version() == 0);
+                    }));
+  }
+
+  private static HttpProblem notRegistered(String path) {
+    return HttpProblem.Code.NOT_FOUND.because(
+        "The instance %s is not registered with this lease. Register it again.", path);
+  }
+
+  private static CompletableFuture<Znode> readOwn(
+      LeaseSession session, String served, String path) {
+    return Znodes.find(session.client(), path, Consistency.SESSION)
+        .thenApply(
+            found ->
+                found
+                    .filter(znode -> znode.stat().ephemeralOwner() == session.id().sessionId())
+                    .orElseThrow(
+                        () ->
+                            served.equals(path)
+                                ? session.id().spent()
+                                : session.id().inUse(served)));
   }
 
   /**
-   * @param change gets the instance that the lease has registered, if any
+   * Replaces an instance if the request names its revision, so that a late copy cannot undo a later
+   * change. A request that would change nothing succeeds with any revision.
+   *
+   * @param needsNoRevision whether the znode has no change that a late copy could undo
    */
-  private CompletableFuture<Shown> store(
-      ApiRequest request, Parameters in, String id, Function<@Nullable Instance, Instance> change) {
-    String path = pathIn(in, id);
-    LeaseId lease = LeaseId.in(in);
-    return leases.change(
-        request,
-        lease,
-        true,
-        session -> {
-          QuorateClient client = session.client();
-          return Znodes.find(client, path, Consistency.LINEARIZABLE)
-              .thenCompose(
-                  found -> {
-                    request.requireCurrent();
-                    found.ifPresent(znode -> requireOwn(lease, path, znode.stat()));
-                    Instance next =
-                        change.apply(found.flatMap(it -> registered(id, it)).orElse(null));
-                    byte[] data = dataOf(in.text("service"), next, lease);
-                    List<Op> ops =
-                        found.isEmpty()
-                            ? List.of(Parents.child(path, data, CreateMode.EPHEMERAL))
-                            : List.of(
-                                Op.checkCzxid(path, found.get().stat().czxid()),
-                                Op.set(path, data));
-                    return Parents.write(client, path, () -> client.multiAsync(ops))
-                        .thenApply(done -> Shown.of(next));
-                  });
-        });
+  private static CompletableFuture<Shown> update(
+      LeaseSession session, Parameters in, Znode znode, Instance next, boolean needsNoRevision) {
+    String path = pathIn(in, next.id());
+    ZnodeStat stat = znode.stat();
+    String revision = ZnodeRevision.textOf(stat);
+    byte[] data = dataOf(in.text("service"), next, session.id());
+    if (in.has("ifRevision") ? in.text("ifRevision").equals(revision) : needsNoRevision) {
+      return session
+          .client()
+          .multiAsync(Op.checkCzxid(path, stat.czxid()), Op.set(path, data, stat.version()))
+          .thenApply(done -> Shown.of(next, done.stat(1)));
+    }
+    if (registered(next.id(), znode).equals(Optional.of(Instance.parse(next.id(), data)))) {
+      return completedFuture(Shown.of(next, stat));
+    }
+    throw HttpProblem.Code.REVISION_MISMATCH.because(
+        "The instance %s has the revision %s. Send that as ifRevision to change it.",
+        path, revision);
   }
 
   private static byte[] dataOf(String service, Instance instance, LeaseId lease) {
@@ -291,33 +345,9 @@ final class Services {
     }
   }
 
-  private static void requireOwn(LeaseId lease, String path, ZnodeStat stat) {
-    if (stat.ephemeralOwner() != lease.sessionId()) {
-      throw HttpProblem.Code.ALREADY_EXISTS.because(
-          "The instance %s belongs to the session %s. If that is an earlier run of this process,"
-              + " try again until its lease has ended. Otherwise use another id.",
-          path, Zxid.format(stat.ephemeralOwner()));
-    }
-  }
-
   CompletableFuture<Leases.Ended> deregister(ApiRequest request, Parameters in) {
     String path = pathIn(in, in.text("id"));
-    LeaseId lease = LeaseId.in(in);
-    return leases.end(
-        request,
-        lease,
-        session ->
-            session
-                .client()
-                .existsAsync(path)
-                .thenCompose(
-                    stat -> {
-                      request.requireCurrent();
-                      return stat.isPresent() && stat.get().ephemeralOwner() == lease.sessionId()
-                          ? LeasedQueue.remove(
-                              session.client(),
-                              new Ephemeral(path, stat.get().czxid(), lease.sessionId()))
-                          : completedFuture(false);
-                    }));
+    return leases.release(
+        request, LeaseId.in(in), (client, served) -> completedFuture(served.equals(path)));
   }
 }

@@ -1,19 +1,21 @@
 package io.quorate.server.http;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
+import io.quorate.client.Consistency;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.ResultTooLargeException;
 import io.quorate.client.Subscription;
+import io.quorate.client.Znode;
 import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.lock.Ephemeral;
 import io.quorate.recipes.internal.lock.LeasedQueue;
+import io.quorate.recipes.internal.lock.LockQueue;
+import io.quorate.recipes.internal.lock.Placeholder;
+import io.quorate.recipes.internal.lock.QueueEntry;
 import io.quorate.server.web.HttpProblem;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -23,44 +25,41 @@ import org.jspecify.annotations.Nullable;
  * One request to acquire a lock or a leadership.
  *
  * <ol>
- *   <li>{@link #enter} finds the znode of an earlier copy of the request, or creates one.
+ *   <li>{@link #enqueue} creates its znode, or {@link #resume} finds that of an earlier copy.
  *   <li>{@link #decide} runs after each change of the queue.
- *   <li>{@link #grant} or {@link #withdraw} ends the request.
+ *   <li>{@link #grant} or {@link #withdraw} ends the wait.
  * </ol>
  *
+ * <p>Only the first step uses the session of the lease, and so renews it. After half the time to
+ * live, the client must repeat its request to show that it is alive.
+ *
  * <p>A copy of the request can wait at another server, and may have told the client of the grant
- * already. So a waiter never withdraws a request that is first in its queue. It deletes such a
- * request only if an operator has already deleted one of its znodes.
+ * already. So a waiter never ends the lease, and deletes its znode only while that is blocked.
  */
 final class Waiter {
-  /** A waiter renews its lease so many times in one time to live, like the pings of a client. */
-  private static final int RENEWALS_PER_TTL = 4;
-
   private final FairScheduler.UserQueue userQueue;
   private final LocalClients clients;
   private final Leases leases;
-  private final Feeds<LeasedQueue.Order> orders;
+  private final Feeds<LockQueue> orders;
   private final LeasedQueue queue;
   private final ApiRequest request;
   private final LeaseId lease;
   private final String owner;
   private final Duration wait;
   private final CompletableFuture<Grants.Grant> result = new CompletableFuture<>();
-  private final List<Subscription> untilOver = new ArrayList<>();
-  private Feed<LeasedQueue.Order>.@Nullable Cursor cursor;
+  private Feed<LockQueue>.@Nullable Cursor cursor;
   private Duration ttl = Duration.ZERO;
 
-  /** A time at or before the last confirmed write or renewal; null if there was none. */
-  private @Nullable Long renewedNanos;
+  /** The time for which earlier copies of the request have waited. */
+  private Duration waitedBefore = Duration.ZERO;
 
-  private boolean hasTimer;
-  private boolean timeIsOver;
+  private @Nullable Subscription timer;
 
   Waiter(
       FairScheduler scheduler,
       LocalClients clients,
       Leases leases,
-      Feeds<LeasedQueue.Order> orders,
+      Feeds<LockQueue> orders,
       LeasedQueue queue,
       ApiRequest request,
       Parameters in) {
@@ -76,44 +75,50 @@ final class Waiter {
   }
 
   CompletableFuture<Grants.Grant> begin() {
-    enter();
-    return result.whenComplete((grant, failure) -> untilOver.forEach(Subscription::close));
-  }
-
-  private void enter() {
     then(
-        leases.change(request, lease, true, this::findOrEnqueue),
+        leases.once(request, lease, this::enqueue, this::resume),
         place -> {
-          if (place.order() == null) {
-            read(place.znode());
-          } else if (place.order().grants(place.znode())) {
+          if (place.isGranted()) {
             grant(place.znode(), false);
           } else {
-            decide(place.znode(), place.order());
+            read(place.znode());
+          }
+        });
+    return result.whenComplete(
+        (grant, failure) -> {
+          cancelTimer();
+          if (cursor != null) {
+            cursor.close();
           }
         });
   }
 
-  private CompletableFuture<LeasedQueue.Place> findOrEnqueue(LeaseSession session) {
+  private CompletableFuture<LeasedQueue.Place> enqueue(LeaseSession session) {
     ttl = Duration.ofMillis(session.timeoutMillis());
-    LeaseRequests requests = session.requests();
-    return requests
-        .load()
-        .thenCompose(loaded -> requests.find(queue.path(), owner))
-        .thenCompose(
+    return queue.enqueue(session.client(), Codec.TEXT.encode(owner));
+  }
+
+  private CompletableFuture<LeasedQueue.Place> resume(LeaseSession session, String path) {
+    ttl = Duration.ofMillis(session.timeoutMillis());
+    if (!queue.contains(path)) {
+      throw lease.inUse(path);
+    }
+    return Znodes.find(session.client(), path, Consistency.SESSION)
+        .thenApply(
             found -> {
-              request.requireCurrent();
-              if (found.isPresent()) {
-                return completedFuture(new LeasedQueue.Place(found.get(), null));
+              Znode znode =
+                  found
+                      .filter(it -> it.stat().ephemeralOwner() == lease.sessionId())
+                      .orElseThrow(lease::spent);
+              if (!Arrays.equals(znode.data(), Codec.TEXT.encode(owner))) {
+                throw lease.inUse("another owner at " + path);
               }
-              return queue
-                  .enqueue(session.client(), Codec.TEXT.encode(owner))
-                  .thenApply(
-                      place -> {
-                        renewedNanos = request.arrivedNanos(); // each write renews the lease
-                        requests.add(owner, place.znode());
-                        return place;
-                      });
+              // The wall clock decides only when the wait ends, and never who holds the lock.
+              long arrivedMillis = System.currentTimeMillis() - request.age().get().toMillis();
+              waitedBefore =
+                  Duration.ofMillis(Math.max(0, arrivedMillis - znode.stat().ctimeMillis()));
+              return new LeasedQueue.Place(
+                  new Ephemeral(path, znode.stat().czxid(), lease.sessionId()), false);
             });
   }
 
@@ -122,7 +127,7 @@ final class Waiter {
   }
 
   /** Other codes would promise that the request has left nothing in the queue. */
-  private LeasedQueue.Order stillQueued(Throwable failure) {
+  private LockQueue stillQueued(Throwable failure) {
     if (Futures.unwrap(failure) instanceof ResultTooLargeException tooLarge) {
       throw HttpProblem.Code.UNAVAILABLE.because(
           "The request for the %s is queued, but this server cannot read the queue. Repeat the"
@@ -132,68 +137,61 @@ final class Waiter {
     throw new CompletionException(Futures.unwrap(failure));
   }
 
-  /** Starts the watch and the timers. A free lock needs none of them. */
-  private Feed<LeasedQueue.Order>.Cursor follow() {
+  /** Starts the watch. A free lock needs none. */
+  private Feed<LockQueue>.Cursor follow() {
     if (cursor == null) {
       cursor = orders.follow(request.user(), queue.path());
-      untilOver.add(cursor::close);
-      untilOver.add(userQueue.every(ttl.dividedBy(RENEWALS_PER_TTL), this::keepAlive));
-      var unused = request.left().thenRun(this::giveUp);
+      var unused = request.left().thenRun(cursor::wake);
     }
     return cursor;
   }
 
-  private void decide(Ephemeral znode, LeasedQueue.Order order) {
-    if (!order.containsAllOf(znode)) {
-      onGone(znode);
-    } else if (order.grants(znode)) {
+  private void decide(Ephemeral znode, LockQueue order) {
+    // A client that has left keeps its place, because it may be waiting at another server.
+    request.requireCurrent();
+    QueueEntry entry = order.find(znode.name());
+    if (entry == null) {
+      throw lease.spent();
+    }
+    QueueEntry blocker = order.blockerOf(entry);
+    if (blocker == null) {
       ifStillOwn(znode, stat -> grant(znode, stat.version() > 0));
-    } else if (timeIsOver || timeLeft(order.effectiveTimeout(znode, wait)).isZero()) {
-      withdraw(znode, order);
-    } else if (!hasTimer) {
-      hasTimer = true;
-      untilOver.add(userQueue.after(timeLeft(order.effectiveTimeout(znode, wait)), this::giveUp));
-      read(znode); // finds what changed before the watch was there
     } else {
+      Duration minimum = order.minimumWaitFor(blocker);
+      then(
+          Placeholder.startDelay(clients.of(request.user()), queue.path(), blocker),
+          started -> await(znode, order, wait.compareTo(minimum) < 0 ? minimum : wait));
+    }
+  }
+
+  private void await(Ephemeral znode, LockQueue order, Duration timeout) {
+    Duration age = request.age().get();
+    long nanosToTimeout = timeout.minus(waitedBefore).minus(age).toNanos();
+    long nanosToRepeat = ttl.dividedBy(2).minus(age).toNanos();
+    if (nanosToTimeout <= 0) {
+      withdraw(znode, order);
+    } else if (nanosToRepeat <= 0) {
+      throw HttpProblem.Code.STILL_WAITING.because(
+          "The request for the %s is still waiting. Repeat it now to keep its place, or revoke the"
+              + " lease.",
+          queue);
+    } else {
+      cancelTimer();
+      timer =
+          userQueue.after(
+              Duration.ofNanos(Math.min(nanosToTimeout, nanosToRepeat)), follow()::wake);
       follow().afterChange(() -> read(znode));
     }
   }
 
-  private Duration timeLeft(Duration timeout) {
-    return Duration.ofNanos(
-        Math.max(0, timeout.toNanos() - (System.nanoTime() - request.arrivedNanos())));
-  }
-
-  private void giveUp() {
-    timeIsOver = true;
-    if (cursor != null) {
-      cursor.wake();
+  private void cancelTimer() {
+    if (timer != null) {
+      timer.close();
     }
-  }
-
-  /** A frozen client must lose its other locks, so this renews only a lease without any. */
-  private void keepAlive() {
-    long sentNanos = System.nanoTime();
-    Futures.then(
-        leases.keepAlive(request, lease, queue.znodesPerRequest()),
-        Runnable::run,
-        open -> renewedNanos = open.renewed() ? Long.valueOf(sentNanos) : renewedNanos,
-        failure -> {}); // the feed shows the end of the lease, and the loss of the quorum
   }
 
   private void grant(Ephemeral znode, boolean recalled) {
-    long now = System.nanoTime();
-    Long renewed = renewedNanos;
-    if (renewed != null && now - renewed <= ttl.toNanos() / RENEWALS_PER_TTL) {
-      complete(znode, renewed, recalled);
-    } else {
-      then(leases.renew(request, lease), open -> complete(znode, now, recalled));
-    }
-  }
-
-  private void complete(Ephemeral znode, long renewed, boolean recalled) {
-    long safe = Leases.safeForMillis(request, renewed, ttl.toMillis());
-    result.complete(Grants.Grant.of(znode, safe, recalled));
+    result.complete(Grants.Grant.of(znode, recalled, ttl.toMillis()));
   }
 
   /** The queue has only names, and they repeat if somebody deletes its directory. */
@@ -201,37 +199,15 @@ final class Waiter {
     then(
         clients.of(request.user()).existsAsync(znode.path()),
         found ->
-            found
-                .filter(stat -> stat.czxid() == znode.czxid())
-                .ifPresentOrElse(next, () -> onGone(znode)));
+            next.accept(
+                found.filter(stat -> stat.czxid() == znode.czxid()).orElseThrow(lease::spent)));
   }
 
-  /**
-   * The lease has ended, or an operator or another copy of the request has deleted the znode or an
-   * alias. This removes the rest. Only the client may queue again, because it may have given this
-   * copy up.
-   */
-  private void onGone(Ephemeral znode) {
-    String reason =
-        "Another copy of the request, or an operator, has deleted " + znode.path() + ".";
-    then(
-        LeasedQueue.remove(clients.of(request.user()), znode)
-            .thenCompose(removed -> leases.keepAlive(request, lease, 0)),
-        open -> {
-          if (!timeIsOver) {
-            throw HttpProblem.Code.UNAVAILABLE.because(
-                reason + " Repeat the request to queue again.");
-          }
-          refuse(reason);
-        });
-  }
-
-  private void withdraw(Ephemeral znode, LeasedQueue.Order order) {
-    timeIsOver = true;
+  private void withdraw(Ephemeral znode, LockQueue order) {
     QuorateClient client = clients.of(request.user());
-    CompletableFuture<String> holder = order.describeHolder(client);
+    CompletableFuture<String> holder = queue.explain(client, order);
     then(
-        order.withdraw(client, znode),
+        queue.withdraw(client, order, znode),
         withdrawn -> {
           if (withdrawn) {
             then(holder, this::refuse);
@@ -244,7 +220,7 @@ final class Waiter {
   private void refuse(String reason) {
     result.completeExceptionally(
         HttpProblem.Code.NOT_GRANTED.because(
-            "The %s was not granted to '%s' within %d ms. %s",
+            "The %s was not granted to '%s' within %d ms. %s Use a new lease to try again.",
             queue, owner, wait.toMillis(), reason));
   }
 

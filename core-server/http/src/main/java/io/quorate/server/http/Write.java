@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * out of the way of the application's znodes.
  */
 final class Write {
+  static final String KEY_HEADER = "idempotency-key";
+
   private static final String FOLDER = RecipePaths.RECEIPT + "http";
   private static final Duration RECEIPT_TIME = Duration.ofMinutes(10);
   private static final int KEY_CHARS_MAX = 255;
@@ -72,7 +74,7 @@ final class Write {
     this.request = request;
     this.in = in;
     this.path = path;
-    key = request.headers().get("idempotency-key");
+    key = request.headers().get(KEY_HEADER);
     if (key != null && (key.isEmpty() || key.length() > KEY_CHARS_MAX)) {
       throw HttpProblem.Code.INVALID_REQUEST.because(
           "Expected an Idempotency-Key of 1 to %d characters, found %d.",

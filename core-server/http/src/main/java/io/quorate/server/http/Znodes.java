@@ -14,6 +14,7 @@ import io.quorate.data.ZnodeStat;
 import io.quorate.data.Zxid;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.lock.LeasedQueue;
 import io.quorate.recipes.queue.QueueZnodes;
 import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.server.web.HttpProblem;
@@ -136,7 +137,29 @@ final class Znodes {
       return write.run(clients.of(request.user()), attempt);
     }
     return leases.change(
-        request, LeaseId.in(in), write.hasKey(), session -> write.run(session.client(), attempt));
+        request,
+        LeaseId.in(in),
+        write.hasKey(),
+        session ->
+            write.run(
+                session.client(),
+                (client, further) ->
+                    requirePlain(session).thenCompose(plain -> attempt.run(client, further))));
+  }
+
+  /** A further znode would hide the loss of a grant from the renewals of its lease. */
+  private static CompletableFuture<Void> requirePlain(LeaseSession session) {
+    return session
+        .znode()
+        .thenAccept(
+            znode -> {
+              if (znode.isEmpty() && session.isUsed()) {
+                throw session.id().spent();
+              }
+              if (znode.isPresent() && LeasedQueue.isRequest(znode.get())) {
+                throw session.id().inUse(znode.get());
+              }
+            });
   }
 
   CompletableFuture<Write.Written> set(ApiRequest request, Parameters in) {

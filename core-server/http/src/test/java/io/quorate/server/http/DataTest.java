@@ -289,10 +289,8 @@ class DataTest extends HttpFixture {
     closing(java.register("web", Instance.at("10.0.0.2", 80).id("b")).start());
     assertThat(events.next().path("instances")).hasSize(2);
     assertThat(http.get("services").ok().at("/services/0").asText()).isEqualTo("web");
-    assertThat(
-            http.post("services/deregister", "service", "web", "lease", lease, "id", "b")
-                .text("ended"))
-        .isEqualTo("false");
+    assertThat(http.post("services/deregister", "service", "web", "lease", lease, "id", "b").code())
+        .isEqualTo("conflict");
     java.client().create("/services/web/junk", bytes("junk"));
     assertThat(events.next().at("/invalid/0").asText()).isEqualTo("junk");
 
@@ -301,9 +299,11 @@ class DataTest extends HttpFixture {
                 .text("ended"))
         .isEqualTo("true");
     assertThat(events.next().path("instances")).hasSize(1);
+    String next = http.lease();
+    instance[3] = next;
     http.post("services/register", instance).ok();
     assertThat(events.next().path("instances")).hasSize(2);
-    expire(lease);
+    expire(next);
     assertThat(events.next().at("/instances/0/id").asText()).isEqualTo("b");
   }
 }

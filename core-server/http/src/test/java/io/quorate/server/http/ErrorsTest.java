@@ -91,7 +91,6 @@ class ErrorsTest extends HttpFixture {
     http.post("znodes/create", "path", "/ephemeral", "lease", http.lease()).ok();
 
     for (Operation operation : Operation.all()) {
-      String lease = http.lease();
       for (var field : operation.schema().path("properties").properties()) {
         boolean isText =
             field.getValue().path("type").asText().equals("string")
@@ -112,6 +111,7 @@ class ErrorsTest extends HttpFixture {
                       "h",
                       "port",
                       1));
+          String lease = operation.takes("lease") ? http.lease() : "";
           fields.putAll(Map.of("lease", lease, "fencingToken", "1", "value", value));
           fields.put(field.getKey(), value);
           if (operation.method().equals("POST") || value.length() < 1_000) {
@@ -121,9 +121,11 @@ class ErrorsTest extends HttpFixture {
                   .isLessThan(500);
             }
           }
+          if (!lease.isEmpty()) {
+            expire(lease);
+          }
         }
       }
-      http.post("leases/revoke", "lease", lease).ok();
     }
   }
 }

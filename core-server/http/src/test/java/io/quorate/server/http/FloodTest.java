@@ -149,7 +149,7 @@ class FloodTest extends HttpFixture {
     // The renewals keep the lease from ending, which would also free the lock.
     Await.until(
         "the release",
-        () -> http.post("leases/renew", "lease", lease).ok().path("znodes").isEmpty());
+        () -> http.post("leases/renew", "lease", lease).code().equals("lease-ended"));
   }
 
   /** Returns a connection that the HTTP thread has taken over. */

@@ -38,7 +38,7 @@ abstract class HttpFixture {
   private final List<AutoCloseable> opened = new ArrayList<>();
   private final List<String> faults = new CopyOnWriteArrayList<>();
 
-  /** Added to the monotonic clock of the servers, for which it looks like a pause. */
+  /** Added to the monotonic clock of the servers. */
   final AtomicLong skippedNanos = new AtomicLong();
 
   private final NodeClock clock =

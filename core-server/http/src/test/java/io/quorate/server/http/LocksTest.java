@@ -2,7 +2,9 @@ package io.quorate.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.Quorate;
+import io.quorate.client.CreateOptions;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.data.CreateMode;
@@ -10,6 +12,7 @@ import io.quorate.recipes.Grant;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.internal.lock.Ephemeral;
 import io.quorate.recipes.internal.lock.LeasedQueue;
+import io.quorate.recipes.internal.lock.LockQueue;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.lock.DistributedLock;
 import io.quorate.server.http.Caller.Reply;
@@ -21,8 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,7 +43,7 @@ class LocksTest extends HttpFixture {
     String lease = http.lease();
     Grant first = lock.acquire(TIMEOUT);
 
-    Reply refused = http.acquire("/locks/a", lease, "script", 0);
+    Reply refused = http.acquire("/locks/a", http.lease(), "script", 0);
     assertThat(refused.code()).isEqualTo("not-granted");
     assertThat(refused.detail()).contains("held by client 'billing'");
     assertThat(http.get("locks?path=/locks/a").ok().at("/holders/0/owner").asText())
@@ -60,7 +61,7 @@ class LocksTest extends HttpFixture {
         .containsExactly("script", token);
 
     assertThat(http.about("locks/release", lease, grant).text("ended")).isEqualTo("true");
-    assertThat(http.post("leases/renew", "lease", lease).ok().path("znodes")).isEmpty();
+    assertThat(http.post("leases/renew", "lease", lease).code()).isEqualTo("lease-ended");
     assertThat(lock.acquire(TIMEOUT).fencingToken()).isGreaterThan(token);
   }
 
@@ -84,8 +85,8 @@ class LocksTest extends HttpFixture {
     Caller http = start(1);
     DistributedLock cached = java("billing").lock("/a").cached();
     cached.acquire(TIMEOUT).close();
-    String lease = http.lease();
-    Await.until("the cache to yield", () -> http.acquire("/a", lease, "script", 0).status() == 200);
+    Await.until(
+        "the cache to yield", () -> http.acquire("/a", http.lease(), "script", 0).status() == 200);
   }
 
   /** hashicorp/consul#855: a client that asked again for its own lock waited forever. */
@@ -101,13 +102,14 @@ class LocksTest extends HttpFixture {
         .isEqualTo(grant.text("znode"));
     assertThat(http.about("locks/release", lease, grant).text("ended")).isEqualTo("true");
 
-    Reply second = at(2).acquire("/a", lease, "me", 0);
+    String next = http.lease();
+    Reply second = at(2).acquire("/a", next, "me", 0);
     assertThat(at(3).about("locks/release", lease, grant).text("ended")).isEqualTo("false");
-    assertThat(at(3).about("locks/renew", lease, grant).code()).isEqualTo("grant-lost");
-    at(3).about("locks/renew", lease, second).ok();
+    assertThat(at(3).about("locks/renew", lease, grant).code()).isEqualTo("lease-ended");
+    at(3).about("locks/renew", next, second).ok();
 
-    assertThat(http.post("leases/revoke", "lease", lease).text("ended")).isEqualTo("true");
-    assertThat(at(2).post("leases/revoke", "lease", lease).text("ended")).isEqualTo("false");
+    assertThat(http.post("leases/revoke", "lease", next).text("ended")).isEqualTo("true");
+    assertThat(at(2).post("leases/revoke", "lease", next).text("ended")).isEqualTo("false");
     assertThat(at(3).get("locks?path=/a").ok().path("holders")).isEmpty();
   }
 
@@ -123,7 +125,7 @@ class LocksTest extends HttpFixture {
     assertThat(all)
         .map(each -> each.join().code())
         .containsOnlyOnce("")
-        .containsOnly("", "not-granted");
+        .containsOnly("", "conflict");
     assertThat(at(1).get("locks?path=/a").text("waiters")).isEqualTo("0");
   }
 
@@ -161,46 +163,28 @@ class LocksTest extends HttpFixture {
     assertThat(http.post("leases/renew", "lease", lease).code()).isEqualTo("lease-ended");
   }
 
-  /** etcd-io/etcd#17470: something kept the lease of a dead client alive. */
+  /** The client may have closed the connection in order to wait at another server. */
   @Test
-  void lease_endsAfterItsSafeTime_unlessItIsRenewedOrOnlyWaits() {
-    Caller http = start(1, "session.timeout.min", "2s", "election.timeout", "500ms");
-    String holder = http.post("leases/create", "ttlMillis", 4_000).text("lease");
-    http.acquire("/b", http.lease(), "other", 0).ok();
-    http.acquire("/a", holder, "holder", 0).ok();
-    long sentNanos = System.nanoTime();
-    long safeMillis =
-        http.post("leases/renew", "lease", holder).ok().path("safeForMillis").asLong();
-    // It hangs in another request, which must not keep its first lock alive.
-    CompletableFuture<Reply> hanging = http.acquireAsync("/b", holder, "holder", LONG_WAIT);
-
-    String waiter = http.post("leases/create", "ttlMillis", 1).text("lease");
-    long askedNanos = System.nanoTime();
-    Reply grant = http.acquire("/a", waiter, "waiter", LONG_WAIT);
-
-    assertThat(safeMillis).isEqualTo(3_600);
-    assertThat(System.nanoTime() - sentNanos)
-        .isGreaterThan(TimeUnit.MILLISECONDS.toNanos(safeMillis));
-    // The safe time counts from the request, and includes the wait.
-    long waitedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - askedNanos);
-    assertThat(grant.ok().path("safeForMillis").asLong()).isBetween(2_000L, waitedMillis + 1_800);
-    assertThat(hanging.join().code()).isEqualTo("lease-ended");
-  }
-
-  @Test
-  void waiter_thatTimesOutOrDisconnects_leavesTheQueue() throws IOException {
+  void waiter_keepsItsPlace_whenACopyDisconnects() throws IOException {
     Caller http = start(1);
-    http.acquire("/a", http.lease(), "holder", 0).ok();
+    String holder = http.lease();
+    Reply held = http.acquire("/a", holder, "holder", 0);
     String lease = http.lease();
-    assertThat(http.acquire("/a", lease, "waiter", 50).code()).isEqualTo("not-granted");
-    assertThat(http.post("leases/renew", "lease", lease).ok().path("znodes")).isEmpty();
-
     String body =
-        Caller.json("path", "/a", "lease", lease, "owner", "waiter", "waitMillis", 600_000);
+        Caller.json("path", "/a", "lease", lease, "owner", "waiter", "waitMillis", LONG_WAIT);
     Socket socket = raw(1, rawPost("locks/acquire", "", body));
     awaitWaiters(http, "/a", 1);
     socket.close();
-    awaitWaiters(http, "/a", 0);
+    var unused = http.acquireAsync("/a", http.lease(), "later", LONG_WAIT);
+    awaitWaiters(http, "/a", 2);
+
+    String znode = http.post("leases/renew", "lease", lease).ok().at("/znodes/0").asText();
+    String token = http.get("znodes?path=" + znode).ok().at("/stat/czxid").asText();
+    assertThat(http.post("locks/renew", "path", "/a", "lease", lease, "fencingToken", token).code())
+        .isEqualTo("grant-lost");
+    http.about("locks/release", holder, held).ok();
+    assertThat(http.acquire("/a", lease, "waiter", LONG_WAIT).text("fencingToken"))
+        .isEqualTo(token);
   }
 
   @Test
@@ -213,14 +197,14 @@ class LocksTest extends HttpFixture {
 
     assertThat(at(3).acquire("/a", lease, "me", 0).code()).isEqualTo("not-granted");
 
-    assertThat(abandoned.join().detail()).contains("Repeat the request");
+    assertThat(abandoned.join().code()).isEqualTo("lease-ended");
     assertThat(http.get("locks?path=/a").text("waiters")).isEqualTo("0");
   }
 
-  /** Without its aliases, kazoo would not wait for the grant. An alias alone would block kazoo. */
+  /** Without its aliases, kazoo would not wait for the grant. */
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2})
-  void waiter_thatLosesOneOfItsZnodes_removesTheOthers(int index) throws Exception {
+  void waiter_thatLosesOneOfItsZnodes_isNotGranted(int index) throws Exception {
     Caller http = start(1);
     http.acquire("/a", http.lease(), "holder", 0).ok();
     String lease = http.lease();
@@ -231,7 +215,9 @@ class LocksTest extends HttpFixture {
         http.post("leases/renew", "lease", lease).ok().path("znodes").path(index).asText();
     http.post("znodes/delete", "path", znode).ok();
 
-    assertThat(waiter.join().detail()).contains("Repeat the request");
+    assertThat(waiter.join().code()).isEqualTo("lease-ended");
+    assertThat(http.acquire("/a", lease, "waiter", 0).code()).isEqualTo("lease-ended");
+    http.post("leases/revoke", "lease", lease).ok();
     assertThat(http.get("znodes/children?path=/a").ok().path("children")).hasSize(3);
   }
 
@@ -254,37 +240,7 @@ class LocksTest extends HttpFixture {
     }
     operator.multi(swap);
 
-    assertThat(waiter.join().detail()).contains("has deleted /a/" + name);
-  }
-
-  @Test
-  void changes_thatAPauseOfTheServerHasDelayed_areRefused() {
-    Caller http = start(1);
-    String lease = http.lease();
-    Reply grant = http.acquire("/held", lease, "me", 0);
-    http.post(
-            "services/register", "service", "s", "lease", lease, "id", "a", "host", "h", "port", 1)
-        .ok();
-    List<Supplier<Reply>> changes =
-        List.of(
-            () -> http.acquire("/a", lease, "me", 0),
-            () -> http.post("elections/acquire", "path", "/a", "lease", lease, "owner", "me"),
-            () ->
-                http.post(
-                    "services/register", "service", "s", "lease", lease, "host", "h", "port", 2),
-            () -> http.post("services/drain", "service", "s", "lease", lease, "id", "a"),
-            () -> http.post("services/deregister", "service", "s", "lease", lease, "id", "a"),
-            () -> http.post("config/set", "path", "/a", "value", ""),
-            () -> http.post("znodes/create", "path", "/a"),
-            () -> http.post("znodes/set", "path", "/held", "value", ""),
-            () -> http.post("znodes/delete", "path", grant.text("znode")));
-    for (Supplier<Reply> change : changes) {
-      skippedNanos.addAndGet(TimeUnit.SECONDS.toNanos(2));
-      assertThat(change.get().detail()).contains("has been paused");
-    }
-
-    http.about("locks/renew", lease, grant).ok();
-    Await.until("changes to work again", () -> changes.get(0).get().status() == 200);
+    assertThat(waiter.join().code()).isEqualTo("lease-ended");
   }
 
   /** A frozen server wakes up with an old queue, after its client got the lock elsewhere. */
@@ -294,12 +250,83 @@ class LocksTest extends HttpFixture {
     QuorateClient client = java("frozen").client();
     LeasedQueue queue = LeasedQueue.ofLock("/a");
     Ephemeral holder = queue.enqueue(client, bytes("holder")).join().znode();
+    Ephemeral second = queue.enqueue(client, bytes("second")).join().znode();
+    // It looks like a request and stays, but blocks nobody.
+    client.createAsync("/a/lock-", null, CreateMode.PERSISTENT_SEQUENTIAL).join();
     Ephemeral waiter = queue.enqueue(client, bytes("waiter")).join().znode();
-    LeasedQueue.Order old = queue.read(client).join();
-    LeasedQueue.remove(client, holder).join();
+    LockQueue old = LockQueue.read(client, "/a").join();
+    client.multiAsync(Op.delete(holder.path()), Op.delete(second.path())).join();
 
-    assertThat(old.withdraw(client, waiter).join()).isFalse();
-    assertThat(queue.read(client).join().grants(waiter)).isTrue();
+    assertThat(queue.withdraw(client, old, waiter).join()).isFalse();
+    assertThat(LockQueue.read(client, "/a").join().grants(waiter.name())).isTrue();
+  }
+
+  @Test
+  void placeholders_keepRequestsWaiting_andAreShownAsADelay() throws Exception {
+    Caller http = start(1);
+    Quorate java = java("java");
+    Duration hour = Duration.ofHours(1);
+    java.lock("/hold").minHold(hour).acquire(TIMEOUT).close();
+    for (String path : List.of("/delay", "/short")) {
+      var unused =
+          java.lock(path)
+              .lockDelay(path.equals("/delay") ? hour : Duration.ofMillis(1))
+              .acquire(TIMEOUT);
+      assertThat(http.get("locks?path=" + path).ok().has("delay")).isFalse();
+      java.client().delete(path + "/lock-0000000000");
+    }
+    String lease = http.lease();
+    Reply broken = http.acquire("/broken", lease, "me", 0);
+    java.client()
+        .multi(
+            Op.delete(broken.text("znode")),
+            Op.create(
+                "/broken/~broken.lock-0000000000", null, CreateOptions.DEFAULT.withExpiry(hour)));
+
+    assertThat(http.about("locks/renew", lease, broken).code()).isEqualTo("grant-lost");
+    assertThat(http.post("leases/renew", "lease", lease).code()).isEqualTo("lease-ended");
+    assertThat(http.acquire("/broken", lease, "me", 0).code()).isEqualTo("lease-ended");
+    for (String reason : List.of("hold", "delay", "broken")) {
+      for (String target : List.of("locks/acquire", "elections/acquire")) {
+        Reply refused =
+            http.post(target, "path", "/" + reason, "lease", http.lease(), "owner", "o");
+        assertThat(refused.detail()).containsSubsequence("It waits for", reason);
+      }
+      JsonNode state = http.get("locks?path=/" + reason).ok();
+      assertThat(state.path("holders")).isEmpty();
+      assertThat(state.at("/delay/reason").asText()).contains(reason);
+      assertThat(state.at("/delay/untilMillis").asLong()).isPositive();
+    }
+    http.acquire("/short", http.lease(), "me", LONG_WAIT).ok();
+  }
+
+  @Test
+  void nestedLock_neverBlocksItsParent() throws IOException {
+    Caller http = start(1);
+    http.acquire("/user/INV0000000000", http.lease(), "me", 0).ok();
+    http.acquire("/user", http.lease(), "me", 0).ok();
+
+    RawConnection connection = closing(new RawConnection(http.port));
+    String lease = http.lease();
+    for (String name : List.of("lock-0000000001", "~hold.lock-0000000001/b")) {
+      Map<String, String> fields =
+          Map.of("path", "/a/" + name, "lease", lease, "owner", "o", "fencingToken", "1");
+      assertThat(Operation.all())
+          .filteredOn(it -> it.path().matches("/v1/(locks|elections).*"))
+          .hasSize(8)
+          .allSatisfy(it -> assertThat(connection.ask(it.with(fields)).status()).isEqualTo(400));
+    }
+  }
+
+  @Test
+  void waiters_includeTheCallsInsideAJavaClient() {
+    Caller http = start(1);
+    http.acquire("/a", http.lease(), "me", 0).ok();
+    DistributedLock lock = java("java").lock("/a");
+    for (int i = 0; i < 20; i++) {
+      var unused = lock.acquireAsync(TIMEOUT);
+    }
+    awaitWaiters(http, "/a", 20);
   }
 
   /** etcd-io/etcd#6127 and #10811: a holder cannot learn of the loss, and its writes go through. */
@@ -319,9 +346,7 @@ class LocksTest extends HttpFixture {
     operator.client().delete(grant.text("znode"));
 
     assertThat(http.about("locks/renew", lease, grant).code()).isEqualTo("grant-lost");
-    Await.until(
-        "the aliases to go",
-        () -> http.get("znodes/children?path=/a").json().path("children").isEmpty());
+    assertThat(http.post("leases/renew", "lease", lease).code()).isEqualTo("lease-ended");
     for (String write : List.of("znodes/set", "config/set")) {
       assertThat(http.post(write, "path", "/data", "value", "late", "guard", guard).code())
           .isEqualTo("grant-lost");
@@ -331,7 +356,7 @@ class LocksTest extends HttpFixture {
     assertThat(http.post("znodes/delete", "path", "/data", "guard", guard).code())
         .isEqualTo("grant-lost");
     assertThat(http.about("locks/release", lease, grant).text("ended")).isEqualTo("false");
-    assertThat(http.post("leases/renew", "lease", lease).ok().path("znodes")).isEmpty();
+    assertThat(http.post("leases/renew", "lease", lease).code()).isEqualTo("lease-ended");
   }
 
   @Test

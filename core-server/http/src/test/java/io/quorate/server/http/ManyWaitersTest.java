@@ -8,6 +8,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,12 +32,15 @@ class ManyWaitersTest extends HttpFixture {
     for (int i = 0; i < POLLS; i++) {
       polls.add(raw(1, "GET /v1/config?path=/config&after=0&waitMillis=600000 HTTP/1.0\r\n\r\n"));
     }
-    List<Socket> waiters = new ArrayList<>();
+    RawConnection connection = closing(new RawConnection(http.port));
+    Call create = Operation.of("createLease").with(Map.of("ttlMillis", 60_000));
+    List<String> waiters = new ArrayList<>();
     for (int i = 0; i < LOCK_WAITERS; i++) {
+      waiters.add(connection.ask(create).text("lease"));
       String body =
           Caller.json(
-              "path", "/busy", "lease", lease, "owner", "waiter-" + i, "waitMillis", 600_000);
-      waiters.add(raw(1, rawPost("locks/acquire", "", body)));
+              "path", "/busy", "lease", waiters.get(i), "owner", "o", "waitMillis", 600_000);
+      raw(1, rawPost("locks/acquire", "", body));
     }
     awaitWaiters(http, "/busy", LOCK_WAITERS);
 
@@ -47,9 +51,7 @@ class ManyWaitersTest extends HttpFixture {
     for (Socket poll : polls) {
       assertThat(poll.getInputStream().readAllBytes()).asString().contains("\"value\":\"new\"");
     }
-    for (Socket waiter : waiters) {
-      waiter.close();
-    }
+    waiters.forEach(this::expire);
     awaitWaiters(http, "/busy", 0);
     http.about("locks/renew", lease, held).ok();
   }

@@ -3,6 +3,7 @@ package io.quorate.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.QuorateClient;
+import io.quorate.data.CreateMode;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -30,16 +31,12 @@ class MemoryTest extends HttpFixture {
         "services?root=/s/a",
         "services/instances?root=/s&service=a",
         "services/prometheus?root=/s");
-    String lease = http.lease();
-    Caller.Reply renewal =
-        http.post("locks/renew", "path", "/s/a", "lease", lease, "fencingToken", "1");
-    assertThat(renewal.code()).isEqualTo("too-large");
-    assertThat(http.acquire("/s/a", lease, "me", 0).detail()).contains("is queued");
+    assertThat(http.acquire("/s/a", http.lease(), "me", 0).detail()).contains("is queued");
     assertThat(http.get("znodes/children?path=/s/a").text("more")).isEqualTo("true");
   }
 
   @Test
-  void renewalOfAKnownGrant_doesNotReadItsQueue() throws InterruptedException {
+  void renewal_succeeds_evenIfTheQueueIsTooLargeToRead() throws InterruptedException {
     Caller http = start(1, "limits.memory.budget", SMALL_BUDGET);
     QuorateClient client = java("java").client();
     String lease = http.lease();
@@ -59,13 +56,12 @@ class MemoryTest extends HttpFixture {
     client.create("/s", null);
     client.create("/s/a", null);
     for (int i = 0; i < 6; i++) {
-      client.create("/s/a/read-%010d".formatted(i), new byte[1 << 20]);
+      client.create("/s/a/read-%010d".formatted(i), new byte[1 << 20], CreateMode.EPHEMERAL);
     }
 
     assertRefused(
         http,
         "locks?path=/s/a",
-        "elections?path=/s/a",
         "services/instances?root=/s&service=a",
         "services/prometheus?root=/s&service=a");
     http.get("znodes?path=/s/a/read-0000000000").ok();
@@ -80,7 +76,7 @@ class MemoryTest extends HttpFixture {
   void waiterWithALargeBody_doesNotBlockLargeWrites() throws IOException {
     Caller http = start(1, "limits.memory.budget", SMALL_BUDGET);
     String lease = http.lease();
-    http.acquire("/lock", lease, "holder", 0).ok();
+    http.acquire("/lock", http.lease(), "holder", 0).ok();
     String body =
         Caller.json("path", "/lock", "lease", lease, "owner", "w", "waitMillis", LONG_WAIT);
     raw(1, rawPost("locks/acquire", "", body + " ".repeat(2 << 20)));

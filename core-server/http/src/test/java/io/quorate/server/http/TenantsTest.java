@@ -71,8 +71,12 @@ class TenantsTest extends HttpFixture {
     usual.putAll(Map.of("path", "/bob/a", "root", "/bob", "service", "a", "id", "i", "owner", "o"));
     usual.putAll(Map.of("host", "h", "port", 1, "value", "data", "fencingToken", "1"));
     usual.put("ttlMillis", 60_000);
-    usual.put("lease", ask(BOB, "createLease").text("lease"));
+    newLease();
     return admin;
+  }
+
+  private void newLease() throws IOException {
+    usual.put("lease", ask(BOB, "createLease").text("lease"));
   }
 
   private static List<Acl> ownedBy(String name) {
@@ -124,15 +128,17 @@ class TenantsTest extends HttpFixture {
     startTenants();
     RawConnection shared = connect();
     shared.ask(call(BOB, "setConfig")).text("revision");
-    String lease = shared.ask(call(ANN, "createLease")).text("lease");
     for (Operation operation : ALL) {
       if (operation.takes("path") || operation.takes("root")) {
+        String lease = shared.ask(call(ANN, "createLease")).text("lease");
         shared.ask(call(BOB, "getZnode")).text("value");
         assertThat(shared.ask(call("", operation.id())).code()).isEqualTo("login-required");
         Answer answer =
             shared.ask(call(ANN, operation.id(), "lease", lease, "path", pathFor(operation)));
         if (operation.id().matches("release.*|deregister")) {
           assertThat(answer.text("ended")).isEqualTo("false");
+        } else if (operation.id().startsWith("renew")) {
+          assertThat(answer.code()).isEqualTo("grant-lost");
         } else {
           assertThat(answer.code()).as("%s", operation).isIn("forbidden", "not-found");
         }
@@ -154,9 +160,12 @@ class TenantsTest extends HttpFixture {
   @Test
   void leaseOfAnotherUser_lendsNoPermissions() throws Exception {
     startTenants();
-    ask(BOB, "createZnode", "path", "/bob/ephemeral").text("path");
     for (String id : List.of("createZnode", "acquireLock", "acquireLeadership", "register")) {
+      newLease();
       assertThat(ask(ANN, id).code()).as(id).isEqualTo("forbidden");
+      newLease();
+      assertThat(ask(BOB, id, "path", "/bob/" + id).status()).isEqualTo(200);
+      assertThat(ask(ANN, id, "path", "/bob/" + id).code()).as(id).isEqualTo("forbidden");
     }
   }
 
@@ -173,11 +182,12 @@ class TenantsTest extends HttpFixture {
       poll.send(call(BOB, operation.id(), "after", revision, "waitMillis", LONG_WAIT).bytes());
       open.addAll(List.of(stream, poll));
     }
+    newLease();
     RawConnection waiter = connect();
     waiter.send(
         call(BOB, "acquireLock", "path", "/bob/lock", "owner", "2", "waitMillis", LONG_WAIT)
             .bytes());
-    Await.until("the waiter", () -> waiters(BOB) == 1);
+    Await.until("the waiter", () -> waiters() == 1);
     RawConnection ofAnn = connect();
     ofAnn.ask(call(ANN, "getConfig", "path", "/ann/a").streamed()).text("revision");
     open.add(waiter);
@@ -194,16 +204,16 @@ class TenantsTest extends HttpFixture {
           .isInstanceOf(IOException.class)
           .isNotInstanceOf(SocketTimeoutException.class);
     }
-    Await.until("the waiter to leave", () -> waiters("Bearer token-of-root") == 0);
+    assertThat(ask(BOB, "renewLease").code()).isEqualTo("login-required");
     assertThat(ask(BOB, "getZnode").code()).isEqualTo("login-required");
     admin.create("/ann/a", bytes("later"));
     assertThat(nextData(ofAnn).text("value")).isEqualTo("later");
   }
 
-  private int waiters(String login) {
+  private int waiters() {
     try (RawConnection connection = new RawConnection(at(1).port)) {
       return connection
-          .ask(call(login, "getLock", "path", "/bob/lock"))
+          .ask(call(BOB, "getLock", "path", "/bob/lock"))
           .json()
           .path("waiters")
           .asInt();
@@ -250,6 +260,7 @@ class TenantsTest extends HttpFixture {
       boolean adds =
           operation.takes("value") || operation.takes("owner") || operation.takes("host");
       if (adds) {
+        newLease();
         String path = operation.id().equals("setZnode") ? "/bob/a" : "/bob/b";
         Answer answer = ask(BOB, operation.id(), "path", path, "value", "longer data");
         assertThat(answer.code()).as("%s: %s", operation, answer).isEqualTo("limit-reached");

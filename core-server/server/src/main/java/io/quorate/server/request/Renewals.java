@@ -15,12 +15,12 @@ public final class Renewals {
   public sealed interface Outcome {}
 
   /**
-   * The session is open.
+   * The session is open, and the leader has restarted its timeout after the request.
    *
-   * @param renewed whether the leader has restarted its timeout after the request
+   * @param hasWritten whether it has made a write, even one that failed
    * @param ephemerals the first paths of its ephemeral znodes
    */
-  public record Open(boolean renewed, long timeoutMillis, List<String> ephemerals)
+  public record Open(boolean hasWritten, long timeoutMillis, List<String> ephemerals)
       implements Outcome {}
 
   /** The session has ended, or the secret is wrong. */
@@ -43,16 +43,11 @@ public final class Renewals {
   }
 
   /**
-   * @param ephemeralsMax a session with more ephemeral znodes is not renewed
    * @param listedMax the number of paths that the result may have
    * @param result the caller may complete it to give up
    */
   public void renew(
-      long sessionId,
-      byte[] secret,
-      int ephemeralsMax,
-      int listedMax,
-      CompletableFuture<Outcome> result) {
+      long sessionId, byte[] secret, int listedMax, CompletableFuture<Outcome> result) {
     if (!gate.takesSessions()) {
       result.complete(new Unavailable(server.whyNoSessions()));
       return;
@@ -60,15 +55,14 @@ public final class Renewals {
     byte[] secretHash = hash.of(secret);
     Runnable touch =
         () -> {
-          if (applied.machine().mayAttach(sessionId, secretHash)
-              && applied.machine().ephemeralCount(sessionId) <= ephemeralsMax) {
+          if (applied.machine().mayAttach(sessionId, secretHash)) {
             confirmations.add(
                 new Confirmations.Waiter(
                     () -> !result.isDone(),
                     sessionId,
-                    () -> result.complete(read(sessionId, secretHash, listedMax, true))));
+                    () -> result.complete(read(sessionId, secretHash, listedMax))));
           } else {
-            result.complete(read(sessionId, secretHash, listedMax, false));
+            result.complete(new Ended());
           }
         };
     if (applied.machine().session(sessionId) == null) {
@@ -79,12 +73,12 @@ public final class Renewals {
     }
   }
 
-  private Outcome read(long sessionId, byte[] secretHash, int listedMax, boolean renewed) {
+  private Outcome read(long sessionId, byte[] secretHash, int listedMax) {
     SessionInfo session = applied.machine().session(sessionId);
     if (session == null || !applied.machine().mayAttach(sessionId, secretHash)) {
       return new Ended();
     }
     List<String> paths = applied.machine().ephemeralsAfter(sessionId, "", listedMax).paths();
-    return new Open(renewed, session.timeoutMillis(), paths);
+    return new Open(session.lastNumber() > 0, session.timeoutMillis(), paths);
   }
 }

@@ -284,11 +284,6 @@ public final class StateMachine {
     return sessions.ephemerals().total();
   }
 
-  /** Number of the ephemeral znodes of a session. */
-  public int ephemeralCount(long sessionId) {
-    return sessions.ephemerals().count(sessionId);
-  }
-
   /** Number of sessions that own ephemeral znodes. */
   public int ephemeralOwners() {
     return sessions.ephemerals().owners();

@@ -27,6 +27,7 @@ public final class HttpProblem extends RuntimeException {
     NO_SUCH_ENDPOINT(404),
     METHOD_NOT_ALLOWED(405),
     REQUEST_TIMEOUT(408),
+    STILL_WAITING(409),
     NOT_GRANTED(409),
     GRANT_LOST(409),
     REVISION_MISMATCH(409),

@@ -94,11 +94,12 @@ final class Bystander implements AutoCloseable {
 
   private void runHttp() {
     List<Operation> round =
-        Stream.of("acquireLock", "renewLock", "getLock", "releaseLock").map(Operation::of).toList();
+        Stream.of("createLease", "acquireLock", "renewLock", "getLock", "releaseLock")
+            .map(Operation::of)
+            .toList();
     Map<String, Object> fields = new HashMap<>();
     fields.putAll(Map.of("path", path + "/http", "owner", "bystander", "ttlMillis", 30_000));
     try (RawConnection connection = new RawConnection(port)) {
-      fields.put("lease", connection.ask(Operation.of("createLease").with(fields)).text("lease"));
       while (!stopped) {
         for (Operation operation : round) {
           measure(() -> ask(connection, operation, fields));
@@ -118,8 +119,10 @@ final class Bystander implements AutoCloseable {
     if (answer.status() != 200) {
       throw new IOException(operation + " has failed: " + answer.body());
     }
-    if (answer.json().has("fencingToken")) {
-      fields.put("fencingToken", answer.text("fencingToken"));
+    for (String name : List.of("lease", "fencingToken")) {
+      if (answer.json().has(name)) {
+        fields.put(name, answer.text(name));
+      }
     }
   }
 

@@ -55,7 +55,7 @@ final class HttpAttacks {
         attack("each read of large instances", HttpAttacks::largeInstances),
         attack("each read of many instances", HttpAttacks::manyInstances),
         attack("a lease with long paths", it -> it.hoard(i -> LONG + i, "")),
-        attack("a lease with large requests", HttpAttacks::largeRequests),
+        attack("a lease with large znodes", it -> it.hoard(i -> "n" + i, "a".repeat(1_000_000))),
         attack("slow and huge bodies", HttpAttacks::bodies),
         attack("slow and huge headers", HttpAttacks::headers),
         attack("pipelines behind a wait", HttpAttacks::pipelines),
@@ -80,8 +80,10 @@ final class HttpAttacks {
   private void fieldsAtLimits() {
     create(TARGET, null);
     for (Operation operation : OPERATIONS) {
-      usual.put("lease", newLease());
       for (Map.Entry<String, JsonNode> field : operation.schema().path("properties").properties()) {
+        if (operation.takes("lease")) {
+          usual.put("lease", newLease());
+        }
         Map<String, Object> fields = new HashMap<>(usual);
         fields.put(field.getKey(), limitOf(operation, field.getValue()));
         byte[] request = bytesOf(operation.with(fields));
@@ -122,7 +124,11 @@ final class HttpAttacks {
 
   private void largeHolders() {
     create(TARGET, null);
-    fill(LARGE.length, i -> TARGET + "/read-%010d".formatted(i), LARGE);
+    for (int i = 0; i < arena.budgetBytes / 2 / LARGE.length; i++) {
+      Attacks.require(
+          owner,
+          List.of(new WriteOp.Create(TARGET + "/read-", LARGE, CreateMode.EPHEMERAL_SEQUENTIAL)));
+    }
     eachOperation(size(20, 1), "GET|POST");
   }
 
@@ -150,10 +156,6 @@ final class HttpAttacks {
     return "{\"address\":\"h\",\"port\":1,\"zone\":\"%s\"}".formatted(zone).getBytes(UTF_8);
   }
 
-  private void largeRequests() {
-    hoard(i -> "lock-%010d".formatted(i), "a".repeat(1_000_000));
-  }
-
   /** Lets the lease own half of the memory. */
   private void hoard(IntFunction<String> name, String value) {
     create(TARGET, null);
@@ -169,8 +171,13 @@ final class HttpAttacks {
   private void eachOperation(int connections, String methods) {
     for (Operation operation : OPERATIONS) {
       if (operation.method().matches(methods) && !operation.id().equals("revokeLease")) {
-        Call call = call(operation.id());
-        crowd.send(connections, i -> bytesOf(i % 2 == 0 ? call : call.streamed()));
+        // Only a new lease gets as far as the queue or the service.
+        Call call =
+            operation.takes("lease")
+                ? call(operation.id(), "lease", newLease())
+                : call(operation.id());
+        Call streamed = call(operation.id()).streamed();
+        crowd.send(connections, i -> bytesOf(i % 2 == 0 ? call : streamed));
         crowd.linger(2, size(200, 0));
         owner.send(List.of()); // keeps its session
       }
@@ -253,23 +260,23 @@ final class HttpAttacks {
     hold("with all leases");
   }
 
-  /** Half of the waiters have a padded body. */
+  /** Each waiter sends two copies of its request, and one of them has a padded body. */
   private void waiters() {
     var unused = crowd.ask(call("acquireLock")).text("fencingToken");
     List<String> leases = new ArrayList<>();
-    for (int i = 0; i < size(100, 4); i++) {
+    for (int i = 0; i < size(3_000, 50); i++) {
       leases.add(newLease());
     }
     crowd.send(
         size(6_000, 100),
         i -> {
           String id = i % 4 < 2 ? "acquireLock" : "acquireLeadership";
-          String lease = leases.get(i % leases.size());
-          Call call = call(id, "lease", lease, "owner", "o" + i, "waitMillis", LONG_WAIT);
+          String lease = leases.get(i / 2);
+          Call call = call(id, "lease", lease, "waitMillis", LONG_WAIT);
           return bytesOf(call.body(call.body() + " ".repeat(i % 2 * 15_000)));
         });
     hold("with all waiters");
-    crowd.linger(10, size(5_000, 0)); // the server withdraws them all at once
+    crowd.linger(10, size(5_000, 0)); // they all disconnect at once
   }
 
   /** Half of the followers share a large znode that changes. The others have a path each. */

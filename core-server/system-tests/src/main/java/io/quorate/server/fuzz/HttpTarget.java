@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.Quorate;
 import io.quorate.client.QuorateClient;
+import io.quorate.data.ZnodePath;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.queue.WorkQueue;
 import io.quorate.server.http.Call;
@@ -84,7 +85,7 @@ final class HttpTarget implements FuzzTarget {
   public boolean run(Damage damage) throws IOException, InterruptedException {
     String root = "/fuzz-%09d".formatted(cases++);
     Map<String, List<String>> known = knownBelow(root);
-    SchemaValues values = new SchemaValues(damage, known, damage.pick(List.of(3, 10, 100)));
+    int oddOneIn = damage.pick(List.of(3, 10, 100));
     int successes = 0;
     try {
       learn(known, ask(createLease.with(Map.of())));
@@ -93,6 +94,9 @@ final class HttpTarget implements FuzzTarget {
         if (operation.id().equals("requeue") && damage.random().nextBoolean()) {
           known.get("path").add(deadLetter(root + "-queue-" + i));
         }
+        boolean prepares = operation.takes("lease") && damage.random().nextBoolean();
+        SchemaValues values =
+            new SchemaValues(damage, prepares ? withLeaseFor(operation, known) : known, oddOneIn);
         successes += attempt(operation, damage, values, known) ? 1 : 0;
         server.checkHealth();
       }
@@ -126,6 +130,47 @@ final class HttpTarget implements FuzzTarget {
     LEARNED.forEach(
         (field, names) ->
             names.forEach(name -> known.get(name).addAll(answer.json().findValuesAsText(field))));
+  }
+
+  /** Returns values with a lease that fits an operation. Most earlier leases are used up. */
+  private Map<String, List<String>> withLeaseFor(
+      Operation operation, Map<String, List<String>> known) throws IOException {
+    String lease = ask(createLease.with(Map.of())).text("lease");
+    known.get("lease").add(lease);
+    String path = known.get("root").get(0) + "-lease-" + known.get("lease").size();
+    Map<String, Object> fields = new HashMap<>(Map.of("lease", lease, "path", path, "owner", "o"));
+    fields.putAll(
+        Map.of(
+            "root",
+            known.get("root").get(0),
+            "service",
+            "s",
+            "id",
+            ZnodePath.name(path),
+            "host",
+            "h",
+            "port",
+            1));
+    String before =
+        switch (operation.id()) {
+          case "renewLock", "releaseLock" -> "acquireLock";
+          case "renewLeadership", "releaseLeadership" -> "acquireLeadership";
+          case "drain", "deregister" -> "register";
+          default -> "";
+        };
+    Map<String, List<String>> fitting = new HashMap<>(known);
+    fitting.put("lease", List.of(lease));
+    for (Operation first : operations) {
+      if (first.id().equals(before)) {
+        JsonNode answer = ask(first.with(fields)).json();
+        for (String name : List.of("path", "id", "fencingToken")) {
+          if (answer.has(name)) {
+            fitting.put(name, List.of(answer.get(name).asText()));
+          }
+        }
+      }
+    }
+    return fitting;
   }
 
   /** No request of the API makes a dead letter. */

@@ -32,22 +32,24 @@ public final class HttpCost {
   private static final int LOCKS_PER_ROUND = 500;
   private static final int ROUNDS = 9;
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /** No waiter has to repeat its request during a run. */
+  private static final Duration TTL = Duration.ofMinutes(20);
+
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final ServerProcesses servers;
   private final int follower;
   private final DistributedLock lock;
-  private final String lease;
 
   private interface Action {
     void run() throws IOException, InterruptedException;
   }
 
-  private HttpCost(ServerProcesses servers, int follower, Quorate quorate) throws IOException {
+  private HttpCost(ServerProcesses servers, int follower, Quorate quorate) {
     this.servers = servers;
     this.follower = follower;
     lock = quorate.lock("/locks/java");
-    lease = newLease();
   }
 
   /** Takes the number of waiting requests. */
@@ -55,7 +57,11 @@ public final class HttpCost {
     int waiting = args.length > 0 ? Integer.parseInt(args[0]) : 5_000;
     Path directory = Files.createTempDirectory("quorate-http-cost");
     try (ServerProcesses servers =
-        new ServerProcesses(directory, List.of("-Xms512m", "-Xmx512m"), "", new Distribution())) {
+        new ServerProcesses(
+            directory,
+            List.of("-Xms512m", "-Xmx512m"),
+            "session.timeout.max = " + TTL.toSeconds() + "s\n",
+            new Distribution())) {
       servers.awaitAllServing();
       int follower = servers.leader() % 3 + 1;
       try (Quorate quorate =
@@ -82,10 +88,6 @@ public final class HttpCost {
       Socket socket = new Socket(ServerProcesses.LOOPBACK, servers.clientPort(follower));
       sockets.add(socket);
       socket.getOutputStream().write(waitingRequest(i).getBytes(UTF_8));
-      if (i % 100 == 0) {
-        post("leases/renew", Map.of("lease", holder));
-        post("leases/renew", Map.of("lease", lease));
-      }
     }
     System.out.printf(
         Locale.ROOT, "sent %d requests in %.1f s%n", waiting, (System.nanoTime() - start) / 1e9);
@@ -100,7 +102,7 @@ public final class HttpCost {
       }
       socket.close();
     }
-    compare("they have just left");
+    compare("they have just disconnected");
   }
 
   /** Half of the requests wait for one lock, and the others for a configuration each. */
@@ -172,8 +174,10 @@ public final class HttpCost {
     lock.acquire(TIMEOUT).close();
   }
 
+  /** Three requests and three writes, because each grant needs its own lease. */
   private void httpLock() throws IOException {
     String path = "/locks/http";
+    String lease = newLease();
     JsonNode grant =
         post(
             "locks/acquire",
@@ -184,7 +188,7 @@ public final class HttpCost {
   }
 
   private String newLease() throws IOException {
-    return post("leases/create", Map.of("ttlMillis", 60_000)).path("lease").asText();
+    return post("leases/create", Map.of("ttlMillis", TTL.toMillis())).path("lease").asText();
   }
 
   /** Sends a request with the JDK's blocking client, which keeps its connection open. */

@@ -677,29 +677,21 @@ class AccessMatrixTest {
   Stream<DynamicTest> everyHttpOperation() throws Exception {
     Map<Actor, Map<String, Object>> fields = new EnumMap<>(Actor.class);
     for (Actor actor : EnumSet.complementOf(EnumSet.of(Actor.ADMIN))) {
-      Call create = Operation.of("createLease").with(Map.of("ttlMillis", 600_000));
-      // Even a valid lease does not replace a login.
-      Answer lease = ask(actor == Actor.ANONYMOUS ? Actor.OWNER : actor, create);
       String text = actor == Actor.OWNER ? SECRET : "other";
-      fields.put(
-          actor,
-          new HashMap<>(
-              Map.of(
-                  "lease",
-                  lease.text("lease"),
-                  "sessionId",
-                  lease.text("sessionId"),
-                  "value",
-                  text,
-                  "owner",
-                  text,
-                  "host",
-                  text,
-                  "fencingToken",
-                  "1")));
+      Map<String, Object> own =
+          new HashMap<>(Map.of("value", text, "owner", text, "host", text, "fencingToken", "1"));
+      own.putAll(newLease(actor));
+      fields.put(actor, own);
     }
     return HttpAccessMatrix.rows(deadLetter("/billing/letters")).stream()
         .map(row -> dynamicTest(row.operation().id(), () -> checkOperation(row, fields)));
+  }
+
+  private Map<String, Object> newLease(Actor actor) throws IOException {
+    Call create = Operation.of("createLease").with(Map.of("ttlMillis", 600_000));
+    // Even a valid lease does not replace a login.
+    Answer lease = ask(actor == Actor.ANONYMOUS ? Actor.OWNER : actor, create);
+    return Map.of("lease", lease.text("lease"), "sessionId", lease.text("sessionId"));
   }
 
   private void checkOperation(HttpAccessMatrix.Row row, Map<Actor, Map<String, Object>> fields)
@@ -711,7 +703,12 @@ class AccessMatrixTest {
             case READER -> row.reader();
             default -> row.stranger();
           };
-      for (Call call : row.calls(Objects.requireNonNull(fields.get(actor)))) {
+      Map<String, Object> own = Objects.requireNonNull(fields.get(actor));
+      for (int i = 0; i < row.calls(own).size(); i++) {
+        if (actor != Actor.ANONYMOUS && row.operation().takes("lease")) {
+          own.putAll(newLease(actor));
+        }
+        Call call = row.calls(own).get(i);
         Answer answer = ask(actor, call);
         assertThat(outcomeOf(answer)).as("%s: %s: %s", actor, call, answer).isEqualTo(expected);
         if (actor != Actor.READER) {
@@ -738,6 +735,7 @@ class AccessMatrixTest {
       String session = "\"session\":\"" + ofOwner.get("sessionId") + "\",";
       awaitAudit(audited, session + "\"operation\":\"closeSession\"");
       awaitAudit(0, session + auditOf(Actor.OWNER, "connect", "-"));
+      Objects.requireNonNull(fields.get(Actor.OWNER)).putAll(newLease(Actor.OWNER));
     } else if (!row.effect().equals("-")) {
       awaitAudit(audited, auditOf(Actor.OWNER, row.effect(), row.path()));
     }

@@ -12,7 +12,7 @@ import java.util.Map;
 /** The rows of {@link AccessMatrixTest} for the operations of the HTTP API. */
 final class HttpAccessMatrix {
   /**
-   * The rows run in this order, and each client has a lease of its own. The columns are the
+   * The rows run in this order, and only the owner keeps a lease until it ends. The columns are the
    * operation, its audited effect for the owner, the answer for a reader, the answer for any other
    * identity, and the path. "no-op" is a success with {@code ended: false}.
    */
@@ -23,12 +23,12 @@ final class HttpAccessMatrix {
       renewLease        -            ok         ok        -
       acquireLock       create       forbidden  forbidden /billing/http/lock
       getLock           -            ok         forbidden /billing/http/lock
-      renewLock         -            grant-lost forbidden /billing/http/lock
-      releaseLock       delete       no-op      no-op     /billing/http/lock
+      renewLock         -            grant-lost grant-lost /billing/http/lock
+      releaseLock       closeSession no-op      no-op     /billing/http/lock
       acquireLeadership create       forbidden  forbidden /billing/http/election
       getElection       -            ok         forbidden /billing/http/election
-      renewLeadership   -            grant-lost forbidden /billing/http/election
-      releaseLeadership delete       no-op      no-op     /billing/http/election
+      renewLeadership   -            grant-lost grant-lost /billing/http/election
+      releaseLeadership closeSession no-op      no-op     /billing/http/election
       setConfig         set          forbidden  forbidden /billing/config
       getConfig         -            ok         forbidden /billing/config
       getHistory        -            ok         forbidden /billing/config
@@ -36,8 +36,8 @@ final class HttpAccessMatrix {
       getServices       -            ok         ok        -
       getInstances      -            ok         forbidden -
       getTargets        -            ok         forbidden -
-      drain             set          already-exists forbidden /services/billing/http
-      deregister        delete       no-op      forbidden /services/billing/http
+      drain             set          not-found  not-found /services/billing/http
+      deregister        closeSession no-op      no-op     /services/billing/http
       createZnode       create       forbidden  forbidden /billing/znode
       setZnode          set          forbidden  forbidden /billing/znode
       getZnode          -            ok         forbidden /billing/znode

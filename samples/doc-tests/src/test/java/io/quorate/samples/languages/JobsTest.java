@@ -222,10 +222,12 @@ class JobsTest {
             boolean refuses =
                 call.endsWith("/create") && !calls.isEmpty() && refusals.getAndDecrement() > 0;
             calls.add(call);
-            exchange.sendResponseHeaders(refuses ? 503 : 200, 0);
+            exchange.sendResponseHeaders(refuses ? 503 : call.endsWith("/renew") ? 410 : 200, 0);
             exchange
                 .getResponseBody()
-                .write("{\"lease\":\"1\",\"ttlMillis\":1000,\"znodes\":[]}".getBytes(UTF_8));
+                .write(
+                    "{\"lease\":\"1\",\"ttlMillis\":1000,\"code\":\"lease-ended\",\"detail\":\"\"}"
+                        .getBytes(UTF_8));
             exchange.close();
           });
       server.start();

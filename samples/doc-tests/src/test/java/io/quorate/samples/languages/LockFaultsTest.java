@@ -2,8 +2,10 @@ package io.quorate.samples.languages;
 
 import static io.quorate.samples.languages.Examples.awaitToken;
 import static io.quorate.samples.languages.Examples.send;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import io.quorate.Quorate;
 import io.quorate.recipes.Grant;
 import io.quorate.samples.clients.Program;
@@ -11,12 +13,15 @@ import io.quorate.server.process.Link;
 import io.quorate.server.process.Network;
 import io.quorate.server.process.ServerProcesses;
 import io.quorate.server.process.Signal;
-import io.quorate.server.process.Wire;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -155,22 +160,51 @@ class LockFaultsTest {
 
   /** Compare https://github.com/etcd-io/etcd/issues/9921: a grant for a lease that had ended. */
   @Test
-  void grantArrivesAfterTheLeaseHasEnded_holderNeverBegins() throws Exception {
-    examples.set("QUORATE_CONNECT", network.connectClients(2));
+  void grantArrivesAfterItsSafeTime_holderNeverBegins() throws Exception {
+    byte[] answer =
+        """
+        {"lease":"1","ttlMillis":600000,"znode":"/a","fencingToken":"1","safeForMillis":1000}
+        """
+            .getBytes(UTF_8);
+    // With real servers, the client would give the request up at about the same time.
+    HttpServer slow =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    slow.setExecutor(CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
+    slow.createContext(
+        "/",
+        exchange -> {
+          exchange.sendResponseHeaders(200, answer.length);
+          exchange.getResponseBody().write(answer);
+          exchange.close();
+        });
+    slow.start();
+    try {
+      examples.set("QUORATE_CONNECT", "127.0.0.1:" + slow.getAddress().getPort());
+      for (Program waiter : start()) {
+        assertThat(awaitOutOfTime(waiter))
+            .contains("The safe time is over")
+            .doesNotContain("writing");
+      }
+    } finally {
+      slow.stop(0);
+    }
+  }
+
+  @Test
+  void waitIsLongerThanTheLease_waiterKeepsItsPlace() throws Exception {
     List<Grant> earlier = acquireAll();
     List<Program> waiters = start();
+    List<Long> tokens = new ArrayList<>();
     for (String path : paths) {
       ServerProcesses.await("a waiter", () -> java.requestsAsync(path).join().size() == 2);
+      tokens.add(java.requests(path).get(1).client().fencingToken());
     }
-    Wire answers = network.betweenClientsAndServer(2, 1);
 
-    answers.cut(Link.Direction.BACK);
+    assertThat(java.lock(paths.get(0)).tryAcquire(Examples.TTL.plusMillis(500))).isNull();
     earlier.forEach(Grant::close);
-    acquireAll();
-    answers.heal(false);
 
-    for (Program waiter : waiters) {
-      assertThat(awaitOutOfTime(waiter)).doesNotContain("writing");
+    for (int i = 0; i < waiters.size(); i++) {
+      assertThat(awaitToken(waiters.get(i))).isEqualTo(tokens.get(i));
     }
   }
 

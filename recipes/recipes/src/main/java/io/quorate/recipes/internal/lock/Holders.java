@@ -36,13 +36,18 @@ public record Holders(QuorateClient client, String path) {
 
   /** Reads all requests with their clients, in their order. Leaves out clients that have left. */
   public static List<LockRequest> describe(ZnodeReader tree, String path) {
-    LockQueue queue = LockQueue.inspect(tree, path);
+    return describe(tree, path, LockQueue.inspect(tree, path), Integer.MAX_VALUE);
+  }
+
+  /** Reads the first {@code max} requests of a queue in the same way. */
+  public static List<LockRequest> describe(
+      ZnodeReader tree, String path, LockQueue queue, int max) {
     Set<QueueEntry> holders = Set.copyOf(queue.holders());
     Map<RequestType, String> warnings = queue.warningsByType();
     List<QueueEntry> requests = queue.requests();
     Set<List<?>> counted = new HashSet<>();
     ArrayDeque<LockRequest> found = new ArrayDeque<>();
-    for (int i = requests.size() - 1; i >= 0; i--) {
+    for (int i = Math.min(max, requests.size()) - 1; i >= 0; i--) {
       QueueEntry request = requests.get(i);
       Znode znode = tree.get(ZnodePath.child(path, request.name()));
       boolean holds = holders.contains(request);

@@ -97,6 +97,20 @@ public final class LockQueue {
     return isPermit ? request : null; // it asks for more than the limit
   }
 
+  /** Returns whether the request with this name is in the queue, and is granted. */
+  public boolean grants(String name) {
+    QueueEntry request = find(name);
+    return request != null && blockerOf(request) == null;
+  }
+
+  /**
+   * Returns the earliest entry that a blocked request for a lock waits for. {@link #inspect} has
+   * checked that entry, whereas a nearer one may turn out to be persistent.
+   */
+  QueueEntry firstBlockerOf(QueueEntry request) {
+    return before(request).stream().filter(it -> waitsFor(request, it)).findFirst().orElseThrow();
+  }
+
   private boolean waitsFor(QueueEntry request, QueueEntry earlier) {
     RequestType type = request.type();
     if (type == RequestType.PERMITS || earlier.type() == RequestType.PERMITS) {
