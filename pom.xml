@@ -98,6 +98,7 @@
     <zookeeper.version>3.9.7</zookeeper.version>
     <curator.version>5.9.0</curator.version>
     <jetcd.version>0.8.7</jetcd.version>
+    <redisson.version>4.8.0</redisson.version>
     <!-- The version that jetcd uses. -->
     <grpc.version>1.82.0</grpc.version>
     <kerby.version>2.1.2</kerby.version>

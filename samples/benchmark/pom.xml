@@ -13,7 +13,7 @@
 
   <artifactId>quorate-benchmark</artifactId>
   <name>Quorate benchmark</name>
-  <description>Measures Quorate beside ZooKeeper, Curator and etcd, and the steps of a request with JMH.</description>
+  <description>Measures Quorate beside ZooKeeper, Curator, etcd and Redisson, and the steps of a request with JMH.</description>
 
   <properties>
     <!-- All code here is test code. -->
@@ -99,6 +99,18 @@
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
       <version>${jetcd.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.redisson</groupId>
+      <artifactId>redisson</artifactId>
+      <version>${redisson.version}</version>
+      <exclusions>
+        <!-- Locks do not need it, and AssertJ asks for another version. -->
+        <exclusion>
+          <groupId>net.bytebuddy</groupId>
+          <artifactId>byte-buddy</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <!-- Adds the probes of the timeline to copies of classes. -->
     <dependency>

@@ -17,7 +17,6 @@
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
-    <redisson.version>4.8.0</redisson.version>
     <hazelcast.version>5.7.0</hazelcast.version>
     <jedis.version>8.0.2</jedis.version>
     <awssdk.version>2.61.4</awssdk.version>

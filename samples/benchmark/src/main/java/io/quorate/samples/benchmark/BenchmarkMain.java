@@ -68,6 +68,9 @@ final class BenchmarkMain {
   /** Whether the servers with a network have had their first warm-up. */
   private boolean warm;
 
+  /** Whether the workloads with a busy lock have had their common warm-up. */
+  private boolean busyWarm;
+
   private BenchmarkMain(PrintStream out) {
     this.out = out;
   }
@@ -248,7 +251,16 @@ final class BenchmarkMain {
     sides.forEach(side -> measured.put(side, new ArrayList<>()));
     Result result = new Result(workload.id, measured);
     boolean cold = workload.group == Workload.Group.COLD;
-    if (workload.group.unit == Workload.Unit.RATE) {
+    if (workload.group.isBusy()) {
+      if (!busyWarm) {
+        // One side at a time, because a busy side leaves no processor for the compilers of another.
+        for (Side side : sides) {
+          int length = processes.hasRun(side) ? NEXT_WARM_UP : FIRST_WARM_UP;
+          processes.run(Workload.of(BusyWorkloads.WARM_UP), side, 0, millis * length);
+        }
+        busyWarm = true;
+      }
+    } else if (workload.group.unit == Workload.Unit.RATE) {
       for (Side side : sides) {
         warmUp(processes, workload, side);
       }

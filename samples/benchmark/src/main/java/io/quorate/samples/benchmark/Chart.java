@@ -28,7 +28,7 @@ final class Chart {
   /** Returns an SVG. Its colours can be read on a white and on a black page. */
   static String of(Results results) {
     List<Result> jobs =
-        Stream.of(Group.NETWORK, Group.COLD)
+        Stream.of(Group.NETWORK, Group.CACHED, Group.COLD)
             .flatMap(
                 group ->
                     results.workloads().stream()

@@ -1,6 +1,7 @@
 package io.quorate.samples.benchmark;
 
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
@@ -17,6 +18,11 @@ interface Coordinator extends AutoCloseable {
     void acquire() throws Exception;
 
     void release() throws Exception;
+
+    /** Returns the fencing token of the current grant, if the library has such tokens. */
+    default OptionalLong token() {
+      return OptionalLong.empty();
+    }
   }
 
   /** A resource that must be closed. */

@@ -18,6 +18,12 @@ final class Crowd {
 
   /** Repeats each operation in its own thread for about {@code nanos}. */
   static Measured run(long nanos, List<? extends Operation> operations) throws Exception {
+    return run(nanos, 1, operations);
+  }
+
+  /** Repeats each operation for about {@code nanos}, and at least so many times. */
+  static Measured run(long nanos, int times, List<? extends Operation> operations)
+      throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(operations.size());
     try {
       List<Recorder> recorders = new ArrayList<>();
@@ -29,11 +35,11 @@ final class Crowd {
         running.add(
             threads.submit(
                 () -> {
-                  do {
+                  for (long i = 0; i < times || System.nanoTime() - start < nanos; i++) {
                     long begun = System.nanoTime();
                     operation.run();
                     recorder.add(begun);
-                  } while (System.nanoTime() - start < nanos);
+                  }
                   return null;
                 }));
       }

@@ -8,6 +8,7 @@ import io.quorate.server.embedded.FreePorts;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Three servers of one side. They end with this process. */
+/** The servers of one side: three, or one Redis. They end with this process. */
 final class Ensemble implements AutoCloseable {
   /**
    * JVM options of all servers: those of Quorate's start script, with a heap for a million znodes.
@@ -53,17 +54,18 @@ final class Ensemble implements AutoCloseable {
   private final Setup setup;
   private final List<Closeable> relays = new ArrayList<>();
   private final List<Ports> ports;
-  private final Process[] processes = new Process[SERVERS];
+  private final Process[] processes;
 
   /** Starts the servers, and waits until all serve clients. */
   Ensemble(Side side, Path directory, Setup setup) throws IOException, InterruptedException {
     this.side = side;
     this.directory = directory;
     this.setup = setup;
+    processes = new Process[side == Side.REDISSON ? 1 : SERVERS];
     Iterator<Integer> free = FreePorts.find(3 * SERVERS).iterator();
     ports =
         Stream.generate(() -> new Ports(free.next(), free.next(), free.next()))
-            .limit(SERVERS)
+            .limit(processes.length)
             .toList();
     if (side.usesTls()) {
       new CertificateAuthority("CN=Benchmark").issue(directory, "CN=server", "127.0.0.1");
@@ -74,7 +76,7 @@ final class Ensemble implements AutoCloseable {
         relays.add(setup.network().get().relay(each.election()));
       }
     }
-    for (int i = 0; i < SERVERS; i++) {
+    for (int i = 0; i < processes.length; i++) {
       start(i);
     }
     awaitService();
@@ -88,7 +90,8 @@ final class Ensemble implements AutoCloseable {
           case ZOOKEEPER, ZOOKEEPER_TLS ->
               side.start(setup, setup.serverFlags(), zooKeeper(home, index), log);
           case QUORATE, QUORATE_EMPTY, QUORATE_TLS -> startQuorate(home, index);
-          case ETCD -> Etcd.start(etcd(home, index), log);
+          case ETCD -> NativeServer.ETCD.start(etcd(home, index), log);
+          case REDISSON -> NativeServer.REDIS.start(redis(home), log);
           case LIMIT -> side.start(setup, setup.serverFlags(), limit(home, index), log);
           default -> throw new IllegalArgumentException(side + " has no servers of its own");
         };
@@ -98,6 +101,9 @@ final class Ensemble implements AutoCloseable {
     for (String address : servers().split(",", -1)) {
       if (side == Side.ETCD) {
         Etcd.awaitService(address);
+      } else if (side == Side.REDISSON) {
+        NativeServer.awaitService(
+            address, () -> new Socket(Network.NEAR, ports.get(0).client()).close());
       } else {
         RawConnection.open(address, 1).close();
       }
@@ -225,6 +231,12 @@ final class Ensemble implements AutoCloseable {
         "--initial-cluster=" + list(",", id -> id + "=" + peer.apply(id)));
   }
 
+  /** Turns the snapshots off, so that Redis never writes to its disk. */
+  private List<String> redis(Path home) {
+    String port = Integer.toString(ports.get(0).client());
+    return List.of("--bind", Network.NEAR, "--port", port, "--dir", home.toString(), "--save", "");
+  }
+
   /** The client port also accepts plain text, with which the benchmark looks for the leader. */
   private void appendIfTls(Path config, String settings) throws IOException {
     if (side.usesTls()) {
@@ -293,7 +305,7 @@ final class Ensemble implements AutoCloseable {
     }
     long startNanos = System.nanoTime();
     List<FutureTask<Long>> opened = new ArrayList<>();
-    for (int i = 0; i < SERVERS; i++) {
+    for (int i = 0; i < processes.length; i++) {
       start(i);
       String address = "127.0.0.1:" + ports.get(i).client();
       opened.add(new FutureTask<>(() -> timeOfFirstSession(address)));
@@ -326,7 +338,7 @@ final class Ensemble implements AutoCloseable {
 
   /** Returns the position of the leader in {@link #servers} and {@link #pids}. */
   int leader() throws IOException {
-    for (int i = 0; i < SERVERS; i++) {
+    for (int i = 0; i < processes.length; i++) {
       if (side.isLeader("127.0.0.1:" + ports.get(i).client())) {
         return i;
       }

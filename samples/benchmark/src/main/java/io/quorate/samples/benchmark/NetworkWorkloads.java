@@ -33,6 +33,11 @@ final class NetworkWorkloads {
     return List.of(
         new Workload(
             Group.COLD, "lock-cold", "lock at a follower, without warm-up", NetworkWorkloads::cold),
+        new Workload(
+            Group.COLD,
+            "hand-over-cold",
+            "to the next holder, after free locks only",
+            NetworkWorkloads::coldHandOver),
         limited(
             Group.NETWORK,
             "lock-follower",
@@ -56,18 +61,14 @@ final class NetworkWorkloads {
             "hand-over",
             "from one lock holder to the next",
             1,
-            NetworkWorkloads::handOver),
+            round -> handOver(round, round.nanos(), 1)),
         limited(
             Group.NETWORK,
             "notify",
             "from a change of configuration to the listener",
             1,
             RecipeWorkloads::config),
-        new Workload(
-            Group.NETWORK,
-            "lock-cached",
-            "cached lock",
-            round -> repeat(round, round.coordinator().cachedLock(AT_FOLLOWER, path(round)))),
+        new Workload(Group.CACHED, "lock-cached", "cached lock (mean)", NetworkWorkloads::cached),
         limited(
             Group.ONE_WRITE,
             "write-leader",
@@ -88,7 +89,7 @@ final class NetworkWorkloads {
   }
 
   private static Measured limit(Round round) throws Exception {
-    byte[] path = path(round).getBytes(UTF_8);
+    byte[] path = round.lockPath().getBytes(UTF_8);
     return RawLoad.run(
         round.coordinator().servers(),
         1,
@@ -100,12 +101,8 @@ final class NetworkWorkloads {
         });
   }
 
-  private static String path(Round round) {
-    return "/locks/" + round.name();
-  }
-
   private static Lock lock(Round round, int client) throws Exception {
-    return round.coordinator().lock(client, path(round));
+    return round.coordinator().lock(client, round.lockPath());
   }
 
   private static void use(Lock lock) throws Exception {
@@ -133,13 +130,40 @@ final class NetworkWorkloads {
     AtomicLong names = new AtomicLong();
     Crowd.Operation operation =
         () ->
-            use(round.coordinator().lock(AT_FOLLOWER, path(round) + "-" + names.incrementAndGet()));
+            use(
+                round
+                    .coordinator()
+                    .lock(AT_FOLLOWER, round.lockPath() + "-" + names.incrementAndGet()));
     return Crowd.run(round.nanos(), List.of(operation));
   }
 
+  private static Measured cached(Round round) throws Exception {
+    Lock lock = round.coordinator().cachedLock(AT_FOLLOWER, round.lockPath());
+    LockedResource resource = new LockedResource();
+    Crowd.Operation operation =
+        () -> {
+          lock.acquire();
+          resource.use(lock.token());
+          lock.release();
+        };
+    return Crowd.run(round.nanos(), List.of(operation));
+  }
+
+  /** Measures the first hand-overs of clients that have never had to wait. */
+  private static Measured coldHandOver(Round round) throws Exception {
+    List<Crowd.Operation> free = new ArrayList<>();
+    for (int i = 0; i < WAITERS; i++) {
+      Lock lock = round.coordinator().lock(i, round.lockPath() + "-free" + i);
+      free.add(() -> use(lock));
+    }
+    Crowd.run(0, COLD_OPERATIONS, free);
+    round.prepared();
+    return handOver(round, 0, COLD_OPERATIONS / 2);
+  }
+
   /** Measures from the call that releases a lock until the next client has it. */
-  private static Measured handOver(Round round) throws Exception {
-    RecipeWorkloads.Protected resource = new RecipeWorkloads.Protected();
+  private static Measured handOver(Round round, long nanos, int times) throws Exception {
+    LockedResource resource = new LockedResource();
     Recorder recorder = new Recorder();
     AtomicLong releasedNanos = new AtomicLong();
     List<Crowd.Operation> operations = new ArrayList<>();
@@ -151,12 +175,12 @@ final class NetworkWorkloads {
             if (releasedNanos.get() != 0) {
               recorder.add(releasedNanos.get());
             }
-            resource.use();
+            resource.use(lock.token());
             releasedNanos.set(System.nanoTime());
             lock.release();
           });
     }
-    Crowd.run(round.nanos(), operations);
+    Crowd.run(nanos, times, operations);
     return recorder.measured();
   }
 

@@ -38,6 +38,11 @@ final class Processes implements AutoCloseable {
     return ensemble;
   }
 
+  /** Returns whether the clients of a side have already run a workload. */
+  boolean hasRun(Side side) {
+    return loads.containsKey(side);
+  }
+
   private Load load(Side side) throws IOException, InterruptedException {
     Load load = loads.get(side);
     if (load == null) {

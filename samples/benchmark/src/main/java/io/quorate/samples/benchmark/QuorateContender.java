@@ -16,6 +16,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -103,6 +105,11 @@ final class QuorateContender implements TreeCoordinator {
       @Override
       public void acquire() throws InterruptedException {
         held = lock.acquire(TIMEOUT);
+      }
+
+      @Override
+      public OptionalLong token() {
+        return OptionalLong.of(Objects.requireNonNull(held).fencingToken());
       }
 
       @Override

@@ -11,7 +11,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** Workloads for the most common uses of a coordination service. */
 final class RecipeWorkloads {
@@ -35,38 +34,24 @@ final class RecipeWorkloads {
     return new Workload(Group.RECIPES, id, title, job);
   }
 
-  /** Counts its holders. Only the lock protects {@code grants}. */
-  static final class Protected {
-    private final AtomicInteger inside = new AtomicInteger();
-    private long grants;
-
-    void use() {
-      if (inside.incrementAndGet() != 1) {
-        throw new IllegalStateException("two clients hold one lock");
-      }
-      grants++;
-      inside.decrementAndGet();
-    }
-  }
-
   private static Measured locks(Round round, int clients, int locks) throws Exception {
-    List<Protected> all = new ArrayList<>();
+    List<LockedResource> all = new ArrayList<>();
     List<Crowd.Operation> operations = new ArrayList<>();
     for (int i = 0; i < clients; i++) {
       if (i < locks) {
-        all.add(new Protected());
+        all.add(new LockedResource());
       }
-      Protected used = all.get(i % locks);
+      LockedResource used = all.get(i % locks);
       Coordinator.Lock lock = round.contender().lock(i, "/lock-" + round.name() + "-" + i % locks);
       operations.add(
           () -> {
             lock.acquire();
-            used.use();
+            used.use(lock.token());
             lock.release();
           });
     }
     Measured measured = Crowd.run(round.nanos(), operations);
-    long grants = all.stream().mapToLong(each -> each.grants).sum();
+    long grants = all.stream().mapToLong(LockedResource::grants).sum();
     if (grants != measured.count()) {
       throw new IllegalStateException(
           "%d grants, but %d counted under the lock".formatted(measured.count(), grants));

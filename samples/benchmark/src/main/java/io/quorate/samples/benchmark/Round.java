@@ -39,13 +39,17 @@ final class Round {
     return coordinator;
   }
 
-  /** Returns the client library, for a workload that does not run on etcd. */
+  /** Returns the client library, for a workload that needs a tree of znodes. */
   TreeCoordinator contender() {
     return (TreeCoordinator) coordinator;
   }
 
   String name() {
     return name;
+  }
+
+  String lockPath() {
+    return "/locks/" + name;
   }
 
   int number() {

@@ -20,6 +20,8 @@ enum Side {
   ZOOKEEPER("ZooKeeper"),
   CURATOR("Curator"),
   ETCD("etcd"),
+  /** One Redis without replica, sync or delay. */
+  REDISSON("Redisson"),
   /** Servers of its own, which never get the many znodes. */
   QUORATE_EMPTY("Quorate with an empty tree"),
   ZOOKEEPER_ON_QUORATE("ZooKeeper's client on Quorate"),
@@ -30,6 +32,9 @@ enum Side {
 
   private static final Pattern OF_JETCD =
       Pattern.compile("/(io/(etcd|grpc|vertx|perfmark)|dev/failsafe|com/google/api)/");
+
+  private static final Pattern OF_REDISSON =
+      Pattern.compile("/(org/redisson|io/(projectreactor|reactivex)|com/esotericsoftware)/");
 
   final String title;
 
@@ -56,6 +61,7 @@ enum Side {
     return switch (this) {
       case ZOOKEEPER, ZOOKEEPER_ON_QUORATE, ZOOKEEPER_TLS -> new ZooKeeperContender(servers);
       case CURATOR -> new CuratorContender(servers);
+      case REDISSON -> new RedissonCoordinator(servers);
       case ETCD -> new EtcdCoordinator(servers);
       case QUORATE, QUORATE_EMPTY, QUORATE_TLS, LIMIT -> new QuorateContender(servers);
     };
@@ -96,10 +102,13 @@ enum Side {
     if (OF_JETCD.matcher(normal).find()) {
       return this == ETCD;
     }
+    if (OF_REDISSON.matcher(normal).find()) {
+      return this == REDISSON;
+    }
     // All sides get our Netty. ZooKeeper needs it even though it does not use it by default.
     return switch (this) {
       case QUORATE, QUORATE_EMPTY, QUORATE_TLS, LIMIT -> !normal.contains("/org/apache/");
-      case ETCD -> !normal.contains("/org/apache/") && !normal.contains("/quorate-");
+      case ETCD, REDISSON -> !normal.contains("/org/apache/") && !normal.contains("/quorate-");
       default -> !normal.contains("/quorate-") && !normal.contains("/protobuf-");
     };
   }

@@ -19,6 +19,8 @@ final class Tables {
   private static final Detail MEDIAN =
       new Detail("median ms", "%.2f", each -> each.medianNanos() / 1e6);
   private static final Detail SLOW = new Detail("99% ms", "%.1f", each -> each.slowNanos() / 1e6);
+  private static final Detail LONGEST =
+      new Detail("longest ms", "%.1f", each -> each.longestNanos() / 1e6);
   private static final Detail CPU =
       new Detail("CPU s per million", "%.0f", each -> each.cpuNanos() / 1e3 / each.count());
 
@@ -75,8 +77,11 @@ final class Tables {
 
   private static List<Detail> details(Group group) {
     return switch (group.unit) {
-      case RATE -> List.of(MEDIAN, SLOW, CPU);
+      // The round of a busy lock cancels its longest waits, which would distort these columns.
+      case RATE -> group.isBusy() ? List.of() : List.of(MEDIAN, SLOW, CPU);
       case LATENCY -> List.of(SLOW, CPU);
+      case MEAN -> List.of(SLOW, LONGEST, CPU);
+      case LONGEST_WAIT -> List.of(MEDIAN);
       case PAUSE, HEAP -> List.of();
     };
   }

@@ -17,6 +17,7 @@ record Target(String workload, List<Side> rivals, double goal) {
   private static final double NO_WORSE = 0;
 
   private static final List<Side> BOTH = List.of(Side.CURATOR, Side.ETCD);
+  private static final List<Side> REDISSON = List.of(Side.REDISSON);
   private static final List<Side> ZOOKEEPER = List.of(Side.ZOOKEEPER);
 
   private static final List<Target> ALL =
@@ -26,8 +27,13 @@ record Target(String workload, List<Side> rivals, double goal) {
           new Target("lock-leader", BOTH, 1.05),
           new Target("lock-new", BOTH, 1.5),
           new Target("hand-over", BOTH, 1.3),
+          new Target("hand-over-cold", BOTH, NO_WORSE),
           new Target("notify", BOTH, 1.4),
           new Target("lock-cached", List.of(Side.CURATOR), 100),
+          new Target("lock-192", REDISSON, 1.5),
+          new Target("lock-960", REDISSON, 4),
+          new Target("lock-work", REDISSON, NO_WORSE),
+          new Target("lock-wait", REDISSON, NO_WORSE),
           new Target("writes-1x1", ZOOKEEPER, 1.2),
           new Target("writes-million", ZOOKEEPER, 6),
           new Target("writes-million", List.of(Side.QUORATE_EMPTY), 0.85),

@@ -14,6 +14,9 @@ final class Workload {
     RATE("%,.0f/s"),
     /** The median. */
     LATENCY("%.3g ms"),
+    /** The mean of sequential operations. Unlike the median, it includes rare stalls. */
+    MEAN("%.3g ms"),
+    LONGEST_WAIT("%,.0f ms"),
     /** The longest one. */
     PAUSE("%.1f s"),
     HEAP("%.0f bytes");
@@ -28,6 +31,8 @@ final class Workload {
       return switch (this) {
         case RATE -> measured.perSecond();
         case LATENCY -> measured.medianNanos() / 1e6;
+        case MEAN -> 1e3 / measured.perSecond();
+        case LONGEST_WAIT -> measured.longestNanos() / 1e6;
         case PAUSE -> measured.longestNanos() / 1e9;
         case HEAP -> (double) measured.heapBytes();
       };
@@ -48,6 +53,14 @@ final class Workload {
     /** Each round has new servers and a new client. */
     COLD("Across a network, without warm-up", Unit.LATENCY, Side.CURATOR, Side.ETCD, Side.QUORATE),
     NETWORK("Across a network", Unit.LATENCY, Side.CURATOR, Side.ETCD, Side.QUORATE),
+    CACHED("A cached lock across a network", Unit.MEAN, Side.CURATOR, Side.ETCD, Side.QUORATE),
+    BUSY("Grants of a busy lock", Unit.RATE, Side.CURATOR, Side.REDISSON, Side.QUORATE),
+    BUSY_WAIT(
+        "The longest wait for a busy lock",
+        Unit.LONGEST_WAIT,
+        Side.CURATOR,
+        Side.REDISSON,
+        Side.QUORATE),
     /** The workloads of the {@link Timeline}. */
     ONE_WRITE("One write across a network", Unit.LATENCY, Side.ZOOKEEPER, Side.QUORATE),
     FAILOVER("The leader fails", Unit.PAUSE, Side.CURATOR, Side.QUORATE),
@@ -93,7 +106,12 @@ final class Workload {
 
     /** Whether the servers have a {@link Network} between them. */
     boolean isDelayed() {
-      return unit == Unit.LATENCY;
+      return unit == Unit.LATENCY || this == CACHED || isBusy();
+    }
+
+    /** Whether the workloads are {@link BusyWorkloads}. */
+    boolean isBusy() {
+      return this == BUSY || this == BUSY_WAIT;
     }
   }
 
@@ -106,6 +124,7 @@ final class Workload {
   static final List<Workload> ALL =
       Stream.of(
               NetworkWorkloads.all(),
+              BusyWorkloads.all(),
               FailoverWorkloads.all(),
               RawWorkloads.all(),
               CallWorkloads.all(),

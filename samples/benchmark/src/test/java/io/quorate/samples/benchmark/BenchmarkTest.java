@@ -74,6 +74,17 @@ class BenchmarkTest {
   }
 
   @Test
+  void cachedLockWithRareStalls_missesItsTarget() {
+    Measured stalling = new Measured(5000, 0, 1_000_000_000, 1000, 1000, 50_000_000, 1, 0);
+    Result cached =
+        new Result(
+            "lock-cached", Map.of(Side.QUORATE, List.of(stalling), Side.CURATOR, millis(10)));
+
+    assertThat(Target.table(acrossTheNetwork().with(cached)))
+        .contains("| 0.200 ms | Curator, 10.0 ms |  | 50.00 (50.00 to 50.00) | 100.00 | NO |");
+  }
+
+  @Test
   void chart_showsTheWaitOfEachSystem() {
     assertThat(Chart.of(acrossTheNetwork()))
         .containsSubsequence(
@@ -188,7 +199,9 @@ class BenchmarkTest {
   @Tag("programs")
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void workloadsWithANetwork_runOnAllSides(@TempDir Path directory) throws Exception {
-    String workloads = "lock-cold lock-follower lock-leader lock-new hand-over notify lock-cached";
+    String workloads =
+        "lock-cold lock-follower lock-leader lock-new hand-over notify lock-cached lock-192"
+            + " lock-wait";
 
     assertThat(run(directory, workloads))
         .contains("|  | Quorate | Curator | etcd | limit |")
@@ -200,7 +213,17 @@ class BenchmarkTest {
             "new name",
             "holder",
             "listener",
-            "cached");
+            "cached",
+            "192 threads",
+            "Redisson",
+            "one thread");
+  }
+
+  @Test
+  @Tag("long")
+  void longWorkloadsWithANetwork_runOnAllSides(@TempDir Path directory) throws Exception {
+    assertThat(run(directory, "hand-over-cold lock-960 lock-work"))
+        .containsSubsequence("**Targets**", "free locks only", "960 threads", "1 ms of work");
   }
 
   @Test
