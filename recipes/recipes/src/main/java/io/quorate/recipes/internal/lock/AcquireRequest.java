@@ -20,8 +20,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The settings of an {@link Acquisition}. Do not change them after it has begun. */
 public final class AcquireRequest {
-  /** So many names come with the own znode. A longer queue is read separately. */
-  private static final int FIRST_PAGE = 512;
+  /**
+   * So many names come with the own znode, and a longer queue is read separately. With more, the
+   * answers to 1,024 writes could exceed the 8 MiB that the servers store for a session.
+   */
+  private static final int FIRST_PAGE = 256;
 
   final String what;
   final String directory;
