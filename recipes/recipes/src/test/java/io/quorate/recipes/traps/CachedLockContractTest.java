@@ -48,6 +48,6 @@ class CachedLockContractTest extends RecipeContract {
     return Map.of(
         CommonTrap.C17, oneZnode,
         CommonTrap.C17B, oneZnode,
-        CommonTrap.C22, "`QueueViewTest` and `SequentialNamesTest` use numbers around 2^31.");
+        CommonTrap.C22, "`LockQueueTest` and `SequentialNamesTest` use numbers around 2^31.");
   }
 }

@@ -43,6 +43,6 @@ class MultiLockContractTest extends RecipeContract {
   Map<CommonTrap, String> instead() {
     return Map.ofEntries(
         Map.entry(
-            CommonTrap.C22, "`QueueViewTest` and `SequentialNamesTest` use numbers around 2^31."));
+            CommonTrap.C22, "`LockQueueTest` and `SequentialNamesTest` use numbers around 2^31."));
   }
 }

@@ -54,6 +54,7 @@ abstract class RecipeContract extends EnsembleFixture {
   private static final boolean LONG_RUN = Boolean.getBoolean("quorate.long");
   private static final int CYCLES = LONG_RUN ? 10_000 : 60;
   private static final int HERD = LONG_RUN ? 1_000 : 40;
+  private static final int HERD_CLIENTS = 10;
 
   /** The system property with the comma-separated traps to test. All are tested by default. */
   static final String ONLY = "quorate.traps";
@@ -777,13 +778,18 @@ abstract class RecipeContract extends EnsembleFixture {
     assertThat(proxy.reads() - reads).isLessThanOrEqualTo(10L * znodesInEffect());
   }
 
+  /** The calls of one client can share a request, so several clients queue before the rest. */
   private List<Use> herd(FaultProxy proxy, QuorateClient client, QuorateClient admin) {
     List<Use> waiting = new ArrayList<>();
-    for (int i = 0; i < HERD; i++) {
+    for (int i = 1; i < HERD_CLIENTS; i++) {
+      waiting.add(begin(withLongSession(proxy), path));
+    }
+    waiting.add(begin(client, path));
+    // The waiters for a multi-lock have queued only at its first lock.
+    awaitZnodes(admin, path, znodesInEffect() + HERD_CLIENTS);
+    while (waiting.size() < HERD) {
       waiting.add(begin(client, path));
     }
-    // The waiters for a multi-lock have queued only at its first lock.
-    awaitZnodes(admin, path, znodesInEffect() + HERD);
     awaitNoMoreReads(proxy, client); // all have found their predecessor
     return waiting;
   }
