@@ -121,8 +121,7 @@ public final class DistributedBarrier {
   public CompletableFuture<Grant> acquireAsync() {
     QueuePolicy atOnce = (listing, own) -> CompletableFuture.completedFuture(Decision.grant());
     AcquireRequest request = new AcquireRequest(toString(), path, HELD, atOnce, meters);
-    return Waits.forCaller(
-        client, LocalQueues.of(client).alone(request, Waits.ENDLESS), Grant::close);
+    return Waits.forCaller(client, LocalQueues.alone(client, request, Waits.ENDLESS), Grant::close);
   }
 
   /**

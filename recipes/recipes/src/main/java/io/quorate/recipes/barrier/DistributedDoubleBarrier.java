@@ -81,7 +81,7 @@ public final class DistributedDoubleBarrier {
     Function<ZnodeGrant, BarrierRound> view = it -> new BarrierRound(client, path, it, meters);
     return Waits.forCaller(
         client,
-        Waits.converted(LocalQueues.of(client).alone(request, timeout), view),
+        Waits.converted(LocalQueues.alone(client, request, timeout), view),
         BarrierRound::close,
         // The usual message names a holder, which a barrier does not have.
         (result, failure) ->

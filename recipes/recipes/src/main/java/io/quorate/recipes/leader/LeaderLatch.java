@@ -448,7 +448,7 @@ public final class LeaderLatch implements AutoCloseable {
                   new LockPolicy(client, path, lockDelay),
                   meters)
               .data(id.getBytes(StandardCharsets.UTF_8));
-      attempt = LocalQueues.of(client).alone(request, Waits.ENDLESS);
+      attempt = LocalQueues.alone(client, request, Waits.ENDLESS);
       Futures.then(attempt, executor, this::onGranted, this::onRefused);
     }
   }

@@ -154,7 +154,7 @@ public final class DistributedLock extends Acquirable<Grant> {
 
   @Override
   CompletableFuture<Grant> begin(Duration timeout) {
-    var request = LocalQueues.of(client).inCohort(options, meters, timeout);
+    var request = LocalQueues.inCohort(client, options, meters, timeout);
     return Waits.converted(
         minHold.isZero() ? request : MinimumHold.of(request, minHold), grant -> grant);
   }

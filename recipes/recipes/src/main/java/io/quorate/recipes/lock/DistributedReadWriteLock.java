@@ -81,7 +81,7 @@ public final class DistributedReadWriteLock {
       String what, String label, Duration timeout, Function<ZnodeGrant, G> view) {
     LockPolicy policy = new LockPolicy(client, path, Duration.ZERO);
     AcquireRequest request = new AcquireRequest(what, path, label, policy, meters);
-    return Waits.converted(LocalQueues.of(client).inWindow(request, timeout), view);
+    return Waits.converted(LocalQueues.inWindow(client, request, timeout), view);
   }
 
   private final class ReadLock extends Acquirable<Grant> {

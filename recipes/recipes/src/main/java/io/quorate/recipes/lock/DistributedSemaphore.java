@@ -126,7 +126,7 @@ public final class DistributedSemaphore extends Acquirable<Grant> {
           expected.set(0);
           return grant;
         };
-    return Waits.converted(LocalQueues.of(client).inWindow(request, timeout), view);
+    return Waits.converted(LocalQueues.inWindow(client, request, timeout), view);
   }
 
   /**

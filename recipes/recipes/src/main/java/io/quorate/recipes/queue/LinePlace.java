@@ -63,7 +63,7 @@ final class LinePlace {
         new AcquireRequest(
                 "a place in " + folder, folder, PREFIX, LinePlace::decide, core.lineMeters)
             .unlisted();
-    CompletableFuture<ZnodeGrant> mine = LocalQueues.of(core.client).alone(request, Waits.ENDLESS);
+    CompletableFuture<ZnodeGrant> mine = LocalQueues.alone(core.client, request, Waits.ENDLESS);
     place = mine;
     Futures.then(
         mine,

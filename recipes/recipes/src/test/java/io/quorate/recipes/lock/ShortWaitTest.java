@@ -114,6 +114,21 @@ class ShortWaitTest extends LockTestBase {
         });
   }
 
+  @ParameterizedTest
+  @MethodSource("kinds")
+  void eachCall_hasTheRequestTimeoutOfItsOwnView(Kind kind) {
+    String at = path + ++paths;
+    Acquirable<?> patient =
+        kind.apply(Quorate.on(slow.withRequestTimeout(Duration.ofHours(1))), at);
+    Acquirable<?> hasty = kind.apply(Quorate.on(slow.withRequestTimeout(SLOW_ANSWER)), at);
+    FaultProxy.Fault answer = delay(FaultProxy::isWrite);
+    CompletableFuture<?> first = patient.tryAcquireAsync();
+
+    assertThatThrownBy(() -> get(hasty.tryAcquireAsync())).isInstanceOf(UnavailableException.class);
+    answer.release();
+    assertThat(get(first)).isNotNull();
+  }
+
   @Test
   void noAnswer_failsAfterTheRequestTimeout() {
     DistributedLock lock = Quorate.on(slow.withRequestTimeout(SLOW_ANSWER)).lock(path);

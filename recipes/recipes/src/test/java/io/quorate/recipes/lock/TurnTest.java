@@ -112,6 +112,16 @@ class TurnTest extends LockTestBase {
   }
 
   @Test
+  void callsForANewSemaphore_areServedInOrder() {
+    Quorate ann = recipes("ann");
+    List<Long> tokens = new CopyOnWriteArrayList<>();
+    DistributedSemaphore semaphore = ann.semaphore(path, 1);
+    var calls = Stream.generate(() -> use(semaphore, tokens)).limit(20).toList();
+
+    assertThat(get(Futures.all(calls))).isSorted();
+  }
+
+  @Test
   void turn_startsNoGrantAfterItsTime() throws InterruptedException {
     DistributedLock bob = recipes("bob").lock(path);
     Grant blocker = bob.acquire(LONG);

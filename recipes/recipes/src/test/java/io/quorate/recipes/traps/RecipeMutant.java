@@ -117,8 +117,8 @@ public record RecipeMutant(Mutant mutant, String test) {
           mutant(
               "cached-grants-share-a-token",
               KERNEL + "Turn.java",
-              "new TurnGrant(this, znode, tokens.take())",
-              "new TurnGrant(this, znode, znode.fencingToken())",
+              "new TurnGrant(owner, this, znode, tokens.take())",
+              "new TurnGrant(owner, this, znode, znode.fencingToken())",
               "recipes.lock.CachedLockTest#lateTransactionOfAnEarlierGrant_isRefused"),
           mutant(
               "try-fails-at-an-idle-holder",

@@ -80,7 +80,7 @@ final class Cohort extends LocalQueue<LockOptions, TurnGrant> {
     }
     Waiter<LockOptions, TurnGrant> first = first();
     if (first != null && present.canServe(first)) {
-      grant(first, present.nextGrant(), true);
+      grant(first, present.nextGrant(first.client), true);
     } else if (!present.staysCachedFor(first)) {
       turn = null;
       lastGrants = present.grants();

@@ -27,7 +27,7 @@ public final class LocalQueues {
   /** Above this number of idle cached locks, the client releases the one idle for the longest. */
   public static final int IDLE_LOCKS_MAX = 1000;
 
-  /** A view on the I/O thread. */
+  /** A view on the I/O thread. It has no request timeout, because each call brings its own. */
   final QuorateClient client;
 
   /** The cohorts whose turn has no grant in use, the oldest first. */
@@ -45,47 +45,56 @@ public final class LocalQueues {
   private record WindowKey(String path, boolean isSemaphore) {}
 
   private LocalQueues(QuorateClient client) {
-    this.client = client.spi().onIoThread();
+    this.client = client.spi().onIoThread().spi().withoutRequestTimeout();
   }
 
-  public static LocalQueues of(QuorateClient client) {
+  private static LocalQueues of(QuorateClient client) {
     return client.spi().shared(LocalQueues.class, () -> new LocalQueues(client));
   }
 
   /** Acquires an exclusive lock. All calls for its path share one request at the servers. */
-  public CompletableFuture<? extends AbstractGrant> inCohort(
-      LockOptions lock, RecipeMeters meters, Duration timeout) {
+  public static CompletableFuture<? extends AbstractGrant> inCohort(
+      QuorateClient client, LockOptions lock, RecipeMeters meters, Duration timeout) {
+    LocalQueues queues = of(client);
     Waiter<LockOptions, TurnGrant> waiter =
         new Waiter<>(client, lock.what(), lock, meters, timeout);
-    update(
+    queues.update(
         () ->
-            cohorts
+            queues
+                .cohorts
                 .computeIfAbsent(
-                    lock.path(), path -> new Cohort(this, path, it -> cohorts.remove(path, it)))
+                    lock.path(),
+                    path -> new Cohort(queues, path, it -> queues.cohorts.remove(path, it)))
                 .add(waiter));
     return waiter.result;
   }
 
   /** Acquires with a request of its own, which is sent when the path's {@link Window} has room. */
-  public CompletableFuture<ZnodeGrant> inWindow(AcquireRequest request, Duration timeout) {
+  public static CompletableFuture<ZnodeGrant> inWindow(
+      QuorateClient client, AcquireRequest request, Duration timeout) {
+    LocalQueues queues = of(client);
     WindowKey key = new WindowKey(request.directory, request.directoryData != null);
-    return in(
+    return queues.in(
+        client,
         () ->
-            windows.computeIfAbsent(
-                key, any -> new Window(this, key.path, it -> windows.remove(key, it))),
+            queues.windows.computeIfAbsent(
+                key, any -> new Window(queues, key.path, it -> queues.windows.remove(key, it))),
         request,
         timeout);
   }
 
   /** Acquires with a request of its own, which is sent at once because others must see it. */
-  public CompletableFuture<ZnodeGrant> alone(AcquireRequest request, Duration timeout) {
-    return in(() -> new Window(this, request.directory, it -> {}), request, timeout);
+  public static CompletableFuture<ZnodeGrant> alone(
+      QuorateClient client, AcquireRequest request, Duration timeout) {
+    LocalQueues queues = of(client);
+    return queues.in(
+        client, () -> new Window(queues, request.directory, it -> {}), request, timeout);
   }
 
   private CompletableFuture<ZnodeGrant> in(
-      Supplier<Window> window, AcquireRequest request, Duration timeout) {
+      QuorateClient caller, Supplier<Window> window, AcquireRequest request, Duration timeout) {
     Waiter<AcquireRequest, ZnodeGrant> waiter =
-        new Waiter<>(client, request.what, request, request.meters, timeout);
+        new Waiter<>(caller, request.what, request, request.meters, timeout);
     update(() -> window.get().add(waiter));
     return waiter.result;
   }

@@ -1,5 +1,6 @@
 package io.quorate.recipes.internal.lock;
 
+import io.quorate.client.QuorateClient;
 import io.quorate.recipes.GrantLoss;
 import io.quorate.recipes.LockHolder;
 import java.time.Duration;
@@ -97,8 +98,8 @@ final class Turn {
     return !isGuarded && !znode.recalled.isDone() && znode.isHeld();
   }
 
-  TurnGrant nextGrant() {
-    TurnGrant grant = new TurnGrant(this, znode, tokens.take());
+  TurnGrant nextGrant(QuorateClient owner) {
+    TurnGrant grant = new TurnGrant(owner, this, znode, tokens.take());
     newest = grant;
     isTaken = true;
     grants++;

@@ -2,6 +2,7 @@ package io.quorate.recipes.internal.lock;
 
 import io.quorate.client.Deadline;
 import io.quorate.client.Op;
+import io.quorate.client.QuorateClient;
 import java.util.concurrent.CompletableFuture;
 
 /** One of the grants of a {@link Turn}. It has its own token, its own listeners and its own end. */
@@ -9,8 +10,8 @@ final class TurnGrant extends AbstractGrant {
   private final Turn turn;
   private final ZnodeGrant znode;
 
-  TurnGrant(Turn turn, ZnodeGrant znode, long token) {
-    super(znode.client, znode.path(), znode.node, token, znode.meters);
+  TurnGrant(QuorateClient owner, Turn turn, ZnodeGrant znode, long token) {
+    super(owner, znode.path(), znode.node, token, znode.meters);
     this.turn = turn;
     this.znode = znode;
   }

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param <G> what it gets
  */
 final class Waiter<R, G extends AbstractGrant> {
+  /** A view on the I/O thread, with the request timeout of the caller. */
+  final QuorateClient client;
+
   final R request;
   final RecipeMeters meters;
   final Duration timeout;
@@ -37,12 +40,11 @@ final class Waiter<R, G extends AbstractGrant> {
   Subscription timer = () -> {};
   Subscription counted = () -> {};
 
-  private final QuorateClient client;
   private final String what;
   private final long begunNanos;
 
   Waiter(QuorateClient client, String what, R request, RecipeMeters meters, Duration timeout) {
-    this.client = client;
+    this.client = client.spi().onIoThread();
     this.what = what;
     this.request = request;
     this.meters = meters;
