@@ -25,6 +25,8 @@ jobs:
             run: samples/bin/dev sim --minutes 60 --from "$((GITHUB_RUN_NUMBER * 1000000))"
           - name: Simulated recipes
             run: samples/bin/dev recipe-sim --minutes 60 --from "$((GITHUB_RUN_NUMBER * 1000000))"
+          - name: Simulated turns of a lock
+            run: samples/bin/dev recipe-sim --job turns --minutes 30 --from "$((GITHUB_RUN_NUMBER * 1000000))"
     steps:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }

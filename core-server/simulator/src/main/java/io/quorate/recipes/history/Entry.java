@@ -19,9 +19,6 @@ public record Entry(
   /** Marks a write whose writer knows that it has lost the grant. */
   public static final String LATE = "late";
 
-  /** The only subject whose consecutive grants to one client may have the same token. */
-  public static final String CACHED_LOCK = "/locks/cached";
-
   private static final int FIELDS = 7;
 
   /** Formats the entry as a line that {@link #parse} can read. */

@@ -39,6 +39,19 @@ final class GrantChecker implements HistoryChecker {
       return promise == null ? granted.nanos() : Math.min(endNanos, promise.value());
     }
 
+    /**
+     * Returns the time before which all grants must have lower tokens. Shared grants can be
+     * recorded in any order. An exclusive one that was safe also follows the grants during its
+     * wait.
+     */
+    long followsNanos() {
+      boolean wasAlone =
+          share.weight() == share.capacity()
+              && promise != null
+              && promise.value() > granted.nanos();
+      return wasAlone ? granted.nanos() : granted.value();
+    }
+
     Entry proof() {
       return promise == null ? granted : promise;
     }
@@ -123,20 +136,20 @@ final class GrantChecker implements HistoryChecker {
     }
   }
 
-  /** Checks that a request which follows another client's grant gets a higher token. */
+  /** Checks that each grant has a higher token than the grants that it certainly follows. */
   private static void order(List<Hold> holds, List<HistoryViolation> found) {
     List<Hold> byWish = new ArrayList<>(holds);
-    byWish.sort(Comparator.comparingLong(hold -> hold.granted.value()));
+    byWish.sort(Comparator.comparingLong(Hold::followsNanos));
     int next = 0;
     Hold greatest = null;
     for (Hold hold : byWish) {
-      while (next < holds.size() && holds.get(next).granted.nanos() < hold.granted.value()) {
+      while (next < holds.size() && holds.get(next).granted.nanos() < hold.followsNanos()) {
         Hold earlier = holds.get(next++);
         if (greatest == null || earlier.granted.token() > greatest.granted.token()) {
           greatest = earlier;
         }
       }
-      if (greatest != null && !mayFollow(hold.granted, greatest.granted)) {
+      if (greatest != null && hold.granted.token() <= greatest.granted.token()) {
         found.add(
             HistoryViolation.of(
                 hold.granted.subject() + ": a later grant has no greater token",
@@ -144,11 +157,5 @@ final class GrantChecker implements HistoryChecker {
                 hold.granted));
       }
     }
-  }
-
-  private static boolean mayFollow(Entry later, Entry earlier) {
-    boolean mayShare =
-        later.subject().equals(Entry.CACHED_LOCK) && later.who().equals(earlier.who());
-    return later.token() > earlier.token() || (mayShare && later.token() == earlier.token());
   }
 }

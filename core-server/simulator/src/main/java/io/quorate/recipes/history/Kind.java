@@ -6,6 +6,9 @@ public enum Kind {
 
   /** The client has received a grant; value: the time of the request, text: {@link GrantWeight}. */
   GRANTED,
+
+  /** The grant with this token was not the first of its turn. */
+  PASSED_ON,
   /** The grant is guaranteed until a deadline; value: the deadline, text: share. */
   SAFE_UNTIL,
   /** The holder starts to release the grant or the leadership; text: share. */

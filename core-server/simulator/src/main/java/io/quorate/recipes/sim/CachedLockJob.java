@@ -1,10 +1,7 @@
 package io.quorate.recipes.sim;
 
-import static io.quorate.recipes.history.Entry.CACHED_LOCK;
-
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.history.GrantWeight;
-import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.recipes.lock.DistributedLock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class CachedLockJob implements Job {
 
+  private static final String CACHED_LOCK = "/locks/cached";
   private static final int WORKERS = 2;
 
   private final ClientContext context;
@@ -72,42 +70,16 @@ final class CachedLockJob implements Job {
   private void work(Grant grant, long wished, Runnable then) {
     RecordedGrant held = new RecordedGrant(context, CACHED_LOCK, GrantWeight.ALL, grant, wished);
     held.store();
-    CompletableFuture<Void> step = random.oneIn(2) ? checkForWaiter(held) : held.guard();
+    CompletableFuture<Void> step = random.oneIn(6) ? held.guard() : held.lookForWaiter();
     long nanos = random.between(1, random.oneIn(20) ? 2_000 : 20) * RandomStream.MILLI;
-    context.afterwards(step, () -> context.after(nanos, () -> release(held, grant, then)));
+    context.afterwards(step, () -> context.after(nanos, () -> release(held, then)));
   }
 
-  /** Events arrive before the answer to a later read, so the cache must know each such waiter. */
-  private CompletableFuture<Void> checkForWaiter(RecordedGrant held) {
-    return context
-        .client()
-        .childrenAsync(CACHED_LOCK)
-        .thenAccept(
-            children -> {
-              if (children.names().stream().filter(name -> !RequestNames.isAlias(name)).count()
-                  > 1) {
-                held.sawWaiter();
-              }
-            });
-  }
-
-  private void release(RecordedGrant held, Grant grant, Runnable then) {
+  private void release(RecordedGrant held, Runnable then) {
     context.afterwards(held.release(), then);
-    if (grant.isHeld()) {
-      report("is still held after its release");
-    }
     if (random.oneIn(4)) {
-      context.then(
-          context.client().multiAsync(grant.guard()),
-          passed -> report("has a guard that passes after its release"),
-          failure -> {});
+      held.requireEnded();
     }
-  }
-
-  private void report(String what) {
-    context
-        .monitor()
-        .report("R31 ReleaseEndsTheGrant", context.program(), CACHED_LOCK + " " + what);
   }
 
   @Override

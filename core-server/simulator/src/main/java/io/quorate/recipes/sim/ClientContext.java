@@ -199,6 +199,16 @@ final class ClientContext {
         });
   }
 
+  /** Pauses the process until its session is lost, if the run has such faults. */
+  CompletableFuture<Void> stall() {
+    if (!settling && environment.faultEveryNanos("CLIENT_PAUSE") > 0) {
+      process.pause(environment.sessionTimeoutMillis() * 3 / 2 * RandomStream.MILLI);
+    }
+    CompletableFuture<Void> awake = new CompletableFuture<>();
+    after(RandomStream.MILLI, () -> awake.complete(null));
+    return awake;
+  }
+
   /** Delivers a message after a network delay, even if this process dies in the meantime. */
   void network(Runnable arrival) {
     environment.after(

@@ -23,16 +23,16 @@ final class RecipeMonitor {
   private final SimEnvironment environment;
   private final List<Entry> history = new ArrayList<>();
   private final EnumMap<Kind, Integer> counts = new EnumMap<>(Kind.class);
+  private final EnumMap<Mark, Integer> marks = new EnumMap<>(Mark.class);
   private final Map<String, List<RecordedGrant>> held = new HashMap<>();
 
-  /** The last grant that was certainly held, for each exclusive resource. */
-  private final Map<String, RecordedGrant> newest = new HashMap<>();
+  /** The last turn that was certainly held, for each exclusive resource. */
+  private final Map<String, ObservedTurn> turns = new HashMap<>();
 
   /** The external store, which refuses a token once it has seen a higher one. */
   private final Map<String, Long> fences = new HashMap<>();
 
   private int redeliveries;
-  private int reuses;
   private int lostWithSession;
   private @Nullable RuntimeException violation;
 
@@ -109,33 +109,30 @@ final class RecipeMonitor {
     }
     others.add(one);
     if (one.isExclusive()) {
-      RecordedGrant before = newest.put(one.subject(), one);
-      if (before != null && one.token() == before.token() && before.isReusedBy(one)) {
-        reused(one, before);
-      } else if (before != null && one.token() <= before.token()) {
-        report(
-            "R31 TokensGrow",
-            one.program(),
-            "%s was granted with token %d after %d"
-                .formatted(one.subject(), one.token(), before.token()));
-      }
+      turns.compute(
+          one.subject(),
+          (subject, turn) -> turn == null ? new ObservedTurn(this, one) : turn.next(one));
     }
   }
 
-  private void reused(RecordedGrant one, RecordedGrant before) {
-    reuses++;
-    if (before.hasSeenWaiter()) {
-      report(
-          "R31 WaiterIsNotOvertaken",
-          one.program(),
-          "%s was granted from the cache with token %d although its holder had seen a waiter"
-              .formatted(one.subject(), one.token()));
+  /** Whether a later exclusive grant has begun. */
+  boolean hasSuccessor(RecordedGrant one) {
+    ObservedTurn turn = turns.get(one.subject());
+    return turn != null && turn.newest().token() > one.token();
+  }
+
+  void mark(Mark mark) {
+    marks.merge(mark, 1, Integer::sum);
+  }
+
+  void markIf(boolean isReached, Mark mark) {
+    if (isReached) {
+      mark(mark);
     }
   }
 
-  /** The number of grants that came from the cache of a lock. */
-  int reuses() {
-    return reuses;
+  int reached(Mark mark) {
+    return marks.getOrDefault(mark, 0);
   }
 
   private void requireTold(RecordedGrant late) {

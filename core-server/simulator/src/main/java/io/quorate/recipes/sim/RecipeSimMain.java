@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  *   --seeds N         N seeds, from --from (0) on
  *   --from S          the first of them
  *   --preset P        of faults, see samples/bin/dev sim; all: in turn (default)
- *   --job NAME        partition or cached-lock alone, instead of the default jobs
+ *   --job NAME        partition, cached-lock or turns alone, instead of the default jobs
  *   --threads T       seeds at a time; 1 (default) or more
  *   --mutant M        a deliberate mistake, see SimMutant
  *   --log full        one line per event
  *   --keep-going      do not stop at the first failure
- *   --minutes M       begin no further seed after that time
+ *   --minutes M       run seeds for that time, but no more than --seeds
  * </pre>
  *
  * Exit status 0 if every seed passed, 1 if one failed, 2 for a wrong option.
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class RecipeSimMain {
   private final PrintStream out;
   private long from;
-  private long count = 1;
+  private long count;
   private @Nullable String preset;
   private @Nullable String job;
   private @Nullable String mutant;
@@ -97,6 +97,9 @@ public final class RecipeSimMain {
         default -> throw new IllegalArgumentException("unknown option " + option);
       }
     }
+    if (count == 0) {
+      count = List.of(args).contains("--minutes") ? Integer.MAX_VALUE : 1;
+    }
   }
 
   private int run() throws InterruptedException {
@@ -148,11 +151,11 @@ public final class RecipeSimMain {
   static final class Totals implements AutoCloseable {
     private final LoggedErrors errors = new LoggedErrors();
     private final EnumMap<Kind, Long> counts = new EnumMap<>(Kind.class);
+    private final EnumMap<Mark, Long> marks = new EnumMap<>(Mark.class);
     private long runs;
     private long failed;
     private long steps;
     private long redeliveries;
-    private long reuses;
     private long lostWithSession;
 
     /** Runs a seed and counts what happened in it. */
@@ -184,7 +187,9 @@ public final class RecipeSimMain {
       failed += outcome.rule() == null ? 0 : 1;
       steps += outcome.steps();
       redeliveries += monitor.redeliveries();
-      reuses += monitor.reuses();
+      for (Mark mark : Mark.values()) {
+        marks.merge(mark, (long) monitor.reached(mark), Long::sum);
+      }
       lostWithSession += monitor.lostWithSession();
       for (Kind kind : Kind.values()) {
         counts.merge(kind, (long) monitor.count(kind), Long::sum);
@@ -210,8 +215,8 @@ public final class RecipeSimMain {
           .sum();
     }
 
-    synchronized long reuses() {
-      return reuses;
+    synchronized long reached(Mark mark) {
+      return marks.getOrDefault(mark, 0L);
     }
 
     synchronized long redeliveries() {
@@ -223,17 +228,17 @@ public final class RecipeSimMain {
       happened.values().removeIf(count -> count == 0);
       return String.format(
           Locale.ROOT,
-          "%d seeds, %d failed, %d events in %.1f s%njoins and losses=%d, redeliveries=%d, from the"
-              + " cache=%d, lost with their session=%d, %s",
+          "%d seeds, %d failed, %d events in %.1f s%njoins and losses=%d, redeliveries=%d, lost"
+              + " with their session=%d, %s%nreached %s",
           runs,
           failed,
           steps,
           seconds,
           joinsAndLosses(),
           redeliveries,
-          reuses,
           lostWithSession,
-          happened);
+          happened,
+          marks);
     }
   }
 }

@@ -19,6 +19,9 @@ final class RecipeWorkload implements Application {
   /** This job is one of the default jobs. Alone, it makes many more grants from the cache. */
   static final String CACHED_LOCK = "cached-lock";
 
+  /** This job runs alone, because it makes many calls at once. */
+  static final String TURNS = "turns";
+
   private static final int PROGRAMS_MIN = 2;
   private static final int PROGRAMS_MAX = 4;
 
@@ -89,6 +92,11 @@ final class RecipeWorkload implements Application {
     }
     if (job.equals(CACHED_LOCK)) {
       return new RecipeWorkload(environment, List.of(CachedLockJob::new));
+    }
+    if (job.equals(TURNS)) {
+      List<ClientContext> unserved = new ArrayList<>();
+      return new RecipeWorkload(
+          environment, List.of(one -> new TurnJob(one, unserved), ForeignLockJob::new));
     }
     throw new IllegalArgumentException("unknown job " + job);
   }

@@ -8,7 +8,11 @@ import io.quorate.recipes.history.Entry;
 import io.quorate.recipes.history.GrantWeight;
 import io.quorate.recipes.history.Kind;
 import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.lock.AbstractGrant;
+import io.quorate.recipes.internal.lock.Ephemeral;
+import io.quorate.recipes.internal.lock.LockQueue;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A grant whose events are recorded in the history. The holder writes with its token even after
@@ -22,6 +26,13 @@ final class RecordedGrant {
   private final String subject;
   private final GrantWeight share;
   private final Grant grant;
+  private final @Nullable Ephemeral znode;
+  private final long wishedNanos;
+
+  // These two are on the clock of the process.
+  private final long grantedNanos;
+  private long releasedNanos;
+
   private boolean releasing;
   private boolean lost;
   private boolean sawWaiter;
@@ -35,6 +46,9 @@ final class RecordedGrant {
     this.subject = subject;
     this.share = share;
     this.grant = grant;
+    this.znode = grant instanceof AbstractGrant known ? known.node() : null;
+    this.wishedNanos = wishedNanos;
+    this.grantedNanos = context.process().nanos();
     if (isPromised()) {
       context.monitor().granted(this);
       note(Kind.GRANTED, wishedNanos);
@@ -45,6 +59,7 @@ final class RecordedGrant {
           note(Kind.LOST, 0);
           if (loss.cause() == GrantLoss.Cause.SESSION_LOST) {
             context.monitor().lostWithItsSession();
+            context.monitor().markIf(isPassedOn(), Mark.SESSION_LOST_IN_TURN);
           }
           store();
           // By then other clients have held the grant.
@@ -67,14 +82,34 @@ final class RecordedGrant {
     return grant.fencingToken();
   }
 
-  /** Whether this and a later grant of the same process may share a token. */
-  boolean isReusedBy(RecordedGrant later) {
-    return false;
+  long wishedNanos() {
+    return wishedNanos;
   }
 
-  /** Records that the holder has seen another request in the queue of the lock. */
-  void sawWaiter() {
-    sawWaiter = true;
+  /** Whether this is not the first grant of its turn. */
+  boolean isPassedOn() {
+    return isExclusive() && znode != null && token() > znode.czxid();
+  }
+
+  boolean sharesZnodeWith(RecordedGrant other) {
+    return znode != null && znode.equals(other.znode);
+  }
+
+  boolean hasZnodeNamed(String prefix) {
+    return znode != null && znode.name().startsWith(prefix);
+  }
+
+  /** Whether this was released at least so long after a grant of the same process had begun. */
+  boolean wasReleasedAfter(RecordedGrant earlier, long nanos) {
+    return releasing && releasedNanos - earlier.grantedNanos >= nanos;
+  }
+
+  /** Events arrive before the answer to a later read, so a cache must know each waiter found. */
+  CompletableFuture<Void> lookForWaiter() {
+    return context
+        .client()
+        .childrenAsync(subject)
+        .thenAccept(children -> sawWaiter = LockQueue.of(children.names()).requests().size() > 1);
   }
 
   boolean hasSeenWaiter() {
@@ -111,13 +146,58 @@ final class RecordedGrant {
   /** Releases the grant. The future never fails. */
   CompletableFuture<Void> release() {
     releasing();
-    return grant.releaseAsync();
+    CompletableFuture<Void> released = grant.releaseAsync();
+    if (znode != null && grant.isHeld()) {
+      reportAfterRelease("is still held");
+    }
+    return released;
+  }
+
+  /** Like {@link #release}, but takes a guard first and sends it after the release. */
+  CompletableFuture<Void> releaseAndKeepGuard() {
+    Op guard = grant.guard();
+    CompletableFuture<Void> released = release();
+    context.afterwards(
+        released,
+        () -> {
+          // The znode of a lost session stays until that expires, but nobody else holds the lock.
+          if ((znode != null && context.reliesOn(znode.sessionId()))
+              || context.monitor().hasSuccessor(this)) {
+            requireRefusal(guard, true);
+          }
+        });
+    return released;
+  }
+
+  /** Checks that a new guard of this released grant is refused. */
+  void requireEnded() {
+    requireRefusal(grant.guard(), false);
+  }
+
+  private void requireRefusal(Op guard, boolean wasKept) {
+    context.then(
+        context.client().multiAsync(guard),
+        passed -> reportAfterRelease("has a guard that passes"),
+        failure ->
+            context
+                .monitor()
+                .markIf(wasKept && failure instanceof GrantLostException, Mark.KEPT_GUARD_REFUSED));
+  }
+
+  private void reportAfterRelease(String what) {
+    context
+        .monitor()
+        .report(
+            "R31 ReleaseEndsTheGrant",
+            program(),
+            "%s, token %d, %s after its release".formatted(subject, token(), what));
   }
 
   /** Records that other clients may get the grant from now on. */
   void releasing() {
     if (!releasing) {
       releasing = true;
+      releasedNanos = context.process().nanos();
       note(Kind.RELEASING, 0);
     }
   }

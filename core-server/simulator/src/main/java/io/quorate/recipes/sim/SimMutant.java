@@ -98,6 +98,34 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               RecipeWorkload.CACHED_LOCK,
               "calm",
               0),
+          ofTurns("repeated-token", "Tokens.java", "return next++;", "return next;"),
+          ofTurns(
+              "endless-turn",
+              "Turn.java",
+              "waiter.ticket <= lastTicket && elapsedNanos() < lengthNanos",
+              "true"),
+          ofTurns("turn-ignores-its-time", "Turn.java", " && elapsedNanos() < lengthNanos", ""),
+          ofTurns(
+              "tokens-ignore-the-successor",
+              "Tokens.java",
+              "Math.min(first, seen + 1)",
+              "seen + 1"),
+          ofTurns(
+              "tokens-include-the-successor",
+              "Tokens.java",
+              "Math.min(first, seen + 1)",
+              "Math.min(first, seen) + 1"),
+          ofTurns("guard-does-not-end-the-turn", "TurnGrant.java", "    turn.endWith(this);\n", ""),
+          ofTurns(
+              "newest-call-first",
+              "Cohort.java",
+              "waiters.iterator().next()",
+              "waiters.stream().toList().get(waiters.size() - 1)"),
+          ofTurns(
+              "turn-hides-its-loss",
+              "Turn.java",
+              "grant.reportLoss(loss.cause(), loss.reason());",
+              ""),
           new SimMutant(
               new Mutant(
                   "item-without-a-common-name",
@@ -116,6 +144,11 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               RecipeWorkload.PARTITION,
               "calm",
               0));
+
+  private static SimMutant ofTurns(String name, String file, String right, String wrong) {
+    return new SimMutant(
+        new Mutant(name, KERNEL + file, right, wrong), RecipeWorkload.TURNS, "session", 0);
+  }
 
   static Mutant ofName(String name) {
     return ALL.stream()

@@ -108,18 +108,20 @@ class CheckersTest {
   }
 
   @Test
-  void equalTokens_areAllowedOnlyForOneClientOfTheCachedLock() {
-    hold("a", Entry.CACHED_LOCK, 7, 0, 10, 100, 20);
-    hold("a", Entry.CACHED_LOCK, 7, 21, 30, 100, 40);
-    assertThat(violations()).isEmpty();
+  void equalTokens_areFound_evenIfBothCallsOfOneClientWaitedTogether() {
+    hold("a", "/l", 7, 0, 10, 100, 20);
+    hold("a", "/l", 7, 1, 30, 100, 40);
 
-    hold("b", Entry.CACHED_LOCK, 7, 41, 50, 100, 60);
-    hold("a", "/l", 7, 61, 70, 100, 80);
-    hold("a", "/l", 7, 81, 90, 100, 95);
-    assertThat(violations())
-        .containsExactly(
-            Entry.CACHED_LOCK + ": a later grant has no greater token",
-            "/l: a later grant has no greater token");
+    assertThat(violations()).containsExactly("/l: a later grant has no greater token");
+  }
+
+  @Test
+  void tokens_ofATurnAboveThatOfItsWaiter_areFound() {
+    hold("a", "/l", 7, 0, 10, 100, 20);
+    hold("a", "/l", 9, 1, 21, 100, 30);
+    hold("b", "/l", 8, 2, 31, 100, 40);
+
+    assertThat(violations()).containsExactly("/l: a later grant has no greater token");
   }
 
   // ---- fences

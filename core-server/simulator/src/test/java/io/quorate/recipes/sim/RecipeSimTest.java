@@ -119,8 +119,22 @@ class RecipeSimTest {
         run(totals, new Run(seed, "session", RecipeWorkload.CACHED_LOCK));
       }
       System.out.println(totals.text(0));
-      assertThat(totals.reuses()).as("grants from the cache").isPositive();
+      assertThat(totals.reached(Mark.FROM_THE_CACHE)).as("grants from the cache").isPositive();
       assertThat(totals.count(Kind.STORE_REFUSED)).as("late writes refused").isPositive();
+    }
+  }
+
+  @Test
+  void turns_keepTheirPromises_inEverySituation() {
+    try (Totals totals = new Totals()) {
+      List<Mark> missing = new ArrayList<>(List.of(Mark.values()));
+      for (long seed = 0; seed <= NEXT_MAX && !missing.isEmpty(); seed++) {
+        run(totals, new Run(seed, "session", RecipeWorkload.TURNS));
+        missing.removeIf(mark -> totals.reached(mark) > 0);
+      }
+      System.out.println(totals.text(0));
+
+      assertThat(missing).as("what no seed reached").isEmpty();
     }
   }
 

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A process with several clients, each of which runs all seven jobs at once.
+ * A process with several clients, each of which runs all jobs at once.
  *
  * <p>It reads commands from its standard input and exits when the input ends. After {@link #SETTLE}
  * it starts no new work. {@link #REPORT} prints the clients' current state as history lines. The
@@ -124,6 +124,7 @@ public final class ClientProcess {
     client.onSessionLost(
         loss -> context.note(Kind.SESSION_LOST, "session", loss.sessionId(), 0, loss.reason()));
     return List.of(
+        new TurnJob(context), // settles first, because the next job ends the caching
         new LockJob(context),
         new LeaderJob(context),
         new ConfigJob(context),

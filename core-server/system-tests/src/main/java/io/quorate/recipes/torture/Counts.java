@@ -29,6 +29,7 @@ record Counts(Map<String, Long> all) {
     for (String what : List.of("locks", "leaders", "items", "shards", "barriers")) {
       all.put("  of " + what, count(history, is(Kind.GRANTED).and(about("/" + what))));
     }
+    all.put("  passed on within a turn", count(history, is(Kind.PASSED_ON)));
     // Safe times on another clock would hide every second holder.
     all.put(
         "safe times in the future",

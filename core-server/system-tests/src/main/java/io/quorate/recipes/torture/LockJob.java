@@ -1,7 +1,5 @@
 package io.quorate.recipes.torture;
 
-import static io.quorate.recipes.history.Entry.CACHED_LOCK;
-
 import io.quorate.Quorate;
 import io.quorate.client.UnavailableException;
 import io.quorate.recipes.Grant;
@@ -25,6 +23,8 @@ final class LockJob implements Job {
   private static final String SHORT = "/locks/short";
 
   private static final String DELAYED = "/locks/delayed";
+
+  static final String CACHED_LOCK = "/locks/cached";
 
   /** The exclusive locks. */
   static final List<String> LOCKS = List.of("/locks/a", "/locks/b", SHORT, DELAYED, CACHED_LOCK);
@@ -51,7 +51,7 @@ final class LockJob implements Job {
     Quorate quorate = context.recipes();
     this.catalog = quorate.readWriteLock(CATALOG);
     this.pool = quorate.semaphore(POOL, PERMITS);
-    this.cancellation = new RandomCancellation(context);
+    this.cancellation = new RandomCancellation(context, dice.split());
     this.loop = new Loop(context, "locks", this::step);
   }
 

@@ -28,9 +28,9 @@ final class RandomCancellation {
   private final ClientContext context;
   private final SplittableRandom dice;
 
-  RandomCancellation(ClientContext context) {
+  RandomCancellation(ClientContext context, SplittableRandom dice) {
     this.context = context;
-    this.dice = context.dice("cancellation");
+    this.dice = dice;
   }
 
   private int micros() {

@@ -2,7 +2,6 @@ package io.quorate.recipes.torture;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.recipes.history.Entry;
 import io.quorate.recipes.history.GrantWeight;
 import io.quorate.recipes.history.Kind;
 import io.quorate.recipes.torture.ClientProcess.Orders;
@@ -28,7 +27,7 @@ import java.util.regex.Pattern;
  * Thread-safe.
  */
 final class Rival implements AutoCloseable {
-  private static final List<String> LOCKS = List.of("/locks/a", "/locks/b", Entry.CACHED_LOCK);
+  private static final List<String> LOCKS = List.of("/locks/a", "/locks/b", LockJob.CACHED_LOCK);
 
   /** A command that is killed cannot record its loss, so this reads it from its supervisor. */
   private static final Pattern LOSS =

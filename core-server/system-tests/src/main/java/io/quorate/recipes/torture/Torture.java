@@ -21,9 +21,9 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Goal: the recipes keep their guarantees when processes are killed, paused or cut off. Method:
- * servers and clients run as processes, with all seven jobs at once and with faults from a seed.
- * Programs in other languages, the {@link Rival}s, compete for the same locks and the same
- * election. Each process records its events, and checkers examine the merged history afterwards.
+ * servers and clients run as processes, with all jobs at once and with faults from a seed. Programs
+ * in other languages, the {@link Rival}s, compete for the same locks and the same election. Each
+ * process records its events, and checkers examine the merged history afterwards.
  *
  * <p>The seed decides the faults, their order and their duration. Processes, disks and sockets are
  * real, so a run cannot be repeated exactly.

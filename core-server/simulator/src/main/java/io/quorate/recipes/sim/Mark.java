@@ -1,0 +1,29 @@
+package io.quorate.recipes.sim;
+
+/** A situation that runs must reach. Otherwise they prove nothing about it. */
+enum Mark {
+  /** A grant followed another one of the same turn. */
+  PASSED_ON,
+  /** A turn served a call that came after its first grant. */
+  FROM_THE_CACHE,
+  /** A turn with several grants lasted longer than its time. */
+  TURN_RAN_OUT,
+  /** A grant that was not the first of its turn was lost with its session. */
+  SESSION_LOST_IN_TURN,
+  /** A call timed out while its own process held the lock. */
+  TIMEOUT_IN_TURN,
+  /** A call was cancelled while its own process held the lock. */
+  CANCELLED_IN_TURN,
+  /** A call queued directly behind a call of its process with other options. */
+  MIXED_OPTIONS,
+  /** The servers refused a guard that was taken before the release and sent after it. */
+  KEPT_GUARD_REFUSED,
+  /** A holder of another library followed a turn with several grants. */
+  FOREIGN_HOLDER_AFTER_TURN,
+  /** A turn with several grants used every token below the czxid of the next holder. */
+  TOKENS_USED_UP,
+  /** A call for a read-write lock was granted after it had waited behind eight of its process. */
+  CROWDED_READ_WRITE_LOCK,
+  /** The same for a semaphore. */
+  CROWDED_SEMAPHORE
+}
