@@ -4,13 +4,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.ClassReader;
@@ -27,7 +30,6 @@ import org.objectweb.asm.tree.analysis.Analyzer;
 import org.objectweb.asm.tree.analysis.AnalyzerException;
 import org.objectweb.asm.tree.analysis.BasicInterpreter;
 import org.objectweb.asm.tree.analysis.BasicValue;
-import org.objectweb.asm.tree.analysis.Frame;
 import org.springframework.core.BridgeMethodResolver;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.util.ReflectionUtils;
@@ -36,17 +38,43 @@ import org.springframework.util.ReflectionUtils;
  * Finds calls of an advised method on {@code this}. Such a call bypasses the proxy, so the method
  * would run without its lock.
  *
- * <p>It reads the bytecode of the bean's class, its supertypes and their inner classes. A call on
- * another object, such as an injected proxy of the same bean, is not reported.
+ * <p>It follows {@code this} through the bytecode: into arguments, fields and results. That covers
+ * the classes and static methods that Java and Kotlin generate for lambdas, references and default
+ * arguments. A call on another object, such as an injected proxy of the same bean, is not reported.
  */
 final class SelfCalls {
   /** Stands for {@code this}. Its type differs from all that the interpreter creates. */
   private static final BasicValue THIS = new BasicValue(Type.getObjectType("this"));
 
+  /** The fields of these libraries hold many objects, which we could not tell from the bean. */
+  private static final Pattern LIBRARY =
+      Pattern.compile("(java|jdk|kotlinx?|reactor|org/springframework)/.*");
+
+  /**
+   * A call of a method.
+   *
+   * @param beanAt the positions of the bean among the arguments, which begin with the receiver
+   * @param functions the arguments that are known functions, by their positions
+   */
+  private record Call(
+      ClassNode type,
+      MethodNode method,
+      List<Integer> beanAt,
+      Map<Integer, BasicValue> functions) {}
+
   private final Class<?> beanType;
   private final Map<String, AdvisedMethod> bySignature = new HashMap<>();
-  private final Set<String> supertypes = new HashSet<>();
-  private final Set<String> visited = new HashSet<>();
+  private final Set<String> supertypes = new LinkedHashSet<>();
+  private final Map<String, Optional<ClassNode>> classes = new HashMap<>();
+
+  /** The values that stand for lambdas and Kotlin objects, with the instruction that made each. */
+  private final Map<BasicValue, AbstractInsnNode> origins = new HashMap<>();
+
+  // These only grow. The analysis repeats until they stay the same.
+  private final Set<Call> calls = new LinkedHashSet<>();
+  private final Set<Call> returningBean = new HashSet<>();
+  private final Set<String> fieldsWithBean = new HashSet<>();
+  private final Set<String> constructedWithBean = new HashSet<>();
 
   private SelfCalls(Class<?> beanType, List<AdvisedMethod> methods) {
     this.beanType = beanType;
@@ -68,9 +96,21 @@ final class SelfCalls {
    * @throws IllegalStateException if the class calls one of its advised methods directly
    */
   static void requireNone(Class<?> beanType, List<AdvisedMethod> methods) {
-    SelfCalls calls = new SelfCalls(beanType, methods);
-    calls.addSupertypes(beanType);
-    calls.supertypes.forEach(name -> calls.scan(name, true));
+    new SelfCalls(beanType, methods).run();
+  }
+
+  private void run() {
+    addSupertypes(beanType);
+    supertypes.forEach(this::addClass);
+    int known;
+    do {
+      known = facts();
+      List.copyOf(calls).forEach(this::analyze);
+    } while (facts() > known);
+  }
+
+  private int facts() {
+    return calls.size() + returningBean.size() + fieldsWithBean.size() + constructedWithBean.size();
   }
 
   private static String signature(Method method) {
@@ -84,24 +124,43 @@ final class SelfCalls {
     }
   }
 
-  private void scan(String name, boolean isBean) {
-    ClassNode type = read(name);
+  /** Assumes that each method of a class and of its inner classes is called. */
+  private void addClass(String name) {
+    ClassNode type = load(name).orElse(null);
     if (type == null) {
       return;
     }
-    for (MethodNode caller : type.methods) {
-      boolean suspect =
-          (caller.access & Opcodes.ACC_BRIDGE) == 0
-              && Stream.of(caller.instructions.toArray())
-                  .anyMatch(each -> callee(each) != null || staticCallee(each, type) != null);
-      if (suspect) {
-        scan(type, caller, isBean && (caller.access & Opcodes.ACC_STATIC) == 0 ? 0 : -1);
+    for (MethodNode method : type.methods) {
+      if ((method.access & Opcodes.ACC_BRIDGE) == 0) {
+        boolean onBean = supertypes.contains(name) && !isStatic(method);
+        calls.add(new Call(type, method, onBean ? List.of(0) : List.of(), Map.of()));
       }
     }
     type.innerClasses.stream()
         .map(inner -> inner.name)
-        .filter(inner -> inner.startsWith(name + "$") && inner.indexOf('$', name.length() + 1) < 0)
-        .forEach(inner -> scan(inner, false));
+        .filter(inner -> inner.startsWith(name + "$"))
+        .forEach(this::addClass);
+  }
+
+  private static boolean isStatic(MethodNode method) {
+    return (method.access & Opcodes.ACC_STATIC) != 0;
+  }
+
+  private Optional<ClassNode> load(String name) {
+    return LIBRARY.matcher(name).matches() && !supertypes.contains(name)
+        ? Optional.empty()
+        : classes.computeIfAbsent(name, missing -> Optional.ofNullable(read(name)));
+  }
+
+  /** Returns a class and its supertypes, in the order in which the JVM looks for a member. */
+  private Stream<ClassNode> hierarchy(String name) {
+    return load(name).stream()
+        .flatMap(
+            type ->
+                Stream.concat(
+                    Stream.of(type),
+                    Stream.concat(Stream.ofNullable(type.superName), type.interfaces.stream())
+                        .flatMap(this::hierarchy)));
   }
 
   /** Returns null for a generated class, which has no class file. */
@@ -121,78 +180,32 @@ final class SelfCalls {
     }
   }
 
-  /**
-   * @param thisLocal the local variable that holds the bean, or -1
-   */
-  private void scan(ClassNode type, MethodNode caller, int thisLocal) {
-    String owner = type.name;
-    if (!visited.add(owner + caller.name + caller.desc + thisLocal)) {
-      return;
-    }
-    Frame<BasicValue>[] frames;
+  private void analyze(Call call) {
+    TrackingThis interpreter = new TrackingThis(call);
     try {
-      frames = new Analyzer<>(new TrackingThis(thisLocal)).analyze(owner, caller);
+      new Analyzer<>(interpreter).analyze(call.type().name, call.method());
     } catch (AnalyzerException e) {
-      throw new IllegalStateException("Cannot analyze " + owner + "." + caller.name, e);
+      throw new IllegalStateException(
+          "Cannot analyze " + call.type().name + "." + call.method().name, e);
     }
-    AdvisedMethod advisedCaller =
-        thisLocal == 0 ? bySignature.get(caller.name + caller.desc) : null;
-    for (int i = 0; i < frames.length; i++) {
-      AbstractInsnNode instruction = caller.instructions.get(i);
-      if (frames[i] == null) {
-        continue;
-      }
-      List<BasicValue> arguments = arguments(instruction, frames[i]);
-      MethodNode helper = staticCallee(instruction, type);
-      if (helper != null && arguments.contains(THIS)) {
-        // Kotlin compiles lambdas and default arguments to static methods.
-        int local =
-            arguments.subList(0, arguments.indexOf(THIS)).stream()
-                .mapToInt(BasicValue::getSize)
-                .sum();
-        scan(type, helper, local);
-      }
-      AdvisedMethod callee = callee(instruction);
-      if (callee != null
-          && arguments.indexOf(THIS) == 0
-          && !isCovered(instruction, callee, advisedCaller)) {
-        throw callee.refusal(
-            ("%s.%s calls it directly, which bypasses Spring's proxy. Move one of the two methods"
-                    + " to another bean, or call it on the bean that you inject with @Lazy.")
-                .formatted(Type.getObjectType(owner).getClassName(), caller.name),
-            null);
-      }
+    if (interpreter.bypassed != null) {
+      throw interpreter.bypassed.refusal(
+          ("%s.%s calls it directly, which bypasses Spring's proxy. Move one of the two methods"
+                  + " to another bean, or call it on the bean that you inject with @Lazy.")
+              .formatted(Type.getObjectType(call.type().name).getClassName(), call.method().name),
+          null);
     }
   }
 
-  /** Returns the advised method that an instruction calls or refers to. */
-  private @Nullable AdvisedMethod callee(AbstractInsnNode instruction) {
-    Handle target = target(instruction);
-    return target == null || target.getTag() == Opcodes.H_INVOKESTATIC
-        ? null
-        : bySignature.get(target.getName() + target.getDesc());
-  }
-
-  /** Returns the static method of the same class that an instruction calls or refers to. */
-  private static @Nullable MethodNode staticCallee(AbstractInsnNode instruction, ClassNode type) {
-    Handle target = target(instruction);
-    if (target == null
-        || target.getTag() != Opcodes.H_INVOKESTATIC
-        || !target.getOwner().equals(type.name)) {
-      return null;
-    }
-    return type.methods.stream()
-        .filter(each -> each.name.equals(target.getName()) && each.desc.equals(target.getDesc()))
-        .findFirst()
-        .orElse(null);
-  }
-
+  /** Returns the method that an instruction calls or refers to. */
   private static @Nullable Handle target(AbstractInsnNode instruction) {
     if (instruction instanceof MethodInsnNode call) {
       int tag =
-          call.getOpcode() == Opcodes.INVOKESTATIC
-              ? Opcodes.H_INVOKESTATIC
-              : Opcodes.H_INVOKEVIRTUAL;
+          switch (call.getOpcode()) {
+            case Opcodes.INVOKESTATIC -> Opcodes.H_INVOKESTATIC;
+            case Opcodes.INVOKESPECIAL -> Opcodes.H_INVOKESPECIAL;
+            default -> Opcodes.H_INVOKEVIRTUAL;
+          };
       return new Handle(tag, call.owner, call.name, call.desc, call.itf);
     }
     return instruction instanceof InvokeDynamicInsnNode lambda
@@ -202,18 +215,30 @@ final class SelfCalls {
         : null;
   }
 
-  /** Returns the receiver and the arguments of a call, or the values that a lambda captures. */
-  private static List<BasicValue> arguments(AbstractInsnNode instruction, Frame<BasicValue> frame) {
-    int count = 0;
-    if (instruction instanceof MethodInsnNode call) {
-      count =
-          Type.getArgumentTypes(call.desc).length
-              + (call.getOpcode() == Opcodes.INVOKESTATIC ? 0 : 1);
-    } else if (instruction instanceof InvokeDynamicInsnNode lambda) {
-      count = Type.getArgumentTypes(lambda.desc).length;
-    }
-    int top = frame.getStackSize();
-    return IntStream.range(top - count, top).mapToObj(frame::getStack).toList();
+  private Optional<Call> resolve(
+      Handle target, List<Integer> beanAt, Map<Integer, BasicValue> functions) {
+    boolean onBean = target.getTag() == Opcodes.H_INVOKEVIRTUAL && beanAt.contains(0);
+    return hierarchy(onBean ? Type.getInternalName(beanType) : target.getOwner())
+        .flatMap(
+            type ->
+                type.methods.stream()
+                    .filter(
+                        each ->
+                            each.name.equals(target.getName())
+                                && each.desc.equals(target.getDesc()))
+                    .map(each -> new Call(type, each, beanAt, functions)))
+        .findFirst();
+  }
+
+  /** Returns the same name for a field, whichever subclass uses it. */
+  private String nameOf(FieldInsnNode field) {
+    return hierarchy(field.owner)
+            .filter(type -> type.fields.stream().anyMatch(each -> each.name.equals(field.name)))
+            .map(type -> type.name)
+            .findFirst()
+            .orElse(field.owner)
+        + "."
+        + field.name;
   }
 
   /** Returns whether the caller already provides everything that the callee promises. */
@@ -245,30 +270,164 @@ final class SelfCalls {
     return method.annotation(Locked.class).synthesize(MergedAnnotation::isPresent);
   }
 
-  /** Follows {@code this} through local variables, casts and the field of an inner class. */
+  /** Follows {@code this} through one method, and records where it goes. */
   private final class TrackingThis extends BasicInterpreter {
-    private final int thisLocal;
+    private final Call caller;
+    private int parameters;
+    private @Nullable AdvisedMethod bypassed;
 
-    TrackingThis(int thisLocal) {
+    TrackingThis(Call caller) {
       super(Opcodes.ASM9);
-      this.thisLocal = thisLocal;
+      this.caller = caller;
     }
 
     @Override
     public BasicValue newParameterValue(boolean isInstanceMethod, int local, Type type) {
-      return local == thisLocal ? THIS : newValue(type);
+      int position = parameters++;
+      return caller.beanAt().contains(position)
+          ? THIS
+          : caller.functions().getOrDefault(position, newValue(type));
+    }
+
+    @Override
+    public BasicValue newOperation(AbstractInsnNode instruction) throws AnalyzerException {
+      if (readsBean(instruction)) {
+        return THIS;
+      }
+      return instruction instanceof FieldInsnNode field
+              && field.name.equals("INSTANCE")
+              && field.desc.startsWith("L")
+          ? function(field.owner, field)
+          : super.newOperation(instruction);
+    }
+
+    private BasicValue function(String name, AbstractInsnNode origin) {
+      BasicValue value = new BasicValue(Type.getObjectType("function " + name));
+      origins.put(value, origin);
+      return value;
     }
 
     @Override
     public BasicValue unaryOperation(AbstractInsnNode instruction, BasicValue value)
         throws AnalyzerException {
+      if (instruction.getOpcode() == Opcodes.PUTSTATIC) {
+        store((FieldInsnNode) instruction, value);
+      }
+      if (instruction.getOpcode() == Opcodes.CHECKCAST) {
+        return value;
+      }
+      return readsBean(instruction) ? THIS : super.unaryOperation(instruction, value);
+    }
+
+    @Override
+    public BasicValue binaryOperation(
+        AbstractInsnNode instruction, BasicValue first, BasicValue second)
+        throws AnalyzerException {
+      if (instruction instanceof FieldInsnNode field) {
+        store(field, second);
+      }
+      return super.binaryOperation(instruction, first, second);
+    }
+
+    private void store(FieldInsnNode field, BasicValue value) {
+      // A coroutine saves different variables in L$0. We see them on the path that does not
+      // suspend.
+      if (THIS.equals(value) && !field.name.startsWith("L$") && fieldsWithBean.add(nameOf(field))) {
+        addClass(field.owner);
+      }
+    }
+
+    private boolean readsBean(AbstractInsnNode instruction) {
+      if (!(instruction instanceof FieldInsnNode field)) {
+        return false;
+      }
       boolean outer =
-          instruction instanceof FieldInsnNode field
-              && field.getOpcode() == Opcodes.GETFIELD
-              && field.name.startsWith("this$")
+          field.name.startsWith("this$")
               && supertypes.contains(Type.getType(field.desc).getInternalName());
-      boolean cast = instruction.getOpcode() == Opcodes.CHECKCAST && THIS.equals(value);
-      return outer || cast ? THIS : super.unaryOperation(instruction, value);
+      // Kotlin keeps the receiver of a function reference in a superclass from its library.
+      boolean bound =
+          field.name.equals("receiver")
+              && caller.type().superName.startsWith("kotlin/")
+              && constructedWithBean.contains(caller.type().name);
+      return outer
+          || bound
+          || (!fieldsWithBean.isEmpty() && fieldsWithBean.contains(nameOf(field)));
+    }
+
+    @Override
+    public BasicValue naryOperation(AbstractInsnNode instruction, List<? extends BasicValue> values)
+        throws AnalyzerException {
+      Handle target = target(instruction);
+      if (target == null) {
+        return super.naryOperation(instruction, values);
+      }
+      if (!(instruction instanceof MethodInsnNode call)) {
+        follow(instruction, target, values);
+        return function(target + " " + values.size(), instruction);
+      }
+      List<BasicValue> arguments = new ArrayList<>(values);
+      AbstractInsnNode receiver =
+          call.getOpcode() == Opcodes.INVOKEINTERFACE ? origins.get(values.get(0)) : null;
+      if (receiver instanceof InvokeDynamicInsnNode lambda && lambda.name.equals(call.name)) {
+        // The method of a lambda takes the captured values first.
+        target = (Handle) lambda.bsmArgs[1];
+        arguments.remove(0);
+        arguments.addAll(
+            0,
+            Collections.nCopies(
+                Type.getArgumentTypes(lambda.desc).length, BasicValue.REFERENCE_VALUE));
+      } else if (receiver instanceof FieldInsnNode object) {
+        target = new Handle(target.getTag(), object.owner, call.name, call.desc, false);
+      }
+      boolean returnsBean = follow(instruction, target, arguments);
+      return returnsBean ? THIS : super.naryOperation(instruction, values);
+    }
+
+    /** Returns whether the result of the target can be the bean. */
+    private boolean follow(
+        AbstractInsnNode instruction, Handle target, List<? extends BasicValue> arguments) {
+      List<Integer> beanAt = new ArrayList<>();
+      Map<Integer, BasicValue> functions = new HashMap<>();
+      for (int i = 0; i < arguments.size(); i++) {
+        if (THIS.equals(arguments.get(i))) {
+          beanAt.add(i);
+        } else if (origins.containsKey(arguments.get(i))) {
+          functions.put(i, arguments.get(i));
+        }
+      }
+      if (beanAt.isEmpty()) {
+        return !returningBean.isEmpty()
+            && resolve(target, beanAt, Map.of()).filter(returningBean::contains).isPresent();
+      }
+      AdvisedMethod callee = bySignature.get(target.getName() + target.getDesc());
+      if (callee != null
+          && beanAt.contains(0)
+          && target.getTag() != Opcodes.H_INVOKESTATIC
+          && supertypes.contains(target.getOwner())) {
+        MethodNode method = caller.method();
+        boolean onBean = !isStatic(method) && caller.beanAt().contains(0);
+        if (!isCovered(
+            instruction, callee, onBean ? bySignature.get(method.name + method.desc) : null)) {
+          bypassed = callee;
+        }
+        return false;
+      }
+      if (target.getName().equals("<init>") && constructedWithBean.add(target.getOwner())) {
+        addClass(target.getOwner());
+      }
+      Optional<Call> call = resolve(target, beanAt, functions);
+      call.ifPresent(calls::add);
+      return call.filter(returningBean::contains).isPresent()
+          || (target.getOwner().equals("java/util/Objects")
+              && target.getName().startsWith("requireNonNull"));
+    }
+
+    @Override
+    public void returnOperation(
+        AbstractInsnNode instruction, BasicValue value, BasicValue expected) {
+      if (THIS.equals(value)) {
+        returningBean.add(caller);
+      }
     }
 
     @Override
