@@ -29,6 +29,7 @@ import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.lock.HeldGrants;
 import io.quorate.recipes.internal.lock.Holders;
 import io.quorate.recipes.internal.lock.LockKeys;
+import io.quorate.recipes.internal.lock.RunningWork;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.lock.DistributedLock;
 import io.quorate.recipes.lock.DistributedReadWriteLock;
@@ -108,10 +109,21 @@ public final class Quorate implements AutoCloseable {
     return HeldGrants.of(internal).onLost(listener);
   }
 
-  /** Closes the client: all grants are released, and everything that was started ends. */
+  /**
+   * Closes the client when no work runs under its locks. Then all grants are released, and
+   * everything that was started ends.
+   *
+   * <p>The call waits for the locks and permits that other live threads have acquired, and for the
+   * work of {@code callAsync}. A leader steps down first. New work fails with {@code
+   * ClientClosedException}. After the request timeout the call returns, and the client stays open
+   * until the work or the process ends.
+   *
+   * <p>It does not wait for grants from {@code acquireAsync}, or for those of the calling thread.
+   * {@link QuorateClient#close} waits for no work at all.
+   */
   @Override
   public void close() {
-    client.close();
+    RunningWork.of(internal).closeClient();
   }
 
   /**

@@ -1,9 +1,12 @@
 package io.quorate.spring;
 
+import io.quorate.Quorate;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
@@ -20,10 +23,15 @@ public class AnnotationsAutoConfiguration {
   // The methods are static, because Spring creates a post-processor before all other beans.
 
   @Bean
-  @ConditionalOnMissingBean
+  @ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-  static CurrentGrant quorateCurrentGrant() {
-    return new CurrentGrant();
+  static CurrentGrant quorateCurrentGrant(ObjectProvider<Quorate> quorate) {
+    return new CurrentGrant(quorate);
+  }
+
+  @Bean
+  static ClientCloser quorateClientCloser() {
+    return new ClientCloser();
   }
 
   @Bean

@@ -21,6 +21,7 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
@@ -42,6 +43,7 @@ final class AnnotationsPostProcessor
     implements SmartInstantiationAwareBeanPostProcessor,
         SmartInitializingSingleton,
         ApplicationListener<ContextRefreshedEvent>,
+        DisposableBean,
         Ordered {
 
   /** These must run inside the lock. They are names, because transactions are optional. */
@@ -66,6 +68,11 @@ final class AnnotationsPostProcessor
   @Override
   public int getOrder() {
     return Ordered.LOWEST_PRECEDENCE - 1;
+  }
+
+  @Override
+  public void destroy() {
+    advisors.close();
   }
 
   /** Refuses a bean before Spring calls its init methods. */

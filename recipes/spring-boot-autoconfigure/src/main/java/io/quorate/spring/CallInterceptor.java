@@ -1,18 +1,17 @@
 package io.quorate.spring;
 
-import io.quorate.Quorate;
 import io.quorate.client.GrantLostException;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Subscription;
+import io.quorate.recipes.internal.lock.Hold;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -29,16 +28,13 @@ final class CallInterceptor implements MethodInterceptor {
   private final Method method;
   private final GrantSource source;
   private final CurrentGrant current;
-  private final Supplier<Quorate> quorate;
   private final boolean returnsFuture;
   private final boolean fenced;
 
-  CallInterceptor(
-      AdvisedMethod advised, GrantSource source, CurrentGrant current, Supplier<Quorate> quorate) {
+  CallInterceptor(AdvisedMethod advised, GrantSource source, CurrentGrant current) {
     this.method = advised.method();
     this.source = source;
     this.current = current;
-    this.quorate = quorate;
     this.returnsFuture = ResultShape.of(advised) == ResultShape.FUTURE;
     this.fenced = advised.has(Fenced.class);
     Class<?> result = method.getReturnType();
@@ -51,10 +47,9 @@ final class CallInterceptor implements MethodInterceptor {
 
   @Override
   public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-    List<Hold> enclosing = current.holds();
     Hold hold;
     try {
-      hold = acquire(call, enclosing);
+      hold = acquire(call);
     } catch (QuorateException e) {
       if (returnsFuture) {
         return CompletableFuture.failedFuture(e);
@@ -67,9 +62,9 @@ final class CallInterceptor implements MethodInterceptor {
     try {
       hold.requireHeld();
       if (HAS_TRANSACTIONS) {
-        CallersTransaction.keep(hold, current);
+        CallersTransaction.keep(hold, current.table());
       }
-      Object result = proceed(call, hold, enclosing);
+      Object result = proceed(call, hold);
       if (result instanceof CompletionStage<?> work
           && call.getMethod().getReturnType().isAssignableFrom(CompletableFuture.class)) {
         return holdUntil(work, hold);
@@ -89,22 +84,11 @@ final class CallInterceptor implements MethodInterceptor {
     }
   }
 
-  private @Nullable Hold acquire(MethodInvocation call, List<Hold> enclosing)
-      throws InterruptedException {
-    List<Hold> usable = enclosing;
-    if (HAS_TRANSACTIONS) {
-      usable = Stream.concat(enclosing.stream(), CallersTransaction.holds(current)).toList();
-    }
-    CompletableFuture<@Nullable Hold> request = source.request(call).acquire(usable);
+  private @Nullable Hold acquire(MethodInvocation call) throws InterruptedException {
     try {
-      return request.isDone() && !request.isCompletedExceptionally()
-          ? request.join()
-          : quorate.get().client().join(request);
-    } catch (InterruptedException | RuntimeException e) {
-      GrantSource.withdraw(request);
-      if (e instanceof InterruptedException) {
-        throwUndeclared(e);
-      }
+      return source.request(call).acquire(current.shareable());
+    } catch (InterruptedException e) {
+      throwUndeclared(e);
       throw e;
     }
   }
@@ -120,13 +104,12 @@ final class CallInterceptor implements MethodInterceptor {
     }
   }
 
-  private @Nullable Object proceed(MethodInvocation call, Hold hold, List<Hold> enclosing)
-      throws Throwable {
+  private @Nullable Object proceed(MethodInvocation call, Hold hold) throws Throwable {
     try (Subscription interruptible = hold.interruptible()) {
-      Object result = current.proceed(call, hold.inside(enclosing));
+      Object result = current.proceed(call, List.of(hold));
       if (returnsFuture && result instanceof Future<?> work && !(work instanceof CompletionStage)) {
         // Only @Async methods get here, and Spring would wait on this thread as well.
-        work.get();
+        await(work, hold);
       }
       return result;
     } catch (Throwable e) {
@@ -140,6 +123,26 @@ final class CallInterceptor implements MethodInterceptor {
       GrantLostException lost = hold.lost();
       lost.addSuppressed(e);
       throw lost;
+    }
+  }
+
+  /** An interrupt does not stop the work, so it ends the wait only if the grant is lost. */
+  private static void await(Future<?> work, Hold hold) throws ExecutionException {
+    boolean interrupted = false;
+    try {
+      while (true) {
+        try {
+          work.get();
+          return;
+        } catch (InterruptedException e) {
+          interrupted = true;
+          hold.requireHeld();
+        }
+      }
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 

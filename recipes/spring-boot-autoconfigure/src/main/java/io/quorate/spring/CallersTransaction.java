@@ -1,6 +1,8 @@
 package io.quorate.spring;
 
-import java.util.stream.Stream;
+import io.quorate.recipes.internal.lock.Hold;
+import io.quorate.recipes.internal.lock.ThreadHolds;
+import io.quorate.recipes.internal.lock.ThreadHolds.Use;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -10,32 +12,33 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 final class CallersTransaction implements TransactionSynchronization {
   private final Hold hold;
-  private final CurrentGrant application;
+  private final ThreadHolds table;
 
-  private CallersTransaction(Hold hold, CurrentGrant application) {
+  /** JTA can complete the transaction on another thread. */
+  private final Thread thread = Thread.currentThread();
+
+  private CallersTransaction(Hold hold, ThreadHolds table) {
     this.hold = hold;
-    this.application = application;
+    this.table = table;
   }
 
   /** Does nothing if the calling thread has no transaction. */
-  static void keep(Hold hold, CurrentGrant application) {
-    if (isActive() && holds(application).noneMatch(hold::equals) && hold.join()) {
-      TransactionSynchronizationManager.registerSynchronization(
-          new CallersTransaction(hold, application));
+  static void keep(Hold hold, ThreadHolds table) {
+    if (isActive() && !table.get(Use.TRANSACTION).contains(hold) && hold.join()) {
+      CallersTransaction kept = new CallersTransaction(hold, table);
+      TransactionSynchronizationManager.registerSynchronization(kept);
+      kept.resume();
     }
   }
 
-  /** Returns the holds that the transaction of the calling thread keeps. */
-  static Stream<Hold> holds(CurrentGrant application) {
-    if (!isActive()) {
-      return Stream.empty();
-    }
-    return TransactionSynchronizationManager.getSynchronizations().stream()
-        .flatMap(
-            each ->
-                each instanceof CallersTransaction kept && kept.application == application
-                    ? Stream.of(kept.hold)
-                    : Stream.empty());
+  @Override
+  public void suspend() {
+    table.exit(thread, Use.TRANSACTION, hold);
+  }
+
+  @Override
+  public void resume() {
+    table.enter(thread, Use.TRANSACTION, hold);
   }
 
   /** Returns false in a listener after the commit, although the connection is still bound. */
@@ -57,6 +60,7 @@ final class CallersTransaction implements TransactionSynchronization {
 
   @Override
   public void afterCompletion(int status) {
+    suspend();
     hold.leave();
   }
 }

@@ -1,21 +1,27 @@
 package io.quorate.spring;
 
+import io.quorate.Quorate;
 import io.quorate.recipes.Grant;
+import io.quorate.recipes.internal.lock.Hold;
+import io.quorate.recipes.internal.lock.ThreadHolds;
+import io.quorate.recipes.internal.lock.ThreadHolds.Use;
 import java.util.List;
-import java.util.Objects;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Gives a {@link Locked} or {@link LeaderOnly} method its grant, for example for the fencing token.
  * Inject this bean. Thread-safe.
  */
 public final class CurrentGrant {
-  /** The holds of the running calls, the innermost last. */
-  @SuppressWarnings("ThreadLocalUsage") // Two applications in one JVM must not share their holds.
-  private final ThreadLocal<List<Hold>> holds = new ThreadLocal<>();
+  /** Supplies null if the application has no client. */
+  private final SingletonSupplier<Quorate> quorate;
 
-  CurrentGrant() {}
+  CurrentGrant(ObjectProvider<Quorate> quorate) {
+    this.quorate = SingletonSupplier.of(quorate::getIfAvailable);
+  }
 
   /**
    * {@return the grant of the innermost such method that runs on this thread} A method that returns
@@ -35,22 +41,29 @@ public final class CurrentGrant {
     return all.get(all.size() - 1).grant();
   }
 
+  /** Returns the holds of the annotated methods on this thread, the innermost last. */
   List<Hold> holds() {
-    return Objects.requireNonNullElse(holds.get(), List.of());
+    return quorate.get() == null ? List.of() : table().get(Use.METHOD);
   }
 
-  /** Continues a call with these holds. */
+  /** Returns all holds that a call on this thread can share. */
+  List<Hold> shareable() {
+    return quorate.get() == null ? List.of() : table().all();
+  }
+
+  ThreadHolds table() {
+    return ThreadHolds.of(quorate.obtain().client());
+  }
+
+  /** Continues a call with these further holds. */
   @Nullable Object proceed(MethodInvocation call, List<Hold> with) throws Throwable {
-    List<Hold> before = holds.get();
-    holds.set(with);
+    ThreadHolds table = table();
+    Thread thread = Thread.currentThread();
+    with.forEach(hold -> table.enter(thread, Use.METHOD, hold));
     try {
       return call.proceed();
     } finally {
-      if (before == null) {
-        holds.remove();
-      } else {
-        holds.set(before);
-      }
+      with.forEach(hold -> table.exit(thread, Use.METHOD, hold));
     }
   }
 }

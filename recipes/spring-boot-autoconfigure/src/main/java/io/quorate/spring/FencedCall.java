@@ -4,6 +4,7 @@ import io.github.resilience4j.retry.Retry;
 import io.quorate.client.GrantLostException;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.internal.Retries;
+import io.quorate.recipes.internal.lock.Hold;
 import io.quorate.recipes.jdbc.FencedTransactions;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,6 +1,7 @@
 package io.quorate.spring;
 
 import io.quorate.Quorate;
+import io.quorate.recipes.internal.lock.Hold;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.Advisor;
@@ -37,6 +39,9 @@ final class GrantAdvisors {
   private final CurrentGrant current;
   private final Supplier<Quorate> quorate;
   private final Map<AdvisedMethod, List<Advisor>> advisors = new ConcurrentHashMap<>();
+
+  /** Null until a method needs Reactor. Guarded by this. */
+  private @Nullable ReactorTasks reactorTasks;
 
   GrantAdvisors(
       ConfigurableListableBeanFactory beans, Environment environment, CurrentGrant current) {
@@ -92,8 +97,21 @@ final class GrantAdvisors {
 
   private MethodInterceptor interceptor(AdvisedMethod method, GrantSource source) {
     return ResultShape.of(method) == ResultShape.REACTIVE
-        ? new ReactiveInterceptor(method, source, current)
-        : new CallInterceptor(method, source, current, quorate);
+        ? new ReactiveInterceptor(method, source, current, reactorTasks())
+        : new CallInterceptor(method, source, current);
+  }
+
+  private synchronized ReactorTasks reactorTasks() {
+    if (reactorTasks == null) {
+      reactorTasks = new ReactorTasks();
+    }
+    return reactorTasks;
+  }
+
+  synchronized void close() {
+    if (reactorTasks != null) {
+      reactorTasks.close();
+    }
   }
 
   private GrantSource lockSource(AdvisedMethod method) {
@@ -126,9 +144,21 @@ final class GrantAdvisors {
 
       @Override
       public Request request(MethodInvocation call) {
-        return enabled
-            ? leadership.get()::acquire
-            : enclosing -> CompletableFuture.completedFuture(null);
+        return new Request() {
+          @Override
+          public @Nullable Hold acquire(List<Hold> enclosing) throws InterruptedException {
+            return enabled
+                ? GrantSource.await(quorate.get().client(), acquireAsync(enclosing))
+                : null;
+          }
+
+          @Override
+          public CompletableFuture<@Nullable Hold> acquireAsync(List<Hold> enclosing) {
+            return enabled
+                ? leadership.get().acquireAsync(enclosing)
+                : CompletableFuture.completedFuture(null);
+          }
+        };
       }
     };
   }

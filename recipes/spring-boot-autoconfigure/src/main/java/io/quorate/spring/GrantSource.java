@@ -1,5 +1,7 @@
 package io.quorate.spring;
 
+import io.quorate.client.QuorateClient;
+import io.quorate.recipes.internal.lock.Hold;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,15 +18,29 @@ interface GrantSource {
   Request request(MethodInvocation call);
 
   /** One call's request for the grant. */
-  @FunctionalInterface
   interface Request {
     /**
-     * Acquires the grant, or shares it with an enclosing call. Cancelling the future withdraws the
-     * request.
+     * Acquires the grant, or shares it with an enclosing call.
      *
-     * @return a future of null if the call must be skipped
+     * @return null if the call must be skipped
      */
-    CompletableFuture<@Nullable Hold> acquire(List<Hold> enclosing);
+    @Nullable Hold acquire(List<Hold> enclosing) throws InterruptedException;
+
+    /** As {@link #acquire}. Cancelling the future withdraws the request. */
+    CompletableFuture<@Nullable Hold> acquireAsync(List<Hold> enclosing);
+  }
+
+  /** Waits for a request. An interrupt withdraws it. */
+  static @Nullable Hold await(QuorateClient client, CompletableFuture<@Nullable Hold> request)
+      throws InterruptedException {
+    try {
+      return request.isDone() && !request.isCompletedExceptionally()
+          ? request.join()
+          : client.join(request);
+    } catch (InterruptedException | RuntimeException e) {
+      withdraw(request);
+      throw e;
+    }
   }
 
   /** Withdraws a request, or leaves its hold if it has one. */
@@ -38,12 +54,12 @@ interface GrantSource {
    * Returns a future of the hold that a request leads to. It passes a cancellation on to the
    * request, and ends a hold that arrives afterwards.
    */
-  static <T> CompletableFuture<@Nullable Hold> then(
-      CompletableFuture<T> request, Function<T, CompletableFuture<@Nullable Hold>> next) {
+  static <T extends @Nullable Object> CompletableFuture<@Nullable Hold> then(
+      CompletableFuture<T> request, Function<T, @Nullable Hold> next) {
     CompletableFuture<@Nullable Hold> result = new CompletableFuture<>();
     var unused =
         request
-            .thenCompose(next)
+            .<@Nullable Hold>thenApply(next)
             .whenComplete(
                 (hold, failure) -> {
                   if (failure != null) {

@@ -6,9 +6,12 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchScope;
+import io.quorate.recipes.internal.Waits;
+import io.quorate.recipes.internal.lock.Hold;
 import io.quorate.recipes.leader.LeaderLatch;
 import io.quorate.recipes.leader.Term;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -26,13 +29,16 @@ import org.springframework.context.SmartLifecycle;
  * Takes part in the election of the application, and shows whether this process leads. Thread-safe.
  *
  * <p>When a term ends, the running {@link LeaderOnly} methods are interrupted. If the leadership
- * was not lost, the next leader waits until they have returned, at most the hand-over time.
+ * was not lost, the next leader waits until they have returned.
  */
 public final class Leadership implements SmartLifecycle, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
 
   /** How long the first calls wait for the first result of the election. */
   private static final Duration FIRST_RESULT = Duration.ofSeconds(5);
+
+  /** The election must wait for {@link #deposed}, however long the running methods take. */
+  private static final Duration NO_LIMIT = ChronoUnit.FOREVER.getDuration();
 
   private final Quorate quorate;
   private final String path;
@@ -44,6 +50,7 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
   private boolean stopped;
   private CompletableFuture<Boolean> decided = new CompletableFuture<>();
   private @Nullable Term present;
+  private CompletableFuture<Boolean> steppedDown = CompletableFuture.completedFuture(true);
   private final Set<Hold> holds = new HashSet<>();
 
   Leadership(Quorate quorate, String path, Duration handOver, QuorateEvents events) {
@@ -71,7 +78,7 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
       latch =
           quorate
               .leader(path, client.clientName())
-              .handOver(handOver)
+              .handOver(NO_LIMIT)
               .onElected(this::elected)
               .onDeposed(this::deposed)
               .start();
@@ -116,6 +123,7 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
     CompletableFuture<Boolean> first;
     synchronized (this) {
       present = term;
+      steppedDown = new CompletableFuture<>();
       first = decided;
     }
     first.complete(true);
@@ -128,8 +136,10 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
 
   private void deposed(Term term) {
     List<Hold> running;
+    CompletableFuture<Boolean> done;
     synchronized (this) {
       present = null;
+      done = steppedDown;
       running = List.copyOf(holds);
     }
     LOG.info("This process was deposed as leader of {}.", path);
@@ -142,10 +152,19 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
       LOG.warn("The listeners of LeaderDeposed have not finished after {}.", handOver);
+    } finally {
+      done.complete(true);
     }
   }
 
   private synchronized void awaitCalls() throws InterruptedException {
+    awaitCallsForHandOver();
+    if (!holds.isEmpty()) {
+      LOG.warn(
+          "A @LeaderOnly method still runs after {}. The next leader of {} waits until it ends.",
+          handOver,
+          path);
+    }
     while (!holds.isEmpty()) {
       wait();
     }
@@ -155,7 +174,7 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
    * Admits a call, or completes with null if this process does not lead. A call right after the
    * start waits for the election, because otherwise every process could skip it.
    */
-  CompletableFuture<@Nullable Hold> acquire(List<Hold> enclosing) {
+  CompletableFuture<@Nullable Hold> acquireAsync(List<Hold> enclosing) {
     Hold shared = Hold.share(enclosing, path);
     if (shared != null) {
       return CompletableFuture.completedFuture(shared);
@@ -168,7 +187,7 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
       start();
       first = decided;
     }
-    return GrantSource.then(first.copy(), done -> CompletableFuture.completedFuture(admit()));
+    return GrantSource.then(first.copy(), done -> admit());
   }
 
   private synchronized @Nullable Hold admit() {
@@ -197,6 +216,10 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
 
   private synchronized void awaitLastCalls() throws InterruptedException {
     stopped = true;
+    awaitCallsForHandOver();
+  }
+
+  private synchronized void awaitCallsForHandOver() throws InterruptedException {
     ClientSpi clock = quorate.client().spi();
     long endNanos = clock.nanoTime() + handOver.toNanos();
     while (!holds.isEmpty() && endNanos - clock.nanoTime() > 0) {
@@ -204,17 +227,25 @@ public final class Leadership implements SmartLifecycle, AutoCloseable {
     }
   }
 
-  /** Leaves the election. Running methods are interrupted first. Never throws. */
+  /**
+   * Interrupts the running methods, and leaves the election when they have ended. Waits for them at
+   * most the hand-over time. Never throws.
+   */
   @Override
   public void close() {
     LeaderLatch leaving;
+    CompletableFuture<Boolean> done;
     synchronized (this) {
       leaving = latch;
+      done = steppedDown;
       latch = null;
       stopped = true;
     }
     if (leaving != null) {
-      leaving.close();
+      CompletableFuture<Void> left = leaving.closeAsync();
+      if (Waits.quietly(quorate.client(), done, handOver)) {
+        Waits.forEnsemble(quorate.client(), left);
+      }
     }
   }
 

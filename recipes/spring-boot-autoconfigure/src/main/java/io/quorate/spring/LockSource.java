@@ -1,16 +1,13 @@
 package io.quorate.spring;
 
 import io.quorate.Quorate;
-import io.quorate.client.ClientSpi;
-import io.quorate.client.CreateOptions;
-import io.quorate.client.NodeExistsException;
-import io.quorate.client.Op;
-import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Grant;
+import io.quorate.recipes.internal.lock.Hold;
+import io.quorate.recipes.internal.lock.RunningWork;
 import io.quorate.recipes.lock.DistributedLock;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -21,9 +18,6 @@ import org.springframework.core.env.Environment;
 /** The lock of one {@link Locked} method. */
 final class LockSource implements GrantSource {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
-  /** A child of the lock that expires with the minimum hold, and so outlasts its session. */
-  private static final String MARKER = "/.hold";
 
   private final Supplier<Quorate> quorate;
   private final LockPath path;
@@ -77,71 +71,58 @@ final class LockSource implements GrantSource {
   @Override
   public Request request(MethodInvocation call) {
     String at = path.of(call);
-    return enclosing -> {
-      Hold shared = Hold.share(enclosing, at);
-      if (shared != null) {
-        shared.keepAtLeast(minimum);
-        return CompletableFuture.completedFuture(shared);
+    return new Request() {
+      @Override
+      public @Nullable Hold acquire(List<Hold> enclosing) throws InterruptedException {
+        Hold shared = Hold.share(enclosing, at);
+        return shared != null
+            ? GrantSource.await(quorate.get().client(), nest(shared))
+            : hold(skip ? lock(at).tryAcquire(timeout) : lock(at).acquire(timeout));
       }
-      DistributedLock plain = quorate.get().lock(at);
-      DistributedLock lock = cached ? plain.cached() : plain;
-      return skip
-          ? GrantSource.then(lock.tryAcquireAsync(timeout), this::unlessMarked)
-          : GrantSource.then(
-              lock.acquireAsync(timeout),
-              grant -> CompletableFuture.completedFuture(hold(grant, false)));
+
+      @Override
+      public CompletableFuture<@Nullable Hold> acquireAsync(List<Hold> enclosing) {
+        Hold shared = Hold.share(enclosing, at);
+        if (shared != null) {
+          return nest(shared);
+        }
+        return skip
+            ? GrantSource.then(lock(at).tryAcquireAsync(timeout), LockSource.this::hold)
+            : GrantSource.then(lock(at).acquireAsync(timeout), LockSource.this::hold);
+      }
     };
   }
 
-  /** Skips the call if the minimum hold of a process that has ended is not over yet. */
-  private CompletableFuture<@Nullable Hold> unlessMarked(@Nullable Grant grant) {
-    if (grant == null || minimum.toMillis() == 0) {
-      return CompletableFuture.completedFuture(grant == null ? null : hold(grant, false));
-    }
-    Op mark = Op.create(grant.path() + MARKER, null, CreateOptions.DEFAULT.withExpiry(minimum));
-    return client()
-        .multiAsync(grant.guard(), mark)
-        .<@Nullable Hold>handle(
+  private DistributedLock lock(String at) {
+    DistributedLock lock = quorate.get().lock(at).minHold(minimum);
+    return cached ? lock.cached() : lock;
+  }
+
+  private CompletableFuture<@Nullable Hold> nest(Hold shared) {
+    CompletableFuture<?> kept = admit(shared).keepAtLeast(minimum);
+    CompletableFuture<@Nullable Hold> result = new CompletableFuture<>();
+    var unused =
+        kept.whenComplete(
             (done, failure) -> {
-              if (failure == null) {
-                return hold(grant, true);
+              if (failure != null) {
+                shared.leave();
+                result.completeExceptionally(failure);
+              } else if (!result.complete(shared)) {
+                shared.leave();
               }
-              var unused = grant.releaseAsync();
-              if (failure instanceof NodeExistsException) {
-                return null;
-              }
-              throw new CompletionException(failure);
             });
+    return result;
   }
 
-  private Hold hold(Grant grant, boolean marked) {
-    ClientSpi spi = client().spi();
-    long acquiredNanos = spi.nanoTime();
-    Runnable release =
-        () -> {
-          if (marked) {
-            // The servers may delete an expired znode a moment late, which would skip a call.
-            var unused = client().multiAsync(grant.guard(), Op.delete(grant.path() + MARKER));
-          }
-          var unused = grant.releaseAsync();
-        };
-    Hold hold =
-        new Hold(
-            grant,
-            ended -> {
-              Duration left = ended.minimum().minusNanos(spi.nanoTime() - acquiredNanos);
-              if (left.isNegative() || left.isZero()) {
-                release.run();
-              } else {
-                spi.schedule(left, release);
-              }
-            });
-    hold.keepAtLeast(minimum);
-    grant.onLost(loss -> hold.revoke());
+  private @Nullable Hold hold(@Nullable Grant grant) {
+    return grant == null ? null : admit(Hold.ofLock(grant, minimum));
+  }
+
+  private Hold admit(Hold hold) {
+    if (!RunningWork.of(quorate.get().client()).addTask(hold.grant(), hold::revoke)) {
+      hold.leave();
+      throw RunningWork.refusal("lock " + hold.grant().path());
+    }
     return hold;
-  }
-
-  private QuorateClient client() {
-    return quorate.get().client().spi().forRecipes();
   }
 }

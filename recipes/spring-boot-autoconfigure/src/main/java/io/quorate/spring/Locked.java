@@ -53,13 +53,13 @@ public @interface Locked {
   /**
    * {@return how long the lock is held at least, from its acquisition, for example {@code 30s}} The
    * call itself returns earlier. This keeps a short scheduled job from running again in a process
-   * whose clock is late. With {@link #skip}, this time also outlasts the end of the process.
+   * whose clock is late. This time also outlasts the end of the process.
    */
   String holdAtLeast() default "0s";
 
   /**
    * {@return whether the process keeps the lock after the call, until another process asks for it}
-   * The next call then sends no message. See {@link
+   * The next call then usually waits for no server. See {@link
    * io.quorate.recipes.lock.DistributedLock#cached}.
    */
   boolean cached() default false;

@@ -62,7 +62,7 @@ public record QuorateProperties(
    * Settings of the leader election.
    *
    * @param path Path of the election, for example /leaders/shop. Without it there is no election.
-   * @param handOver Longest time that the next leader waits for the running tasks of this process.
+   * @param handOver Time that running methods get at shutdown before they are interrupted.
    */
   public record Leader(@Nullable String path, @DefaultValue("10s") Duration handOver) {}
 

@@ -1,6 +1,7 @@
 package io.quorate.spring;
 
 import io.quorate.client.Subscription;
+import io.quorate.recipes.internal.lock.Hold;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -22,9 +23,12 @@ import reactor.util.context.ContextView;
 final class ReactiveInterceptor implements MethodInterceptor {
   private final GrantSource source;
   private final CurrentGrant current;
+  private final ReactorTasks tasks;
   private final ReactiveAdapter adapter;
 
-  ReactiveInterceptor(AdvisedMethod advised, GrantSource source, CurrentGrant current) {
+  ReactiveInterceptor(
+      AdvisedMethod advised, GrantSource source, CurrentGrant current, ReactorTasks tasks) {
+    this.tasks = tasks;
     this.source = source;
     this.current = current;
     this.adapter = Objects.requireNonNull(ResultShape.adapter(advised));
@@ -52,9 +56,9 @@ final class ReactiveInterceptor implements MethodInterceptor {
       ProxyMethodInvocation call, GrantSource.Request request, ContextView context) {
     // The key is the bean, so that two applications in one JVM do not share their holds.
     List<Hold> outer = Objects.requireNonNull(context.getOrDefault(current, List.<Hold>of()));
-    List<Hold> enclosing = Stream.concat(current.holds().stream(), outer.stream()).toList();
+    List<Hold> enclosing = Stream.concat(current.shareable().stream(), outer.stream()).toList();
     return Flux.using(
-        () -> request.acquire(enclosing),
+        () -> request.acquireAsync(enclosing),
         acquired ->
             Mono.fromFuture(acquired, true)
                 // The future completes on a callback thread, which must not run the method.
@@ -65,7 +69,8 @@ final class ReactiveInterceptor implements MethodInterceptor {
 
   private Flux<Object> run(ProxyMethodInvocation call, Hold hold, List<Hold> holds) {
     CompletableFuture<Boolean> revoked = hold.revoked();
-    return Flux.defer(() -> proceed(call, hold, holds))
+    return tasks
+        .track(Flux.defer(() -> proceed(call, hold, holds)), hold)
         .contextWrite(context -> context.put(current, holds))
         .takeUntilOther(Mono.fromFuture(revoked, true).publishOn(Schedulers.boundedElastic()))
         .concatWith(
@@ -77,17 +82,11 @@ final class ReactiveInterceptor implements MethodInterceptor {
   }
 
   private Publisher<Object> proceed(ProxyMethodInvocation call, Hold hold, List<Hold> holds) {
-    // The method may still run after a cancellation, so it counts as a call of its own.
-    if (!hold.join()) {
-      return Mono.empty();
-    }
     try (Subscription interruptible = hold.interruptible()) {
       hold.requireHeld();
       return adapter.toPublisher(current.proceed(call.invocableClone(), holds));
     } catch (Throwable e) {
       return Mono.error(e);
-    } finally {
-      hold.leave();
     }
   }
 }

@@ -11,19 +11,24 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.SessionLoss;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
+import io.quorate.recipes.internal.lock.AbstractGrant;
 import io.quorate.server.embedded.EmbeddedEnsemble;
 import io.quorate.server.embedded.QuorateEnsemble;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -44,10 +49,14 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.PriorityOrdered;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.stereotype.Component;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionStatus;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
@@ -150,7 +159,8 @@ class LockedTest {
     LongSupplier token = () -> shop.getBean(CurrentGrant.class).get().fencingToken();
 
     long first = work.cached(token);
-    assertThat(work.cached(token)).isEqualTo(first);
+    assertThat(work.cached(token)).isGreaterThan(first);
+    assertThat(shop.getBean(Quorate.class).lock("/locks/cached").holder()).isPresent();
 
     awaitFree(ensemble.client("other"), "/locks/cached");
     assertThat(work.cached(token)).isGreaterThan(first);
@@ -482,6 +492,68 @@ class LockedTest {
     awaitFree(other, "/locks/a");
   }
 
+  private interface Way {
+    Object call(Callable<?> body) throws Exception;
+  }
+
+  private static Way through(Lock lock) {
+    return body -> {
+      assertThat(lock.tryLock(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+      try {
+        return body.call();
+      } finally {
+        lock.unlock();
+      }
+    };
+  }
+
+  @Test
+  void allReentrantWays_nestInAnyOrder(QuorateClient other) throws Exception {
+    ConfigurableApplicationContext shop = start();
+    Work work = shop.getBean(Work.class);
+    Quorate quorate = shop.getBean(Quorate.class);
+    List<Way> ways =
+        List.of(
+            body -> work.value("n:1", body),
+            through(new QuorateLockRegistry(quorate, "/locks").obtain("n:1")),
+            through(quorate.lock("/locks/n:1").asLock()));
+
+    for (Way outer : ways) {
+      for (Way inner : ways) {
+        Object free =
+            outer.call(
+                () -> {
+                  inner.call(
+                      () -> outer.call(() -> work.mono("n:1", Mono.just("ran")).block(TIMEOUT)));
+                  return isFree(other, "/locks/n:1");
+                });
+        assertThat(free).isEqualTo(false);
+        awaitFree(other, "/locks/n:1");
+      }
+    }
+  }
+
+  @Test
+  void unlock_neverReleasesTheLockOfAMethodOrATransaction(QuorateClient other) throws Exception {
+    ConfigurableApplicationContext shop = start();
+    Work work = shop.getBean(Work.class);
+    Lock lock = shop.getBean(Quorate.class).lock("/locks/u").asLock();
+    PlatformTransactionManager manager =
+        new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:"));
+    TransactionStatus transaction = manager.getTransaction(null);
+
+    assertThat(work.value("u", () -> catchThrowable(lock::unlock)))
+        .isInstanceOf(IllegalMonitorStateException.class);
+    through(lock).call(() -> "ran");
+    assertThat(isFree(other, "/locks/u")).isFalse();
+
+    assertThat(work.value("u", lock::tryLock)).isEqualTo(true);
+    manager.commit(transaction);
+    assertThat(isFree(other, "/locks/u")).isFalse();
+    lock.unlock();
+    awaitFree(other, "/locks/u");
+  }
+
   @Test
   void otherThreadOfTheSameProcess_doesNotShareTheLock() throws Exception {
     Work work = start().getBean(Work.class);
@@ -541,7 +613,9 @@ class LockedTest {
     IntSupplier requests = () -> onlooker.requestsAsync("/locks/mono").join().size();
 
     Disposable holder = work.mono("mono", Mono.never()).subscribe();
-    Disposable waiter = work.mono("mono", Mono.never()).subscribe();
+    ensemble.await("a holder", () -> requests.getAsInt() == 1);
+    work.mono("mono", Mono.never()).subscribe().dispose();
+    Disposable waiter = start().getBean(Work.class).mono("mono", Mono.never()).subscribe();
     ensemble.await("a holder and a waiter", () -> requests.getAsInt() == 2);
 
     waiter.dispose();
@@ -601,6 +675,41 @@ class LockedTest {
     assertThat(second.hourly("hourly")).isEmpty();
     first.close();
     assertThat(second.hourly("hourly")).isEmpty();
+  }
+
+  @Test
+  void nestedCall_extendsTheMinimumHold_butNeverShortensIt(QuorateClient other) throws Exception {
+    ConfigurableApplicationContext shop = start();
+    Work work = shop.getBean(Work.class);
+
+    work.value("m", () -> List.of(work.often("m"), work.hourly("m"), work.often("m")));
+    shop.close();
+
+    assertThat(Quorate.on(other).lock("/locks/m").tryAcquire(Duration.ofMillis(500))).isNull();
+  }
+
+  @Test
+  void manyThreads_shareTurns() throws Exception {
+    ConfigurableApplicationContext shop =
+        applications.start(ensemble, Work.class, Names.class, "region=eu", "wait=1m");
+    Work work = shop.getBean(Work.class);
+    CurrentGrant current = shop.getBean(CurrentGrant.class);
+    List<AbstractGrant> grants = new ArrayList<>();
+    Callable<Object> call =
+        () -> work.value("busy", () -> grants.add((AbstractGrant) current.get()));
+    ExecutorService threads = Executors.newFixedThreadPool(50);
+    try {
+      threads.invokeAll(Collections.nCopies(500, call));
+    } finally {
+      threads.shutdown();
+    }
+
+    assertThat(grants)
+        .extracting(Grant::fencingToken)
+        .hasSize(500)
+        .isSorted()
+        .doesNotHaveDuplicates();
+    assertThat(grants.stream().map(AbstractGrant::node).distinct().count()).isLessThan(500);
   }
 
   /** ShedLock #2031. */

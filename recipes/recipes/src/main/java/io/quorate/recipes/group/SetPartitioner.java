@@ -25,6 +25,7 @@ import io.quorate.recipes.internal.RecipeMeters;
 import io.quorate.recipes.internal.RecipePaths;
 import io.quorate.recipes.internal.Waits;
 import io.quorate.recipes.internal.lock.Ephemeral;
+import io.quorate.recipes.internal.lock.RunningWork;
 import io.quorate.recipes.internal.lock.Tenure;
 import io.quorate.recipes.internal.lock.ZnodeGrant;
 import java.time.Duration;
@@ -506,6 +507,11 @@ public final class SetPartitioner extends LocalCopy<ItemOwners> {
   }
 
   private void own(String name, ZnodeGrant grant) {
+    if (!RunningWork.of(client).addTask(grant, () -> executor.execute(this::leave))) {
+      var unused = grant.releaseAsync();
+      leave();
+      return;
+    }
     Tenure tenure = new Tenure(client, grant, handOver, executor);
     OwnedItem item = new OwnedItem(tenure, name);
     items.put(name, item);

@@ -22,6 +22,7 @@ import io.quorate.recipes.internal.lock.LockPolicy;
 import io.quorate.recipes.internal.lock.QueueEntry;
 import io.quorate.recipes.internal.lock.RequestNames;
 import io.quorate.recipes.internal.lock.RequestType;
+import io.quorate.recipes.internal.lock.RunningWork;
 import io.quorate.recipes.internal.lock.Tenure;
 import io.quorate.recipes.internal.lock.ZnodeGrant;
 import java.nio.charset.StandardCharsets;
@@ -176,7 +177,8 @@ public final class LeaderLatch implements AutoCloseable {
    * <p>The JVM keeps running until this or the client is closed.
    *
    * @param executor runs the task
-   * @param task interrupted when the term ends
+   * @param task interrupted when the term ends. Unless the leadership was lost, the next leader
+   *     waits until it has returned, even beyond the time of {@link #handOver}
    * @return this
    * @throws IllegalStateException if this participant has been started or closed
    */
@@ -409,7 +411,9 @@ public final class LeaderLatch implements AutoCloseable {
     if (present != null) {
       present.close();
     }
-    Waits.forEnsemble(client, end);
+    if (present == null || !present.isWorking()) {
+      Waits.forEnsemble(client, end);
+    }
   }
 
   @Override
@@ -458,6 +462,10 @@ public final class LeaderLatch implements AutoCloseable {
   }
 
   private void onGranted(ZnodeGrant grant) {
+    Runnable stop = () -> leave(RunningWork.refusal("the leadership of " + path));
+    if (!RunningWork.of(client).addTask(grant, () -> executor.execute(stop))) {
+      stop.run();
+    }
     attempt = null;
     if (end != null) {
       Futures.then(grant.releaseAsync(), executor, left::complete, left::completeExceptionally);
@@ -470,6 +478,9 @@ public final class LeaderLatch implements AutoCloseable {
     term = next;
     Function<Term, TaskRun> starter = whileLeading;
     TaskRun run = starter == null ? null : starter.apply(next);
+    if (run != null) {
+      mine.keepUntil(run.ended());
+    }
     mine.begin(
         onElected.tell(next, listeners),
         () -> {

@@ -60,6 +60,10 @@ final class TaskRun {
     return cancelled;
   }
 
+  CompletableFuture<Void> ended() {
+    return ended;
+  }
+
   /** Interrupts the task. Completes when it has ended. */
   synchronized CompletableFuture<Void> cancel() {
     cancelled = true;

@@ -6,11 +6,13 @@ import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Waits;
+import io.quorate.recipes.internal.lock.RunningWork;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +56,20 @@ public abstract class Acquirable<G extends AutoCloseable> {
    * @throws InterruptedException if the thread is interrupted while it waits
    */
   public G acquire(Duration timeout) throws InterruptedException {
-    return Waits.forAnswer(client, toString(), () -> begin(timeout));
+    return usedByThisThread(Waits.forAnswer(client, toString(), () -> begin(timeout)));
+  }
+
+  /** Keeps the session open while the current thread has these grants. */
+  final G usedByThisThread(G acquired) {
+    return admit(acquired, RunningWork.of(client)::addThread);
+  }
+
+  private G admit(G acquired, Predicate<Grant> add) {
+    if (!grants(acquired).grants().stream().allMatch(add)) {
+      giveBack(acquired);
+      throw RunningWork.refusal(this);
+    }
+    return acquired;
   }
 
   /** {@return the result of {@link #acquire()} as a future} */
@@ -213,6 +228,7 @@ public abstract class Acquirable<G extends AutoCloseable> {
       CompletableFuture<T> result) {
     CompletableFuture<T> done =
         CompletableFuture.completedFuture(acquired)
+            .thenApply(it -> admit(it, grant -> RunningWork.of(client).addTask(grant, () -> {})))
             .<T>thenCompose(work)
             .whenComplete(
                 (value, failure) -> {

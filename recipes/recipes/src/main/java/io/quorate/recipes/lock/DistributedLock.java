@@ -32,7 +32,7 @@ import java.util.concurrent.locks.Lock;
  */
 public final class DistributedLock extends Acquirable<Grant> {
   private final LockOptions options;
-  private final Duration minHold;
+  final Duration minHold;
   private final RecipeMeters meters;
 
   private final Lock jdkLock = new JdkLock(this);

@@ -4,7 +4,9 @@ import io.quorate.client.GrantLostException;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.Waits;
-import io.quorate.recipes.lock.ThreadHolds.Hold;
+import io.quorate.recipes.internal.lock.Hold;
+import io.quorate.recipes.internal.lock.ThreadHolds;
+import io.quorate.recipes.internal.lock.ThreadHolds.Use;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -24,7 +26,7 @@ final class JdkLock implements Lock {
   @Override
   public void lock() {
     if (!lockAgain()) {
-      own(Waits.uninterrupted(lock.client, lock.toString(), () -> lock.begin(Waits.ENDLESS)));
+      own(acquireUninterruptibly(Waits.ENDLESS));
     }
   }
 
@@ -39,9 +41,7 @@ final class JdkLock implements Lock {
   @Override
   public boolean tryLock() {
     try {
-      return lockAgain()
-          || own(
-              Waits.uninterrupted(lock.client, lock.toString(), () -> lock.begin(Duration.ZERO)));
+      return lockAgain() || own(acquireUninterruptibly(Duration.ZERO));
     } catch (WaitTimeoutException e) {
       return false;
     }
@@ -53,6 +53,11 @@ final class JdkLock implements Lock {
     return lockAgain() || own(lock.tryAcquire(Duration.ofNanos(unit.toNanos(time))));
   }
 
+  private Grant acquireUninterruptibly(Duration timeout) {
+    return lock.usedByThisThread(
+        Waits.uninterrupted(lock.client, lock.toString(), () -> lock.begin(timeout)));
+  }
+
   private static void throwIfInterrupted() throws InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException();
@@ -61,21 +66,22 @@ final class JdkLock implements Lock {
 
   private boolean own(@Nullable Grant grant) {
     if (grant != null) {
-      holds.set(lock.path(), new Hold(grant, 1));
+      holds.enter(Thread.currentThread(), Use.JDK_LOCK, Hold.ofLock(grant, lock.minHold));
     }
     return grant != null;
   }
 
   /** Returns whether this thread has the lock already, and now once more. */
   private boolean lockAgain() {
-    Hold hold = holds.get(lock.path());
+    Hold hold = Hold.share(holds.all(), lock.path());
     if (hold == null) {
       return false;
     }
     if (!hold.grant().isHeld()) {
+      hold.leave();
       throw lost("was lost, and this thread has not unlocked it yet", hold.grant());
     }
-    holds.set(lock.path(), new Hold(hold.grant(), hold.count() + 1));
+    holds.enter(Thread.currentThread(), Use.JDK_LOCK, hold);
     return true;
   }
 
@@ -85,17 +91,19 @@ final class JdkLock implements Lock {
    */
   @Override
   public void unlock() {
-    Hold hold = holds.get(lock.path());
+    Hold hold =
+        holds.get(Use.JDK_LOCK).stream()
+            .filter(each -> each.grant().path().equals(lock.path()))
+            .findAny()
+            .orElse(null);
     if (hold == null) {
       throw new IllegalMonitorStateException(
           "thread '%s' cannot unlock %s, because it has not locked it"
               .formatted(Thread.currentThread().getName(), lock));
     }
     boolean held = hold.grant().isHeld();
-    holds.set(lock.path(), new Hold(hold.grant(), hold.count() - 1));
-    if (hold.count() == 1) {
-      hold.grant().close();
-    }
+    holds.exit(Thread.currentThread(), Use.JDK_LOCK, hold);
+    hold.leaveAndWait();
     if (!held) {
       throw lost("was lost before it was unlocked", hold.grant());
     }

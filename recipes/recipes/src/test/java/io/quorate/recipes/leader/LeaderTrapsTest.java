@@ -17,6 +17,7 @@ import io.quorate.client.Subscription;
 import io.quorate.client.UnavailableException;
 import io.quorate.data.Acl;
 import io.quorate.data.Zxid;
+import io.quorate.recipes.WaitTimeoutException;
 import io.quorate.recipes.internal.EnsembleFixture;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -449,7 +450,7 @@ class LeaderTrapsTest extends EnsembleFixture {
   }
 
   @Test
-  void e10_taskThatIgnoresItsInterrupt_doesNotKeepTheTitle() throws InterruptedException {
+  void e10_taskThatIgnoresItsInterrupt_delaysTheNextLeader() throws InterruptedException {
     ExecutorService executor = Executors.newCachedThreadPool();
     endings.add(executor::shutdownNow);
     CountDownLatch mayReturn = new CountDownLatch(1);
@@ -476,10 +477,12 @@ class LeaderTrapsTest extends EnsembleFixture {
 
     assertThat(get(next.deposeAsync()).orElseThrow().id()).isEqualTo("stubborn");
 
-    next.await(LONG);
     awaitQuietly(interrupted);
+    assertThatThrownBy(() -> next.await(Duration.ofMillis(400)))
+        .isInstanceOf(WaitTimeoutException.class);
     assertThat(stubborn.isLeader()).isFalse();
     mayReturn.countDown();
+    next.await(LONG);
     awaitParticipants(next, 2);
   }
 

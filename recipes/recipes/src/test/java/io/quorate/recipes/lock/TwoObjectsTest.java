@@ -9,6 +9,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.Grant;
 import io.quorate.recipes.WaitTimeoutException;
+import io.quorate.recipes.internal.lock.ThreadHolds;
 import io.quorate.recipes.queue.Item;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,9 +1,11 @@
 package io.quorate.recipes.internal.lock;
 
+import io.quorate.client.MultiResult;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.recipes.LockHolder;
 import io.quorate.recipes.internal.Futures;
+import io.quorate.recipes.internal.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,21 +31,41 @@ public final class MinimumHold {
     return result;
   }
 
-  private static void keep(
-      AbstractGrant grant, Duration minimum, CompletableFuture<AbstractGrant> result) {
+  /** Gives a held grant a new minimum time, which counts from now. */
+  static CompletableFuture<?> replace(AbstractGrant grant, Duration minimum) {
+    // This fails if the grant has no placeholders. The servers apply both writes in order.
+    List<Op> ops = new ArrayList<>(List.of(grant.guard()));
+    Placeholder.HOLD.pathsFor(grant.node).forEach(path -> ops.add(Op.delete(path)));
+    var unused = grant.client.spi().withoutRequestTimeout().multiAsync(ops);
+    return Waits.forCaller(grant.client, create(grant, minimum), created -> {});
+  }
+
+  private static CompletableFuture<MultiResult> create(AbstractGrant grant, Duration minimum) {
     QuorateClient client = grant.client;
     List<Op> ops = new ArrayList<>();
     ops.add(grant.guard());
     byte[] owner = LockHolder.data(client.clientName(), 0, false);
     ops.addAll(Placeholder.HOLD.create(grant.node, owner, minimum));
+    return client
+        .spi()
+        .withoutRequestTimeout()
+        .multiAsync(ops)
+        .thenApply(
+            created -> {
+              // The servers delete an expired znode a moment late, which could skip a scheduled
+              // job.
+              client.spi().schedule(minimum, () -> remove(grant, created.zxid()));
+              return created;
+            });
+  }
+
+  private static void keep(
+      AbstractGrant grant, Duration minimum, CompletableFuture<AbstractGrant> result) {
     Futures.then(
-        client.spi().withoutRequestTimeout().multiAsync(ops),
-        client.spi().executor(),
+        create(grant, minimum),
+        grant.client.spi().executor(),
         created -> {
-          if (result.complete(grant)) {
-            // The servers delete an expired znode a moment late, which could skip a scheduled job.
-            client.spi().schedule(minimum, () -> remove(grant, created.zxid()));
-          } else {
+          if (!result.complete(grant)) {
             remove(grant, created.zxid());
             var unused = grant.release();
           }

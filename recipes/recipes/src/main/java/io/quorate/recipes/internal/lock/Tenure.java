@@ -30,6 +30,7 @@ public final class Tenure extends ForwardingGrant {
   private final CompletableFuture<Void> dealtWith = new CompletableFuture<>();
   private volatile boolean ending;
   private volatile boolean failed;
+  private volatile CompletableFuture<?> work = CompletableFuture.completedFuture(true);
 
   // Confined to the executor.
   private Supplier<CompletableFuture<?>> tellEnd =
@@ -66,6 +67,16 @@ public final class Tenure extends ForwardingGrant {
         });
     grant.onLost(loss -> executor.execute(this::end));
     grant.onRecall(() -> executor.execute(this::end));
+  }
+
+  /** Delays a release until some work has ended, even beyond the hand-over time. */
+  public void keepUntil(CompletableFuture<?> ended) {
+    work = ended;
+  }
+
+  /** Whether the work of {@link #keepUntil} still runs. */
+  public boolean isWorking() {
+    return !work.isDone();
   }
 
   /** Whether the application has been told of the end, or will be soon. */
@@ -105,7 +116,11 @@ public final class Tenure extends ForwardingGrant {
   }
 
   private void onOverdue() {
-    if (!dealtWith.isDone()) {
+    if (isWorking()) {
+      LOG.warn(
+          "The task of {} ignores its interrupt. The next leader waits until it returns.", this);
+      Futures.then(work, executor, done -> giveBack(), failure -> giveBack());
+    } else if (!dealtWith.isDone()) {
       LOG.warn(
           "A listener has not returned within {} ms after {} ended. It is released now.",
           handOver.toMillis(),
@@ -136,6 +151,8 @@ public final class Tenure extends ForwardingGrant {
   public void close() {
     CompletableFuture<Void> end = releaseAsync();
     Waits.quietly(client, CompletableFuture.anyOf(end, dealtWith), handOver);
-    Waits.forEnsemble(client, end);
+    if (!isWorking()) {
+      Waits.forEnsemble(client, end);
+    }
   }
 }

@@ -1,4 +1,4 @@
-package io.quorate.spring;
+package io.quorate.recipes.internal.lock;
 
 import io.quorate.client.GrantLostException;
 import io.quorate.client.Subscription;
@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A grant and the calls that use it. The last call that leaves ends the hold. Thread-safe. */
-final class Hold {
+public final class Hold {
   private final Grant grant;
-  private final Consumer<Hold> end;
+  private final @Nullable Consumer<Hold> end;
   private final CompletableFuture<Boolean> revoked = new CompletableFuture<>();
 
   // Guarded by this.
@@ -26,14 +26,30 @@ final class Hold {
   private final Set<Thread> interrupted = new HashSet<>();
   private Duration minimum = Duration.ZERO;
 
-  /** Creates a hold with one call. */
-  Hold(Grant grant, Consumer<Hold> end) {
+  /**
+   * Creates a hold with one call.
+   *
+   * @param end runs after the last call; null to release the grant
+   */
+  public Hold(Grant grant, @Nullable Consumer<Hold> end) {
     this.grant = grant;
     this.end = end;
   }
 
+  /**
+   * Returns a hold that releases its lock after the last call, and is revoked by a loss.
+   *
+   * @param minimum the minimum hold that the grant already has
+   */
+  public static Hold ofLock(Grant grant, Duration minimum) {
+    Hold hold = new Hold(grant, null);
+    hold.minimum = minimum;
+    grant.onLost(loss -> hold.revoke());
+    return hold;
+  }
+
   /** Joins the hold of an enclosing call with this path. Returns null if no call has it. */
-  static @Nullable Hold share(List<Hold> enclosing, String path) {
+  public static @Nullable Hold share(List<Hold> enclosing, String path) {
     for (Hold hold : enclosing) {
       if (hold.grant.path().equals(path) && hold.join()) {
         return hold;
@@ -43,42 +59,66 @@ final class Hold {
   }
 
   /** Returns the holds of a call that runs inside the enclosing ones. */
-  List<Hold> inside(List<Hold> enclosing) {
+  public List<Hold> inside(List<Hold> enclosing) {
     return Stream.concat(enclosing.stream(), Stream.of(this)).toList();
   }
 
-  Grant grant() {
+  public Grant grant() {
     return grant;
   }
 
   /** Adds a call, unless the hold has ended. */
-  synchronized boolean join() {
+  public synchronized boolean join() {
     if (calls > 0) {
       calls++;
     }
     return calls > 0;
   }
 
-  void leave() {
+  /** Removes a call. Does not wait for the servers. */
+  public void leave() {
+    leave(false);
+  }
+
+  /** Removes a call. The last one waits like {@link Grant#close}. */
+  public void leaveAndWait() {
+    leave(true);
+  }
+
+  private void leave(boolean wait) {
     synchronized (this) {
       if (--calls > 0) {
         return;
       }
     }
-    end.accept(this);
+    if (end != null) {
+      end.accept(this);
+    } else if (wait) {
+      grant.close();
+    } else {
+      var unused = grant.releaseAsync();
+    }
   }
 
-  /** Returns how long the grant must be kept from its acquisition. */
-  synchronized Duration minimum() {
-    return minimum;
-  }
-
-  synchronized void keepAtLeast(Duration time) {
-    minimum = time.compareTo(minimum) > 0 ? time : minimum;
+  /** Raises the minimum hold of a lock for a nested call. Completes when the servers have it. */
+  public CompletableFuture<?> keepAtLeast(Duration time) {
+    synchronized (this) {
+      if (time.compareTo(minimum) <= 0) {
+        return CompletableFuture.completedFuture(true);
+      }
+      minimum = time;
+    }
+    return grant instanceof AbstractGrant lock
+        ? MinimumHold.replace(lock, time)
+        : CompletableFuture.failedFuture(
+            new IllegalStateException(
+                "The election "
+                    + grant.path()
+                    + " cannot have a minimum hold. Use another path for the lock."));
   }
 
   /** Asks all calls to stop. */
-  void revoke() {
+  public void revoke() {
     synchronized (this) {
       stopping = true;
       running.forEach(Thread::interrupt);
@@ -88,12 +128,12 @@ final class Hold {
   }
 
   /** Completes when the calls must stop. */
-  CompletableFuture<Boolean> revoked() {
+  public CompletableFuture<Boolean> revoked() {
     return revoked.copy();
   }
 
   /** Lets {@link #revoke} interrupt the calling thread, until it closes the result. */
-  synchronized Subscription interruptible() {
+  public synchronized Subscription interruptible() {
     Thread thread = Thread.currentThread();
     running.add(thread);
     if (stopping) {
@@ -111,13 +151,13 @@ final class Hold {
     };
   }
 
-  void requireHeld() {
+  public void requireHeld() {
     if (!grant.isHeld()) {
       throw lost();
     }
   }
 
-  GrantLostException lost() {
+  public GrantLostException lost() {
     return new GrantLostException(
         "This process lost %s during the call. Another process may have it now."
             .formatted(grant.path()),

@@ -1,0 +1,141 @@
+package io.quorate.recipes.internal.lock;
+
+import io.quorate.client.ClientClosedException;
+import io.quorate.client.QuorateClient;
+import io.quorate.recipes.Grant;
+import io.quorate.recipes.internal.Waits;
+import java.time.Duration;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the session open while work runs under one of its grants. Closing the session earlier would
+ * give the grant to the next waiter. Work counts until its grant is released or lost. Thread-safe.
+ */
+public final class RunningWork {
+  private static final Logger LOG = LoggerFactory.getLogger(RunningWork.class);
+
+  /** A close must poll, because no event reports the end of a thread. */
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+  private final QuorateClient client;
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+  // Guarded by this.
+  private final IdentityHashMap<Grant, Thread> threads = new IdentityHashMap<>();
+
+  /** Work that can move between threads, with the action that asks it to stop. */
+  private final IdentityHashMap<Grant, Runnable> tasks = new IdentityHashMap<>();
+
+  private int sizeAfterPurge;
+  private boolean closing;
+
+  private RunningWork(QuorateClient client) {
+    this.client = client.spi().forRecipes();
+  }
+
+  public static RunningWork of(QuorateClient client) {
+    return client.spi().shared(RunningWork.class, () -> new RunningWork(client));
+  }
+
+  /**
+   * Records that the current thread works under a grant. The work also ends with the thread.
+   *
+   * @return false if the work must not begin, because the client is closing
+   */
+  public synchronized boolean addThread(Grant grant) {
+    boolean admitted = admits();
+    if (admitted) {
+      threads.put(grant, Thread.currentThread());
+    }
+    return admitted;
+  }
+
+  /**
+   * Records work that releases its grant itself, on any thread.
+   *
+   * @param stop asks the work to end when the close begins; must not block
+   * @return false if the work must not begin, because the client is closing
+   */
+  public synchronized boolean addTask(Grant grant, Runnable stop) {
+    boolean admitted = admits();
+    if (admitted) {
+      tasks.put(grant, stop);
+    }
+    return admitted;
+  }
+
+  /** Returns the exception for work that was not admitted. */
+  public static ClientClosedException refusal(Object what) {
+    return new ClientClosedException("Cannot acquire " + what + ", because the client is closing.");
+  }
+
+  private boolean admits() {
+    // Doubling keeps the cost of a grant constant.
+    if (closing || threads.size() + tasks.size() > 2 * sizeAfterPurge + 16) {
+      purge();
+    }
+    // Running work may need further locks in order to finish.
+    return !closing
+        || threads.containsValue(Thread.currentThread())
+        || ThreadHolds.of(client).all().stream().map(Hold::grant).anyMatch(Grant::isHeld);
+  }
+
+  private void purge() {
+    threads.entrySet().removeIf(each -> !each.getKey().isHeld() || !each.getValue().isAlive());
+    tasks.keySet().removeIf(grant -> !grant.isHeld());
+    sizeAfterPurge = threads.size() + tasks.size();
+  }
+
+  private synchronized List<String> pathsInUse() {
+    purge();
+    return Stream.concat(threads.keySet().stream(), tasks.keySet().stream())
+        .map(Grant::path)
+        .distinct()
+        .toList();
+  }
+
+  /** Closes the client after the last work. The first call waits up to the request timeout. */
+  public void closeClient() {
+    boolean first;
+    List<Runnable> stops;
+    synchronized (this) {
+      first = !closing;
+      closing = true;
+      // A thread that closes the client has finished with its own locks.
+      threads.values().removeIf(Thread.currentThread()::equals);
+      purge();
+      stops = List.copyOf(tasks.values());
+    }
+    if (first) {
+      stops.forEach(Runnable::run);
+      if (!pathsInUse().isEmpty()) {
+        closeWhenIdle();
+        Waits.quietly(client, ended, client.requestTimeout());
+      }
+    }
+    List<String> inUse = pathsInUse();
+    if (inUse.isEmpty()) {
+      client.close();
+    } else if (first) {
+      LOG.warn(
+          "Work still runs under {}, so client {} stays open until that work ends. If the process"
+              + " exits first, other clients wait until its session expires.",
+          inUse,
+          client.clientName());
+    }
+  }
+
+  private void closeWhenIdle() {
+    if (pathsInUse().isEmpty()) {
+      ended.complete(null);
+      client.close();
+    } else {
+      client.spi().schedule(POLL_INTERVAL, this::closeWhenIdle);
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package io.quorate.recipes.internal.lock;
+
+import io.quorate.client.QuorateClient;
+import io.quorate.recipes.Grant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Records which thread holds which lock. All reentrant ways to take a lock share this table, so a
+ * thread can nest them in any order. It has entries only for locks that are in use. Thread-safe.
+ */
+public final class ThreadHolds {
+  /** Why a thread has a hold. Each use ends only its own entries. */
+  public enum Use {
+    /** The thread has called {@code Lock.lock}. */
+    JDK_LOCK,
+    /** The thread runs an annotated method. */
+    METHOD,
+    /** The thread's transaction has called an annotated method. */
+    TRANSACTION
+  }
+
+  private record Entry(Use use, Hold hold) {}
+
+  /** The read lock or the write lock of a path, as one thread holds it. */
+  public record Side(Thread thread, String path, boolean write) {}
+
+  /**
+   * The innermost entry is the last. A lost lock stays until its thread unlocks it. The keys are
+   * weak, because a thread can end without unlocking.
+   */
+  private final Map<Thread, List<Entry>> holds = new WeakHashMap<>();
+
+  private final Map<Side, Set<Grant>> sides = new HashMap<>();
+
+  private ThreadHolds() {}
+
+  public static ThreadHolds of(QuorateClient client) {
+    return client.spi().shared(ThreadHolds.class, ThreadHolds::new);
+  }
+
+  /** Returns all holds of the current thread. */
+  public synchronized List<Hold> all() {
+    return own().map(Entry::hold).toList();
+  }
+
+  /** Returns the holds that the current thread has for one use, the innermost last. */
+  public synchronized List<Hold> get(Use use) {
+    return own().filter(entry -> entry.use() == use).map(Entry::hold).toList();
+  }
+
+  private Stream<Entry> own() {
+    return holds.getOrDefault(Thread.currentThread(), List.of()).stream();
+  }
+
+  /** Lets the nested calls of a thread share a hold. */
+  public synchronized void enter(Thread thread, Use use, Hold hold) {
+    holds.computeIfAbsent(thread, none -> new ArrayList<>()).add(new Entry(use, hold));
+  }
+
+  /** Undoes the last {@link #enter} with these arguments, if there is one. */
+  public synchronized void exit(Thread thread, Use use, Hold hold) {
+    List<Entry> entries = holds.getOrDefault(thread, List.of());
+    int index = entries.lastIndexOf(new Entry(use, hold));
+    if (index >= 0) {
+      entries.remove(index);
+    }
+    if (entries.isEmpty()) {
+      holds.remove(thread);
+    }
+  }
+
+  /** Records a grant of a read-write lock until it is released or lost. */
+  public void add(Side side, ZnodeGrant grant) {
+    synchronized (this) {
+      sides.computeIfAbsent(side, none -> new HashSet<>()).add(grant);
+    }
+    grant.closeAtEnd(() -> remove(side, grant));
+  }
+
+  private synchronized void remove(Side side, Grant grant) {
+    Set<Grant> grants = sides.get(side);
+    if (grants != null && grants.remove(grant) && grants.isEmpty()) {
+      sides.remove(side);
+    }
+  }
+
+  public boolean isHeld(Side side) {
+    List<Grant> grants;
+    synchronized (this) {
+      grants = List.copyOf(sides.getOrDefault(side, Set.of()));
+    }
+    return grants.stream().anyMatch(Grant::isHeld);
+  }
+
+  public synchronized int size() {
+    return holds.size() + sides.size();
+  }
+}
