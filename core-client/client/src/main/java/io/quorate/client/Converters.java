@@ -46,7 +46,10 @@ final class Converters {
   static ZnodeLifetime lifetime(OpResult result, long zxid) {
     OpResult.Lifetime read = (OpResult.Lifetime) result;
     return new ZnodeLifetime(
-        read.container(), Duration.ofMillis(read.ttlMillis()), read.expiresAtMillis());
+        read.container(),
+        Duration.ofMillis(read.ttlMillis()),
+        read.expiresAtMillis(),
+        Duration.ofMillis(read.sessionTimeoutMillis()));
   }
 
   static Long count(OpResult result, long zxid) {

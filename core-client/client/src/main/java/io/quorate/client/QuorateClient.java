@@ -687,8 +687,8 @@ public abstract class QuorateClient implements AutoCloseable {
   public abstract CompletableFuture<ZnodeAcl> getAclAsync(String path);
 
   /**
-   * Reads whether a znode is a container, its time to live and its expiry. Needs the permission
-   * READ.
+   * Reads whether a znode is a container, its time to live, its expiry and its owner's session
+   * timeout. Needs the permission READ.
    *
    * @param path the path of the znode
    * @return the conditions under which the ensemble deletes the znode

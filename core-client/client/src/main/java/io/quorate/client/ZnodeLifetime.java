@@ -10,5 +10,8 @@ import java.time.Duration;
  * @param ttl the time to live after the last change of the data; zero for none
  * @param expiresAtMillis the expiry by the leader's clock, in milliseconds since 1970 UTC; 0 for
  *     none. Unlike the field of the stat, it does not include the time to live
+ * @param sessionTimeout the granted timeout of the session that owns an ephemeral znode; zero for
+ *     other znodes
  */
-public record ZnodeLifetime(boolean container, Duration ttl, long expiresAtMillis) {}
+public record ZnodeLifetime(
+    boolean container, Duration ttl, long expiresAtMillis, Duration sessionTimeout) {}

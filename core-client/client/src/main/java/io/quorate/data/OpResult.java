@@ -128,8 +128,11 @@ public sealed interface OpResult {
    * @param container whether the znode is deleted some time after its last child
    * @param ttlMillis the time to live; 0 for none
    * @param expiresAtMillis the expiry, without the time to live; 0 for none
+   * @param sessionTimeoutMillis the timeout of the owner's session; 0 unless it is ephemeral
    */
-  record Lifetime(boolean container, long ttlMillis, long expiresAtMillis) implements OpResult {}
+  record Lifetime(
+      boolean container, long ttlMillis, long expiresAtMillis, long sessionTimeoutMillis)
+      implements OpResult {}
 
   /**
    * A number of znodes.

@@ -294,7 +294,8 @@ final class OperationWire {
           Wire.Lifetime.newBuilder()
               .setContainer(lifetime.container())
               .setTtlMillis(lifetime.ttlMillis())
-              .setExpiresAtMillis(lifetime.expiresAtMillis()));
+              .setExpiresAtMillis(lifetime.expiresAtMillis())
+              .setSessionTimeoutMillis(lifetime.sessionTimeoutMillis()));
     } else if (result instanceof OpResult.Count count) {
       wire.setCount(Wire.Count.newBuilder().setCount(count.count()));
     } else if (result instanceof OpResult.Paths paths) {
@@ -357,7 +358,8 @@ final class OperationWire {
           new OpResult.Lifetime(
               result.getLifetime().getContainer(),
               result.getLifetime().getTtlMillis(),
-              result.getLifetime().getExpiresAtMillis());
+              result.getLifetime().getExpiresAtMillis(),
+              result.getLifetime().getSessionTimeoutMillis());
       case COUNT -> new OpResult.Count(result.getCount().getCount());
       case PATHS ->
           new OpResult.Paths(result.getPaths().getPathsList(), result.getPaths().getMore());

@@ -112,7 +112,7 @@ public final class ExampleMessages {
     results.add(new OpResult.AclSet(STAT));
     results.add(new OpResult.ExpirySet(STAT));
     results.add(new OpResult.AclRead(ACL, STAT));
-    results.add(new OpResult.Lifetime(true, 5, Long.MAX_VALUE));
+    results.add(new OpResult.Lifetime(true, 5, Long.MAX_VALUE, 7));
     results.add(new OpResult.Count(Long.MAX_VALUE));
     results.add(new OpResult.Paths(List.of("/a", "/b"), true));
     results.add(new OpResult.Identities(List.of(Identity.ANYONE)));

@@ -151,8 +151,7 @@ record ReadableTree(StateView state, User user, Budget budget, AtomicInteger ref
 
   /** Returns null if the session is not open. */
   @Nullable SessionInfo session(long id) {
-    List<SessionInfo> next = id <= 0 ? List.of() : state.sessions().infosAfter(id - 1, 1);
-    return next.isEmpty() || next.get(0).id() != id ? null : next.get(0);
+    return state.sessions().info(id);
   }
 
   /** Returns the data of a znode, which is empty if there is none. */

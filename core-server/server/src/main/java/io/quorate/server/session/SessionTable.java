@@ -68,12 +68,6 @@ public final class SessionTable extends SessionsView {
     return find(id) != null;
   }
 
-  /** The session with that id; null if it is not open. */
-  public @Nullable SessionInfo info(long id) {
-    Session session = find(id);
-    return session == null ? null : session.info();
-  }
-
   /** A view of the current table, which costs O(1). It is valid as long as an open pin. */
   public SessionsView view() {
     return new SessionsView(pages, root, count, digest);
@@ -281,10 +275,6 @@ public final class SessionTable extends SessionsView {
   private void endChange(Session session) {
     digest += session.digestPart();
     answerBytes += session.answerBytes;
-  }
-
-  private @Nullable Session find(long id) {
-    return pages.find(root, SessionPages.key(id), 0, Long.BYTES);
   }
 
   private Session existing(long id) {

@@ -27,6 +27,16 @@ public class SessionsView {
     return count;
   }
 
+  /** The session with that id; null if it is not open. */
+  public final @Nullable SessionInfo info(long id) {
+    Session session = find(id);
+    return session == null ? null : session.info();
+  }
+
+  final @Nullable Session find(long id) {
+    return pages.find(root, SessionPages.key(id), 0, Long.BYTES);
+  }
+
   /** The sum of the hashes of all sessions. */
   public final long digest() {
     return digest;

@@ -125,7 +125,7 @@ final class ApplyContext {
   }
 
   OpResult read(ReadOp op) {
-    return Reads.answer(tree, sessions.ephemerals(), op, caller, this::may);
+    return Reads.answer(tree, sessions, sessions.ephemerals(), op, caller, this::may);
   }
 
   // --- checks ------------------------------------------------------------------------------------

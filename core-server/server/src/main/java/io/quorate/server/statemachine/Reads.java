@@ -8,6 +8,8 @@ import io.quorate.data.ReadOp;
 import io.quorate.data.ZnodeStat;
 import io.quorate.server.access.Access;
 import io.quorate.server.session.EphemeralIndex;
+import io.quorate.server.session.SessionInfo;
+import io.quorate.server.session.SessionsView;
 import io.quorate.server.tree.FoundZnode;
 import io.quorate.server.tree.TreeLimits;
 import io.quorate.server.tree.TreeView;
@@ -25,8 +27,9 @@ import java.util.List;
 final class Reads {
   private Reads() {}
 
-  static OpResult answer(TreeView tree, EphemeralIndex ephemerals, ReadOp op, Caller caller) {
-    return answer(tree, ephemerals, op, caller, caller::may);
+  static OpResult answer(
+      TreeView tree, SessionsView sessions, EphemeralIndex ephemerals, ReadOp op, Caller caller) {
+    return answer(tree, sessions, ephemerals, op, caller, caller::may);
   }
 
   /** Decides whether the caller has a permission. */
@@ -35,7 +38,12 @@ final class Reads {
   }
 
   static OpResult answer(
-      TreeView tree, EphemeralIndex ephemerals, ReadOp op, Caller caller, Permissions permissions) {
+      TreeView tree,
+      SessionsView sessions,
+      EphemeralIndex ephemerals,
+      ReadOp op,
+      Caller caller,
+      Permissions permissions) {
     if (op instanceof ReadOp.WhoAmI) {
       return whoAmI(caller);
     }
@@ -53,6 +61,15 @@ final class Reads {
     int permission = op instanceof ReadOp.GetAcl ? Acl.READ | Acl.ADMIN : Acl.READ;
     if (!permissions.may(permission, found.acl())) {
       return OpResult.Failure.of(ErrorCode.NO_AUTH);
+    }
+    if (op instanceof ReadOp.GetLifetime) {
+      ZnodeTerms terms = found.terms();
+      SessionInfo owner = found.owner() == 0 ? null : sessions.info(found.owner());
+      return new OpResult.Lifetime(
+          terms.container(),
+          terms.ttlMillis(),
+          terms.expiresAtMillis(),
+          owner == null ? 0 : owner.timeoutMillis());
     }
     return answer(tree, op, found, permissions);
   }
@@ -80,10 +97,6 @@ final class Reads {
       return below > count.atMost()
           ? new OpResult.Failure(ErrorCode.QUOTA_EXCEEDED, 0, count.atMost(), below)
           : new OpResult.Count(below);
-    }
-    if (op instanceof ReadOp.GetLifetime) {
-      ZnodeTerms terms = found.terms();
-      return new OpResult.Lifetime(terms.container(), terms.ttlMillis(), terms.expiresAtMillis());
     }
     List<Acl> acl = found.acl();
     return new OpResult.AclRead(

@@ -190,7 +190,7 @@ public final class StateMachine {
    * or paths before its limit; {@code more} is set then.
    */
   public OpResult read(ReadOp op, Caller caller) {
-    return Reads.answer(tree, sessions.ephemerals(), op, caller);
+    return Reads.answer(tree, sessions, sessions.ephemerals(), op, caller);
   }
 
   /** Answers a read of the server itself, which has all permissions. */

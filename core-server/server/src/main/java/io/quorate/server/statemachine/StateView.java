@@ -49,7 +49,7 @@ public record StateView(
 
   /** Like {@link #read(ReadOp)}, with the permissions that the caller had in this state. */
   public OpResult read(ReadOp op, Caller caller) {
-    return Reads.answer(tree, new EphemeralIndex(), op, caller);
+    return Reads.answer(tree, sessions, new EphemeralIndex(), op, caller);
   }
 
   /** Frees the copies that only this view needs. May be called repeatedly. */

@@ -27,7 +27,7 @@ class MissingParentsTest {
     for (String parent : List.of("/a", "/a/b")) {
       assertThat(subject.stat(parent).czxid()).isEqualTo(subject.zxid());
       assertThat(subject.machine.read(new ReadOp.GetLifetime(parent)))
-          .isEqualTo(new OpResult.Lifetime(true, 0, 0));
+          .isEqualTo(new OpResult.Lifetime(true, 0, 0, 0));
     }
   }
 

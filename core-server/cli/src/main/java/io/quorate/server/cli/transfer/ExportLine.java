@@ -170,7 +170,7 @@ record ExportLine(String path, ZnodeContent content) {
       }
     }
     return new ZnodeLifetime(
-        container.asBoolean(), Duration.ofMillis(ttl.asLong()), expiresAtMillis);
+        container.asBoolean(), Duration.ofMillis(ttl.asLong()), expiresAtMillis, Duration.ZERO);
   }
 
   private static String text(JsonNode value, String name) {
