@@ -53,6 +53,9 @@ class CachedLockTest extends LockTestBase {
     for (int i = 0; i < 10; i++) {
       warm(ann.lock(path).cached());
     }
+    try (Grant grant = ann.lock(path).cached().acquire(LONG)) {
+      await("the watch on the znode", () -> !grant.safeUntil().isBefore(ann.client().safeUntil()));
+    }
     long token = warm(ann.lock(path).cached()).fencingToken();
     for (int i = 0; i < 10; i++) {
       ann.client().sync(); // lets the reservation of further tokens finish

@@ -13,6 +13,7 @@ import io.quorate.client.ZnodeEvent;
 import io.quorate.data.ZnodePath;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Parents;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -125,13 +126,14 @@ final class Acquisition {
 
   private void enqueue() {
     if (!over) {
+      long sentNanos = client.spi().nanoTime();
       CompletableFuture<MultiResult> answer = request.enqueue(untimed, data);
-      Futures.then(answer, executor, this::onEnqueued, this::onNotEnqueued);
+      Futures.then(answer, executor, done -> onEnqueued(done, sentNanos), this::onNotEnqueued);
       enqueued = answer;
     }
   }
 
-  private void onEnqueued(MultiResult answer) {
+  private void onEnqueued(MultiResult answer, long sentNanos) {
     Ephemeral znode = Ephemeral.of(answer.created(0));
     if (over) {
       remove(znode, List.of());
@@ -147,6 +149,9 @@ final class Acquisition {
     }
     Runnable whenGone = () -> executor.execute(() -> onGone(znode));
     Place mine = new Place(znode, new OwnZnode(untimed, znode, data, whenGone));
+    // The answer can be old, but nobody has broken the request before it was sent.
+    Duration left = client.sessionTimeout().minusNanos(client.spi().nanoTime() - sentNanos);
+    mine.presence.limitSafeTime(ZnodeGrant.holdUntil(client, left), () -> {});
     place = mine;
     mine.sessionEnd =
         client.onSessionLost(
@@ -291,6 +296,10 @@ final class Acquisition {
   private void onGranted(Place mine, Decision.Granted granted, @Nullable Deadline holdUntil) {
     if (client.sessionId() != mine.znode.sessionId() || client.safeUntil().hasPassed()) {
       // The loss of the session is about to be reported.
+      return;
+    }
+    if (mine.presence.needsConfirmation()) {
+      after(mine, mine.presence.confirm(), done -> onGranted(mine, granted, holdUntil));
       return;
     }
     over = true;

@@ -3,18 +3,22 @@ package io.quorate.recipes.internal.lock;
 import io.github.resilience4j.retry.Retry;
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.ConnectionState;
+import io.quorate.client.Deadline;
 import io.quorate.client.MultiResult;
 import io.quorate.client.Op;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
 import io.quorate.client.ZnodeEvent;
+import io.quorate.data.ZnodeStat;
 import io.quorate.recipes.internal.Futures;
 import io.quorate.recipes.internal.Retries;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It reads the znode and leaves a one-shot watch, which the deletion of the znode uses up. It
  * does not report the end of the session. Thread-safe.
+ *
+ * <p>A deletion goes unnoticed before the first read, after an event, and while a new connection
+ * restores the watch. Pings extend the session even then. So the safe time of a lock stands still
+ * until a read has found its znode, or it could outlast the placeholder of a {@link Break}.
  */
 final class OwnZnode implements Subscription {
   private static final Duration RETRY = Duration.ofMillis(200);
@@ -43,6 +51,16 @@ final class OwnZnode implements Subscription {
   private volatile Subscription timer = () -> {};
   private volatile boolean closed;
 
+  /** The end of the safe time while a deletion could go unnoticed; otherwise null. */
+  private volatile @Nullable Deadline limit;
+
+  /** Null unless the safe time is limited. Then all reads run on the I/O thread. */
+  private volatile @Nullable Runnable whenUnconfirmed;
+
+  private volatile Subscription limitTimer = () -> {};
+  private volatile @Nullable Subscription connection;
+  private int readsInFlight;
+
   /**
    * @param whenGone is called once or several times, also shortly after {@link #close}
    */
@@ -57,6 +75,29 @@ final class OwnZnode implements Subscription {
   void takeOver(OwnZnode earlier) {
     ownWrites = earlier.ownWrites;
     shown.set(earlier.shown.get());
+  }
+
+  /**
+   * Makes {@link #safeUntil} depend on the reads. The client must be a view on the I/O thread.
+   *
+   * @param first the safe time until the first read
+   * @param whenPassed is called if the safe time ends before a read has found the znode
+   */
+  void limitSafeTime(Deadline first, Runnable whenPassed) {
+    limit = first;
+    whenUnconfirmed = whenPassed;
+  }
+
+  /** Returns until when neither an expiry of the session nor a safe break admits another holder. */
+  Deadline safeUntil() {
+    Deadline session = client.safeUntil();
+    Deadline own = limit;
+    return own != null && own.isBefore(session) ? own : session;
+  }
+
+  /** Returns whether the znode was seen so long ago that little of the safe time is left. */
+  boolean needsConfirmation() {
+    return safeUntil().remaining().compareTo(client.safeUntil().remaining().dividedBy(2)) < 0;
   }
 
   /** Completes when another client has written to the znode. */
@@ -84,37 +125,101 @@ final class OwnZnode implements Subscription {
               if (failure != null) {
                 // A recall in the meantime was mistaken for this write.
                 ownWrites.decrementAndGet();
-                read();
+                client.spi().executor().execute(this::read);
               }
             });
   }
 
   /** Reads the znode in a moment. */
   void readSoon() {
-    schedule(SOON, this::read);
+    Deadline own = limit;
+    Duration inTime = own == null ? SOON : own.remaining().dividedBy(4);
+    schedule(inTime.compareTo(SOON) < 0 ? inTime : SOON, this::read);
   }
 
   /** Reads the znode now, and after each event. */
   void read() {
-    if (closed) {
-      return;
+    if (!closed) {
+      var unused = confirm();
     }
+  }
+
+  /** Like {@link #read}. The future completes when the answer has been dealt with. */
+  CompletableFuture<?> confirm() {
+    if (whenUnconfirmed != null && connection == null) {
+      connection = client.onStateChange(this::onStateChange);
+    }
+    return check(() -> client.existsAsync(znode.path(), this::onEvent));
+  }
+
+  private void onStateChange(ConnectionState state) {
+    if (state != ConnectionState.CONNECTED && !closed) {
+      // The client restores the watch before it sends this read.
+      var unused = check(() -> client.existsAsync(znode.path()));
+    }
+  }
+
+  private CompletableFuture<?> check(Supplier<CompletableFuture<Optional<ZnodeStat>>> read) {
+    Deadline before = client.safeUntil();
+    stopSafeTime();
     Retry retry = Retries.withBackoff(client.spi(), RETRY, RETRY, this::shouldRetry);
-    Futures.then(
-        Retries.run(retry, this::schedule, () -> client.existsAsync(znode.path(), this::onEvent)),
-        client.spi().executor(),
-        stat -> {
-          if (stat.isEmpty() || stat.get().czxid() != znode.czxid()) {
-            whenGone.run();
-          } else if (stat.get().version() > ownWrites.get()) {
-            recalled.complete(null);
-          }
-        },
-        failure -> {});
+    return Retries.run(retry, this::schedule, read)
+        .thenAcceptAsync(
+            stat -> {
+              if (stat.isEmpty() || stat.get().czxid() != znode.czxid()) {
+                whenGone.run();
+                return;
+              }
+              resumeSafeTime(before);
+              if (stat.get().version() > ownWrites.get()) {
+                recalled.complete(null);
+              }
+            },
+            client.spi().executor());
+  }
+
+  private void stopSafeTime() {
+    if (whenUnconfirmed != null) {
+      readsInFlight++;
+      setLimit(safeUntil());
+    }
+  }
+
+  /**
+   * @param confirmed the safe time of the session before the read that has found the znode
+   */
+  private void resumeSafeTime(Deadline confirmed) {
+    if (whenUnconfirmed != null) {
+      checkLimit(); // a grant that has ended must not come back
+      readsInFlight--;
+      Deadline present = safeUntil();
+      Deadline later = present.isBefore(confirmed) ? confirmed : present;
+      setLimit(readsInFlight == 0 ? null : later);
+    }
+  }
+
+  private void setLimit(@Nullable Deadline until) {
+    limit = until;
+    limitTimer.close();
+    if (until != null && !closed) {
+      limitTimer = client.spi().schedule(until.remaining(), this::checkLimit);
+    }
+    if (closed) {
+      close(); // another thread may have missed the new timer and the listener
+    }
+  }
+
+  private void checkLimit() {
+    Runnable action = whenUnconfirmed;
+    // The loss of the session is reported separately.
+    if (action != null && safeUntil().hasPassed() && !client.safeUntil().hasPassed()) {
+      action.run();
+    }
   }
 
   private void onEvent(ZnodeEvent event) {
     if (event.type() == ZnodeEvent.Type.DELETED) {
+      stopSafeTime();
       whenGone.run();
     } else {
       read();
@@ -133,5 +238,10 @@ final class OwnZnode implements Subscription {
   public void close() {
     closed = true;
     timer.close();
+    limitTimer.close();
+    Subscription listener = connection;
+    if (listener != null) {
+      listener.close();
+    }
   }
 }

@@ -80,6 +80,7 @@ public final class ZnodeGrant extends AbstractGrant {
   /** Starts to notice the end of a request that was just granted. */
   void takeOver(OwnZnode waiting) {
     presence.takeOver(waiting);
+    presence.limitSafeTime(waiting.safeUntil(), this::onUnconfirmed);
     watch();
   }
 
@@ -158,6 +159,15 @@ public final class ZnodeGrant extends AbstractGrant {
     }
   }
 
+  /** Ends the grant like a lost session, whose znode also stays for a tenth of the timeout. */
+  private void onUnconfirmed() {
+    if (!isOver()) {
+      loseSession("the servers have not confirmed in time that " + node.path() + " still exists");
+      Removal removal = new Removal(client, node, List.of(), () -> {});
+      client.spi().schedule(client.sessionTimeout().dividedBy(10), removal::begin);
+    }
+  }
+
   private void onHoldExpired() {
     lose(GrantLoss.Cause.HOLD_EXPIRED, node.path() + " was held for the longest time allowed");
   }
@@ -193,7 +203,7 @@ public final class ZnodeGrant extends AbstractGrant {
 
   @Override
   Deadline deadline() {
-    Deadline session = client.safeUntil();
+    Deadline session = presence.safeUntil();
     Deadline hold = holdUntil;
     return hold != null && hold.isBefore(session) ? hold : session;
   }
@@ -241,6 +251,7 @@ public final class ZnodeGrant extends AbstractGrant {
       Ephemeral there, Consumer<ZnodeGrant> prepare, CompletableFuture<ZnodeGrant> moved) {
     long token = fencingToken();
     ZnodeGrant grant = new ZnodeGrant(client, path(), there, token, holdUntil, atRelease, meters);
+    grant.presence.limitSafeTime(presence.safeUntil(), grant::onUnconfirmed);
     grant.begin();
     if (!end()) {
       // It was released or lost in the meantime, which did not delete the new znode.
